@@ -262,6 +262,12 @@ final class RegionStore implements AutoCloseable {
         }
     }
 
+    /** Takes the signpost from a newer read of the header. One that cannot be believed leaves the last one standing. */
+    void lookAtSignpost(CheckedMemory header, int at) {
+        PoolWord word = PoolWordCodec.mark(header, at) == 0 ? null : codec.word.decode(header, at);
+        signpost = word == null ? signpost : word;
+    }
+
     /** What the header says of the pool's configuration; null for nothing, and before it was read. */
     PoolWord signpost() {
         return signpost;

@@ -50,7 +50,7 @@ public final class StatefileStore implements AutoCloseable {
     private CheckedMemory span;
     /** True until this host has been in a liveset, whose hosts have its configuration. */
     private boolean looksForStrangers = true;
-    /** What lies behind the sections of the configured hosts; null before it is wanted. */
+    /** What lies behind the sections of the configured hosts, up to the header of the extension area; null before it is wanted. */
     private CheckedMemory beyond;
 
     /** Null where nobody takes part in what the hosts say of the pool's configuration. */
@@ -192,23 +192,26 @@ public final class StatefileStore implements AutoCloseable {
         }
     }
 
-    /** Finds the sections of hosts that this host's configuration does not have there. */
-    private void lookForStrangers(StatefileSnapshot into, long readable) {
+    /**
+     * Finds the sections of hosts that this host's configuration does not have there. The same I/O reads the header behind
+     * them, because the pool may leave this disk while this host starts. That I/O follows the read of the sections, so a
+     * silence that comes of a move is never seen without the signpost. Throws when the header cannot be read any more.
+     */
+    private void lookForStrangers(StatefileSnapshot into, long readable) throws IOException {
         int configured = sections - 1;
         for (int host = 0; host < configured; host++) {
             boolean usable = into.status[host].usable() || (readable >>> host & 1) == 0;
             tellStranger(into, host, usable ? null : span, HostSectionLayout.offset(host));
         }
-        if (configured == HostSet.MAX_HOSTS) {
-            return;
-        }
-        int bytes = (HostSet.MAX_HOSTS - configured) * SECTION;
-        beyond = beyond == null ? CheckedMemory.allocate(bytes) : beyond;
-        boolean there = true;
-        try {
-            vdi.read(HostSectionLayout.offset(configured), beyond.buffer(0, bytes));
-        } catch (IOException e) {
-            there = false;
+        int header = (HostSet.MAX_HOSTS - configured) * SECTION;
+        int bytes = into.maxVms == 0 || vdi.sizeBytes() < Geometry.AREA + SECTION ? header : header + SECTION;
+        beyond = beyond == null ? CheckedMemory.allocate(header + SECTION) : beyond;
+        boolean there = bytes == 0 || readBeyond(HostSectionLayout.offset(configured), bytes);
+        if (bytes > header) {
+            if (!there) {
+                vdi.read(Geometry.AREA, beyond.buffer(header, SECTION));
+            }
+            regions.lookAtSignpost(beyond, header);
         }
         into.hiddenPlaces = 0;
         for (int place = configured; place < HostSet.MAX_HOSTS; place++) {
@@ -217,6 +220,15 @@ public final class StatefileStore implements AutoCloseable {
             if (!there || HostSectionCodec.isDamaged(beyond, at)) {
                 into.hiddenPlaces = HostSet.with(into.hiddenPlaces, place);
             }
+        }
+    }
+
+    private boolean readBeyond(long offset, int bytes) {
+        try {
+            vdi.read(offset, beyond.buffer(0, bytes));
+            return true;
+        } catch (IOException e) {
+            return false; // These places count as hidden.
         }
     }
 

@@ -22,6 +22,7 @@ import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.sim.SimPools;
 import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -165,6 +166,20 @@ class HostDisksTest {
         try (StatefileStore store = new StatefileStore(new PoolCodec(pool, 0), 7, former)) {
             assertEquals(10, store.maxVms());
             assertThrows(IOException.class, () -> disks(pool).requireInUse(store.signpost()));
+        }
+    }
+
+    @Test
+    void shouldNoticeWhileItStartsThatThePoolLeavesTheDisk() throws IOException {
+        StatefileSnapshot snapshot = new StatefileSnapshot();
+        try (StatefileStore starting = new StatefileStore(new PoolCodec(pool, 0), 7, former)) {
+            starting.read(snapshot, 0);
+            disks(pool).requireInUse(starting.signpost());
+
+            PoolConfig second = pool.withEdition(turned.following(pool, 2));
+            assertFalse(disks(second).prepare(steps.get(2).edition(), 1, 1));
+            starting.read(snapshot, 1);
+            assertThrows(IOException.class, () -> disks(pool).requireInUse(starting.signpost()));
         }
     }
 

@@ -144,6 +144,15 @@ class EditionsTest {
         play(3, lines.toArray(String[]::new));
     }
 
+    /** The only member leaves the old disk within half a second, while a host that is cut off starts there. */
+    @Test
+    void shouldFormNoLivesetOnTheOldDiskWhenTheStatefileMovesDuringAStart() {
+        assertNull(new Simulation(SimPools.fast(2), SimSettings.rough())
+                .withChanges()
+                .run(9_001_339)
+                .violation());
+    }
+
     /** In 101 an agent comes back just as it is missed. In 170 a section from before a join lands late. */
     @ParameterizedTest
     @ValueSource(longs = {101, 170})
