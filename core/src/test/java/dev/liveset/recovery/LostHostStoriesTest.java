@@ -52,6 +52,27 @@ class LostHostStoriesTest {
         assertNotEquals(1, assignment(desk, ONE).host());
     }
 
+    /** A host that is cut off from the network looks dead to a person who can only ping it. */
+    @Test
+    void shouldNotBelieveThatAHostIsOffWhileItWrites() {
+        RecoveryDesk desk = MasterDesk.runningOnHostOne(3, Protection.RESTART);
+        Permit former = assignment(desk, ONE);
+        desk.peer(1, 5, 9, false, desk.ownTable.epoch(), List.of(claim(desk, ONE, ClaimState.RUNNING)), List.of());
+        desk.settle();
+        desk.leave(1);
+        desk.view.writing = 0b111;
+        desk.command(new PoolCommand.ConfirmHostDead(1));
+        desk.pass(5000);
+        assertEquals(former, assignment(desk, ONE));
+
+        desk.view.writing = 0b101;
+        desk.pass(500);
+        assertEquals(former, assignment(desk, ONE), "a refused word does not count later");
+        done(desk, new PoolCommand.ConfirmHostDead(1));
+        desk.pass(500);
+        assertNotEquals(1, assignment(desk, ONE).host());
+    }
+
     @Test
     void shouldForgetAPersonsWordWhenTheHostShowsANewIncarnation() {
         RecoveryDesk desk = MasterDesk.runningOnHostOne(3, Protection.RESTART);

@@ -72,7 +72,8 @@ public final class MasterSide {
         if (acts
                 && !taker.isTaken()
                 && command instanceof PoolCommand.ConfirmHostDead confirm
-                && CommandDesk.isCurrent(confirm, view)) {
+                && CommandDesk.isCurrent(confirm, view)
+                && !HostSet.contains(view.writing, confirm.host())) {
             taker.excuse(confirm.host());
         }
         desk.take(id, command, view, actions);

@@ -232,6 +232,11 @@ final class TableEditor {
         if (HostSet.contains(view.liveset, host)) {
             return "Host " + settings.name(host) + " is in the liveset, so it is not off.";
         }
+        if (HostSet.contains(view.writing, host)) {
+            return "Host " + settings.name(host)
+                    + " has just written to the heartbeat disk, so it is not off, and its VMs may"
+                    + " run. Take its power, wait until it is silent, and say it again.";
+        }
         table.confirmDead(new ConfirmedDead(host, view.incarnation[host]));
         return null;
     }
