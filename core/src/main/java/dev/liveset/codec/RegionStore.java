@@ -52,17 +52,7 @@ final class RegionStore implements AutoCloseable {
         int content =
                 ManifestCodec.bytes(manifest.claims().size(), manifest.answers().size());
         int first = prepare(RegionKind.MANIFEST, content);
-        ManifestCodec.encode(manifest, memory, SlotLayout.CONTENT);
-        int length = codec.slot.close(
-                memory,
-                0,
-                RegionKind.MANIFEST,
-                codec.self,
-                manifest.incarnation(),
-                manifest.sequence(),
-                content,
-                manifest.machine(),
-                ManifestCodec.flags(manifest));
+        int length = ManifestFile.putSlot(codec, manifest, memory);
         int words = SlotLayout.CONTENT + content;
         int end = AnswerWords.encode(manifest, memory, words, geometry.slotBytes(RegionKind.MANIFEST));
         return writes(RegionKind.MANIFEST, first, end == words ? length : zeroToPage(end));

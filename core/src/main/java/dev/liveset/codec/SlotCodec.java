@@ -13,6 +13,7 @@ import static dev.liveset.codec.SlotLayout.VERSION;
 import static dev.liveset.codec.SlotLayout.VERSION_VALUE;
 
 import dev.liveset.recovery.RegionKind;
+import java.util.function.Function;
 
 /** Closes and checks slots of the extension area; the map is {@link SlotLayout}. What a slot holds is not its business. */
 final class SlotCodec {
@@ -95,5 +96,18 @@ final class SlotCodec {
         long left = memory.getLong(first + INCARNATION);
         long right = memory.getLong(second + INCARNATION);
         return left != right ? left > right : memory.getLong(first + SEQUENCE) > memory.getLong(second + SEQUENCE);
+    }
+
+    /** What a file holds that is one slot; null unless that life of the host wrote it, and it is undamaged. */
+    <T> T ofFile(byte[] bytes, RegionKind kind, int host, long incarnation, Function<CheckedMemory, T> decoder) {
+        if (bytes.length == 0 || bytes.length != Geometry.toPages(bytes.length)) {
+            return null;
+        }
+        try (CheckedMemory memory = CheckedMemory.allocate(bytes.length)) {
+            memory.putBytes(0, bytes, 0, bytes.length);
+            boolean isOwn = isValid(memory, 0, bytes.length, kind, host)
+                    && memory.getLong(SlotLayout.INCARNATION) == incarnation;
+            return isOwn ? decoder.apply(memory) : null;
+        }
     }
 }

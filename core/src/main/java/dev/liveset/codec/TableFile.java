@@ -22,14 +22,7 @@ public final class TableFile {
 
     /** Null unless this life of the codec's host wrote it, and it is undamaged. */
     public static PoolTable decode(PoolCodec codec, long incarnation, byte[] bytes) {
-        if (bytes.length == 0 || bytes.length != Geometry.toPages(bytes.length)) {
-            return null;
-        }
-        try (CheckedMemory memory = CheckedMemory.allocate(bytes.length)) {
-            memory.putBytes(0, bytes, 0, bytes.length);
-            boolean isOwn = codec.slot.isValid(memory, 0, bytes.length, RegionKind.MASTER, codec.self)
-                    && memory.getLong(SlotLayout.INCARNATION) == incarnation;
-            return isOwn ? PoolTableCodec.decode(memory, 0) : null;
-        }
+        return codec.slot.ofFile(
+                bytes, RegionKind.MASTER, codec.self, incarnation, memory -> PoolTableCodec.decode(memory, 0));
     }
 }

@@ -229,9 +229,13 @@ final class HostParts {
                 given.clock,
                 figures,
                 diskNews);
-        KeptTable kept = new KeptTable(
-                files, () -> new PoolCodec(given.pool, self, given.keys), self, succession, thread("liveset-table-"));
-        statefile.keepTablesIn(kept);
+        KeptRegions kept = new KeptRegions(
+                files,
+                () -> new PoolCodec(given.pool, self, given.keys),
+                self,
+                succession,
+                machine.threads("liveset-regions-" + name, 1, KeptRegions.FILES));
+        statefile.keepRegionsIn(kept);
         VmWaits waits = new VmWaits(
                 given.pool,
                 () -> promises.over() ? null : promises.status(),

@@ -58,7 +58,7 @@ final class StatefileWork implements Runnable, AutoCloseable {
             FlightEvents.ARE_KEPT ? new FlightEvents.StatefileAccess() : null;
     private volatile boolean ending;
     private String lastTrouble = "";
-    private KeptTable kept;
+    private KeptRegions kept;
 
     /** What is under way, since when, and what it is answered with; a new host first looks after its keys. */
     private Object request = RESEAL;
@@ -98,8 +98,8 @@ final class StatefileWork implements Runnable, AutoCloseable {
     }
 
     /** Before the work begins. */
-    void keepTablesIn(KeptTable table) {
-        kept = table;
+    void keepRegionsIn(KeptRegions files) {
+        kept = files;
     }
 
     /** Whether the effect is for the statefile. */
@@ -277,6 +277,9 @@ final class StatefileWork implements Runnable, AutoCloseable {
             return new Event.RegionRead(region.host(), region.kind(), beganNanos, content.status(), content.content());
         } else if (effect instanceof Effect.WriteManifest write) {
             boolean ok = attempt(() -> store.writeManifest(write.manifest()));
+            if (ok && kept != null) {
+                kept.keep(write.manifest());
+            }
             return new Event.RegionWritten(RegionKind.MANIFEST, write.manifest().sequence(), ok);
         } else if (effect instanceof Effect.WriteTable write) {
             boolean ok = attempt(() -> store.writeTable(write.table(), write.regionSequence()));

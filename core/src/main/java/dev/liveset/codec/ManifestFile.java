@@ -1,0 +1,45 @@
+package dev.liveset.codec;
+
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.RegionKind;
+
+/** A manifest as the content of a file: one slot of its host's region, without the words of its answers (FORMATS.md). */
+public final class ManifestFile {
+    private ManifestFile() {}
+
+    public static byte[] encode(PoolCodec codec, Manifest manifest) {
+        int content =
+                ManifestCodec.bytes(manifest.claims().size(), manifest.answers().size());
+        byte[] bytes = new byte[Geometry.toPages(SlotLayout.CONTENT + content)];
+        try (CheckedMemory memory = CheckedMemory.allocate(bytes.length)) {
+            putSlot(codec, manifest, memory);
+            memory.getBytes(0, bytes, 0, bytes.length);
+        }
+        return bytes;
+    }
+
+    /** Writes the slot to the begin of the memory, and returns its length. */
+    static int putSlot(PoolCodec codec, Manifest manifest, CheckedMemory memory) {
+        int content = ManifestCodec.encode(manifest, memory, SlotLayout.CONTENT);
+        return codec.slot.close(
+                memory,
+                0,
+                RegionKind.MANIFEST,
+                codec.self,
+                manifest.incarnation(),
+                manifest.sequence(),
+                content,
+                manifest.machine(),
+                ManifestCodec.flags(manifest));
+    }
+
+    /** Null unless this life of the codec's host wrote it, and it is undamaged. */
+    public static Manifest decode(PoolCodec codec, long incarnation, byte[] bytes) {
+        return codec.slot.ofFile(
+                bytes,
+                RegionKind.MANIFEST,
+                codec.self,
+                incarnation,
+                memory -> ManifestCodec.decode(codec.self, memory, 0));
+    }
+}
