@@ -81,12 +81,13 @@ final class Seal {
 
     /** What a dump shows of a seal, under names with this prefix. */
     static void addFields(CheckedMemory memory, int crcOffset, String prefix, Map<String, Object> fields) {
-        long hmac = 0;
-        for (int word = 0; word < HmacSha256.BYTES; word += Long.BYTES) {
-            hmac |= memory.getLong(crcOffset + Integer.BYTES + word);
+        int written = 0;
+        for (int at = 0; at < HmacSha256.BYTES; at++) {
+            written += memory.getByte(crcOffset + Integer.BYTES + at) == 0 ? 0 : 1;
         }
         fields.put(prefix + "crc", String.format(Locale.ROOT, "0x%08x", memory.getInt(crcOffset)));
-        fields.put(prefix + "signed", hmac != 0 ? "yes" : "no");
+        // No CRC covers these bytes, so a few that are not zero are damage.
+        fields.put(prefix + "signed", written > HmacSha256.BYTES / 2 ? "yes" : "no");
     }
 
     private static int crc(CheckedMemory memory, int begin, int crcOffset, int tail, int tailLength) {
