@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * How the hosts of a liveset agree on the pool's next configuration (PROTOCOL.md §8). One proposes it, every member promises
+ * How the hosts of a liveset agree on the pool's next configuration (EDITIONS.md). One proposes it, every member promises
  * it, and then the proposer holds it, which is the decision: whoever sees a member hold it holds it too. All of that stands in
  * the sections. This class decides what this host says in its next one.
  */
@@ -95,7 +95,12 @@ public final class EditionVote {
      * the host can do without an agent for a moment.
      */
     public boolean isDue() {
-        return settled && number(held) > number(running) && isShown();
+        return settled && isAhead();
+    }
+
+    /** Whether the disk shows that this host holds another configuration than its agent lives by. */
+    public boolean isAhead() {
+        return number(held) > number(running) && isShown();
     }
 
     /** A read is complete; both are the caller's and valid until the next one. */

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * This host's part in changes of the pool's configuration (PROTOCOL.md §8): what it is asked for, what it can go on with, and
+ * This host's part in changes of the pool's configuration (EDITIONS.md): what it is asked for, what it can go on with, and
  * the end of its agent when another one is to go on with the next configuration.
  */
 final class PoolChanges implements PoolWords {
@@ -47,6 +47,10 @@ final class PoolChanges implements PoolWords {
     private final BiConsumer<String, Runnable> end;
     private final EditionVote vote;
     private long liveset;
+
+    /** When this host last held no other configuration than its agent lives by. */
+    private long levelNanos;
+
     private Asked asked;
     private boolean hasRoom;
     private boolean ended;
@@ -78,6 +82,7 @@ final class PoolChanges implements PoolWords {
         this.life = tools.machine().life();
         this.clock = given.clock;
         this.begunNanos = clock.getAsLong();
+        levelNanos = begunNanos;
         this.end = end;
         vote = new EditionVote(running, self, this::refuse, this::makesRoom);
     }
@@ -144,7 +149,7 @@ final class PoolChanges implements PoolWords {
         if (asked != null && vote.isGranted() && vote.isShown()) {
             settle(CommandResult.OK);
         }
-        if (vote.isDue() && !ended && !life.forbidsSuccessor()) {
+        if (isDue() && !ended && !life.forbidsSuccessor()) {
             ended = true;
             PoolConfig next = vote.held();
             embedder.accept(() -> {
@@ -155,6 +160,18 @@ final class PoolChanges implements PoolWords {
                         this::endLater);
             });
         }
+    }
+
+    /**
+     * An agent waits for rest before it ends, but not for ever. Hosts that start take the configuration that is held, and cannot
+     * show themselves beside this agent. By a majority its round may wait for just those hosts.
+     */
+    private boolean isDue() {
+        long nowNanos = clock.getAsLong();
+        if (!vote.isAhead()) {
+            levelNanos = nowNanos;
+        }
+        return vote.isDue() || nowNanos - levelNanos > running.timings().bootJoinTimeoutNanos();
     }
 
     private synchronized void endLater() {
