@@ -49,8 +49,13 @@ final class OtherConfig {
         Arrays.fill(sinceNanos, Sightings.NEVER);
     }
 
-    /** What to tell the operator once a host that differs is seen to write, else null. */
-    String trouble(long nowNanos, StatefileSnapshot snapshot) {
+    /**
+     * What to tell the operator once a host that differs is seen to write, else null.
+     *
+     * @param shows whether this host shows itself already. It may then form a liveset by this very read, so it cannot wait for a
+     *     second write: a section that did not differ before is enough
+     */
+    String trouble(long nowNanos, StatefileSnapshot snapshot, boolean shows) {
         String trouble = secondMachine.trouble(nowNanos, snapshot);
         for (int place = 0; place < HostSet.MAX_HOSTS; place++) {
             if (HostSet.contains(snapshot.hiddenPlaces, place)) {
@@ -60,6 +65,8 @@ final class OtherConfig {
             String difference = place == self && snapshot.strangers[place] == null ? null : difference(snapshot, place);
             if (difference == null) {
                 sinceNanos[place] = Sightings.NEVER;
+            } else if (shows && sinceNanos[place] == Sightings.NEVER) {
+                trouble = difference;
             } else if (sinceNanos[place] == Sightings.NEVER || HostSet.contains(hidden, place)) {
                 strangers = snapshot.strangers[place] == null ? strangers : HostSet.with(strangers, place);
                 sinceNanos[place] = nowNanos;

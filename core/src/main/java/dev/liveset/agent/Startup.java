@@ -64,7 +64,7 @@ final class Startup {
             return true;
         }
         if (!quorum.online()) {
-            String trouble = otherConfig.trouble(nowNanos, snapshot);
+            String trouble = otherConfig.trouble(nowNanos, snapshot, joins());
             if (trouble != null) {
                 course.giveUp(Code.INVALID_CONFIG, trouble);
                 return true;

@@ -213,7 +213,7 @@ public enum PlantedBug {
     OTHER_CONFIGURATION_JOINS(
             edit(
                     "agent/Startup",
-                    "String trouble = otherConfig.trouble(nowNanos, snapshot);",
+                    "String trouble = otherConfig.trouble(nowNanos, snapshot, joins());",
                     "String trouble = null;"),
             edit("agent/Startup", "? otherConfig.trouble(beat)", "? null")),
     /** Nobody minds that a host has another list of hosts. */

@@ -35,30 +35,40 @@ class OtherConfigTest {
         int timings = ConfigDigest.timings(POOL.timings());
         write(1, hosts, timings);
         write(2, hosts + 1, timings);
-        assertNull(config.trouble(0, snapshot), "it may be long dead");
+        assertNull(config.trouble(0, snapshot, false), "it may be long dead");
         assertTrue(config.isUnsure(T2));
         write(1, hosts, timings);
         write(2, hosts + 1, timings);
         String name = POOL.host(2).name();
         assertEquals(
                 "Host " + name + " runs with another list of hosts than this host; give every host the same.",
-                config.trouble(1, snapshot));
+                config.trouble(1, snapshot, false));
         write(2, hosts, timings + 1);
         assertEquals(
                 "Host " + name + " runs with other timings than this host; give every host the same.",
-                config.trouble(2, snapshot));
+                config.trouble(2, snapshot, false));
         write(2, hosts, timings);
-        assertNull(config.trouble(3, snapshot));
+        assertNull(config.trouble(3, snapshot, false));
+    }
+
+    @Test
+    void shouldNotWaitForASecondWriteOnceItShowsItself() {
+        write(1, 4711, 4711);
+        write(2, 0, 0);
+        assertNull(config.trouble(0, snapshot, false));
+        assertNull(config.trouble(T2 + 1, snapshot, true), "that host is dead");
+        write(2, 4711, 4711);
+        assertTrue(config.trouble(T2 + 2, snapshot, true).contains("another list of hosts"));
     }
 
     @Test
     void shouldNotMindWhatADeadHostWroteNorOneOfTheFirstRelease() {
         write(1, 4711, 4711);
         write(2, 0, 0);
-        assertNull(config.trouble(0, snapshot));
-        assertNull(config.trouble(T2, snapshot));
+        assertNull(config.trouble(0, snapshot, false));
+        assertNull(config.trouble(T2, snapshot, false));
         write(2, 0, 0);
-        assertNull(config.trouble(T2 + 1, snapshot));
+        assertNull(config.trouble(T2 + 1, snapshot, false));
         assertFalse(config.isUnsure(T2 + 1), "nobody who lives is silent for so long");
     }
 
@@ -83,25 +93,26 @@ class OtherConfigTest {
     @Test
     void shouldNameAHostThatItsOwnListDoesNotHave() {
         snapshot.strangers[3] = "ab";
-        config.trouble(0, snapshot);
+        config.trouble(0, snapshot, false);
         assertTrue(config.isUnsure(POOL.timings().watchdogTimeoutNanos()), "its watchdog may not have ended it yet");
         snapshot.strangerMark[3]++;
-        assertTrue(config.trouble(1, snapshot).contains("Host ab runs with this heartbeat disk and is host number 4"));
+        assertTrue(config.trouble(1, snapshot, false)
+                .contains("Host ab runs with this heartbeat disk and is host number 4"));
     }
 
     @Test
     void shouldLookAgainWhereTheDiskDidNotShowWhoIsThere() {
         snapshot.hiddenPlaces = 0b1000;
-        assertNull(config.trouble(0, snapshot));
+        assertNull(config.trouble(0, snapshot, false));
         assertTrue(config.isUnsure(1));
         snapshot.hiddenPlaces = 0;
         snapshot.strangers[3] = "ab";
-        assertNull(config.trouble(1, snapshot), "it may be long dead");
+        assertNull(config.trouble(1, snapshot, false), "it may be long dead");
         assertTrue(config.isUnsure(2));
         snapshot.strangerMark[3]++;
-        assertTrue(config.trouble(2, snapshot).contains("Host ab runs with this heartbeat disk"));
+        assertTrue(config.trouble(2, snapshot, false).contains("Host ab runs with this heartbeat disk"));
         snapshot.strangers[3] = null;
-        assertNull(config.trouble(3, snapshot));
+        assertNull(config.trouble(3, snapshot, false));
         assertFalse(config.isUnsure(4));
     }
 
@@ -109,22 +120,22 @@ class OtherConfigTest {
     void shouldNotStartWhileVmsMayRunOnAHostThatItsListDoesNotHave() {
         snapshot.strangers[3] = "ab";
         snapshot.unarmedStrangers = 0b1000;
-        assertNull(config.trouble(0, snapshot));
-        assertNull(config.trouble(T2, snapshot), "it may live, and then it is told so");
-        assertTrue(config.trouble(T2 + 1, snapshot).contains("VMs may still run there"));
+        assertNull(config.trouble(0, snapshot, false));
+        assertNull(config.trouble(T2, snapshot, false), "it may live, and then it is told so");
+        assertTrue(config.trouble(T2 + 1, snapshot, false).contains("VMs may still run there"));
         snapshot.unarmedStrangers = 0;
-        assertNull(config.trouble(T2 + 2, snapshot));
+        assertNull(config.trouble(T2 + 2, snapshot, false));
     }
 
     @Test
     void shouldNoticeThatAnotherMachineWritesInItsPlace() {
         write(0, 0, 0);
         snapshot.section[0].incarnation = 5;
-        assertNull(config.trouble(0, snapshot));
+        assertNull(config.trouble(0, snapshot, false));
         write(0, 0, 0);
-        assertNull(config.trouble(1, snapshot), "a late write of a former life");
-        assertNull(config.trouble(2, snapshot));
+        assertNull(config.trouble(1, snapshot, false), "a late write of a former life");
+        assertNull(config.trouble(2, snapshot, false));
         write(0, 0, 0);
-        assertTrue(config.trouble(3, snapshot).startsWith("Another machine runs as"));
+        assertTrue(config.trouble(3, snapshot, false).startsWith("Another machine runs as"));
     }
 }

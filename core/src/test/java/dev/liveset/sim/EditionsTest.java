@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A pool changes while it runs (PROTOCOL.md §8): hosts come and go, timings, policy and disk change, while VMs run and faults happen. */
+/** A pool changes while it runs (EDITIONS.md): hosts come and go, timings, policy and disk change, while VMs run and faults happen. */
 @Tag("one-jdk")
 class EditionsTest {
     /** {@code -Dliveset.editions=20000} makes a campaign of it. */
@@ -170,6 +170,41 @@ class EditionsTest {
         assertNull(new Simulation(SimPools.fast(2), SimSettings.rough())
                 .withChanges()
                 .run(7305)
+                .violation());
+    }
+
+    @Test
+    void shouldResetNoHostWhenLateWritesHideItsManifestWhileAgentsSwitch() {
+        assertNull(new Simulation(SimPools.fast(4), SimSettings.rough())
+                .withChanges()
+                .run(9_107_902)
+                .violation());
+    }
+
+    /** By a majority, the last member waits in a round for hosts that start, and those for its switch. */
+    @Test
+    void shouldTakeOnADecidedChangeInARoundThatDoesNotEnd() {
+        assertNull(new Simulation(SimPools.fast(3), SimSettings.rough())
+                .withChanges()
+                .run(9_110_983)
+                .violation());
+    }
+
+    /** Each finds the old section of the other one like its own configuration, and both show themselves at once. */
+    @Test
+    void shouldFormNoLivesetOfTwoHostsThatStartWithDifferentEditions() {
+        assertNull(new Simulation(SimPools.fast(2), SimSettings.rough())
+                .withChanges()
+                .run(9_115_665)
+                .violation());
+    }
+
+    /** A bit has rotted where a pool with a key has the signature. */
+    @Test
+    void shouldLetAToolRestoreAnInvalidPoolWhoseGlobalSectionHasRotted() {
+        assertNull(new Simulation(SimPools.fast(3), SimSettings.rough())
+                .withChanges()
+                .run(9_104_959)
                 .violation());
     }
 

@@ -31,6 +31,7 @@ public final class Checkers {
                 new RemovedIsDead(pool),
                 new RemovedStaysOut(pool),
                 new NoDisjointLivesets(pool),
+                new NeighbouringEditions(pool),
                 new ClaimBeforeStart(pool),
                 new AssignedAfterPromises(pool),
                 new AssignedUnclaimed(pool),
