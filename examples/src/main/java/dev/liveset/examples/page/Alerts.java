@@ -52,7 +52,7 @@ final class Alerts {
             Sight.State state = sight.state(host);
             if (state == Sight.State.SILENT) {
                 sentences.add(sight.name(host) + " fell silent, and the others settle whether it goes on.");
-            } else if (state == Sight.State.ABSENT && !sight.pool().host(host).isVacant()) {
+            } else if (state == Sight.State.ABSENT) {
                 String why = sight.whyHost().apply(host);
                 sentences.add(sight.name(host) + " is not in the liveset" + (why.isEmpty() ? "" : ": " + why) + ".");
             }

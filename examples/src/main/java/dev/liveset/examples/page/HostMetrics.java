@@ -66,7 +66,10 @@ final class HostMetrics {
     }
 
     private void pool(Sight sight) {
-        out.gauge("liveset_hosts", "Configured hosts of the pool.", sight.pool().hostCount());
+        out.gauge(
+                "liveset_hosts",
+                "Configured hosts of the pool.",
+                sight.pool().hostCount() - HostSet.size(sight.pool().vacantPlaces()));
         out.gauge(
                 "liveset_hosts_online",
                 "Hosts in the liveset of this host.",
@@ -117,7 +120,7 @@ final class HostMetrics {
     }
 
     private void age(Sight sight, int peer, int millis) {
-        if (peer != sight.status().host() && millis >= 0) {
+        if (peer != sight.status().host() && sight.state(peer) != Sight.State.VACANT && millis >= 0) {
             out.sample("", millis / 1e3, "peer", sight.name(peer));
         }
     }

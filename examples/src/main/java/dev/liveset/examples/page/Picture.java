@@ -46,7 +46,8 @@ final class Picture {
     /** What is left of a picture when the host knows nothing yet, or no more. */
     static String empty(PoolConfig pool, String sentence, List<News.Item> news) {
         String hosts = pool.hosts().stream()
-                .map(host -> "[" + JsonText.of(host.name()) + ",\"unknown\",-1,-1]")
+                .map(host ->
+                        "[" + JsonText.of(host.name()) + (host.isVacant() ? ",\"vacant\"" : ",\"unknown\"") + ",-1,-1]")
                 .collect(Collectors.joining(",", "[", "]"));
         return "{\"pool\":" + JsonText.of(pool.name())
                 + ",\"by\":null,\"master\":null,\"ha\":null,\"tolerate\":0,\"tolerates\":-1,\"timeouts\":[0,0],\"hosts\":"

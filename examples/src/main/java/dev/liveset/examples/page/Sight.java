@@ -34,10 +34,15 @@ record Sight(
         /** Not in the liveset, and heard. */
         STARTING,
         EXCLUDED,
-        ABSENT
+        ABSENT,
+        /** The place of a host that has left the pool for good. */
+        VACANT
     }
 
     State state(int host) {
+        if (pool.host(host).isVacant()) {
+            return State.VACANT;
+        }
         boolean member = HostSet.contains(status.liveset(), host);
         if (member && host == status.host()) {
             return status.online() ? State.ONLINE : State.STARTING;

@@ -41,10 +41,18 @@ function laneCell(row, fresh) {
 }
 
 const hostRows = [];
+let hostNames = "";
 function drawHosts() {
+  const names = JSON.stringify(pool.hosts.map(host => host[0]));
+  if (names !== hostNames) { // hosts have come or gone
+    hostNames = names;
+    hostRows.length = 0;
+    document.querySelector("#hosts tbody").replaceChildren();
+  }
   const counts = pool.hosts.map(() => 0);
   for (const vm of pool.vms) if (vm[3] >= 0 && vm[4] !== "down") counts[vm[3]]++;
   pool.hosts.forEach(([name, state, heard, seen], index) => {
+    if (state === "vacant") return;
     if (!hostRows[index]) {
       const row = make(document.querySelector("#hosts tbody"), "tr"), head = make(row, "th", name);
       head.scope = "row";
@@ -126,7 +134,7 @@ function drawState() {
   text($("pool"), pool.pool);
   document.title = (pool.alerts.length ? `(${pool.alerts.length}) ` : "") + pool.pool;
   text($("state"), pool.ha === null ? "Nothing is known of the pool now."
-    : `${online} of ${many(pool.hosts.length, "host")} online. Master: ${pool.master || "none"}. HA is ${pool.ha ? "on" : "off"}.${takes}${elsewhere}`);
+    : `${online} of ${many(pool.hosts.filter(host => host[1] !== "vacant").length, "host")} online. Master: ${pool.master || "none"}. HA is ${pool.ha ? "on" : "off"}.${takes}${elsewhere}`);
   text($("ha"), pool.ha ? "Turn HA off" : "Turn HA on");
   if (document.activeElement !== $("tolerate")) $("tolerate").value = pool.tolerate;
 }

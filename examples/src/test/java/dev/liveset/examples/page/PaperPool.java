@@ -1,5 +1,6 @@
 package dev.liveset.examples.page;
 
+import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.Phase;
@@ -22,7 +23,7 @@ import java.util.stream.IntStream;
 
 /** A pool on paper, told by its master h1: what a page shows of it can be changed at will. */
 final class PaperPool implements PagePool {
-    final PoolConfig config;
+    volatile PoolConfig config;
     final List<News.Item> news = new ArrayList<>();
     private final long all;
     private volatile long liveset;
@@ -47,6 +48,14 @@ final class PaperPool implements PagePool {
     /** The hosts of the liveset from now on. */
     void live(long hosts) {
         liveset = hosts;
+    }
+
+    /** The host leaves the pool for good. */
+    void remove(int host) {
+        List<HostConfig> hosts = new ArrayList<>(config.hosts());
+        hosts.set(host, hosts.get(host).vacated());
+        liveset = HostSet.without(liveset, host);
+        config = config.withHosts(hosts);
     }
 
     void vms(List<VmRecord> records) {

@@ -86,6 +86,18 @@ class PoolInBrowserTest {
     }
 
     @Test
+    void shouldForgetAHostThatIsRemovedWhileThePageIsOpen() throws Exception {
+        PaperPool pool = new PaperPool(3, 1);
+        try (PageServer server = serve(pool)) {
+            show(server);
+            pool.remove(1);
+            browser.await(STATE, STATE + ".startsWith('2 of 2 hosts online')");
+            assertTrue(row("hosts", 1).startsWith("h3 ●online"), row("hosts", 1));
+            assertEquals("Nothing.", browser.read(ALERTS));
+        }
+    }
+
+    @Test
     void shouldChangeThePoolByKeyboardOnceTheTokenIsGiven() throws Exception {
         PaperPool pool = new PaperPool(3, 3);
         try (PageServer server = serve(pool)) {
