@@ -94,7 +94,7 @@ public final class VmList {
             String line = lines.get(i).strip();
             if (!line.isEmpty() && !line.startsWith("#")) {
                 try {
-                    entries.add(read(line, pool));
+                    entries.add(readLine(line, pool));
                 } catch (LivesetException e) {
                     throw new LivesetException(
                             e.code(), "Line " + (i + 1) + " of the list of VMs: " + e.getMessage(), e);
@@ -104,7 +104,8 @@ public final class VmList {
         return entries;
     }
 
-    private static Entry read(String line, PoolConfig pool) {
+    /** Reads the line of one VM; throws {@link LivesetException} that names the mistake. */
+    public static Entry readLine(String line, PoolConfig pool) {
         int nameAt = line.indexOf(" name=");
         if (nameAt < 0) {
             throw invalid("It has no 'name=' at its end; write the VM's name there.");

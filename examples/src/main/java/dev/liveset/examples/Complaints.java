@@ -2,8 +2,11 @@ package dev.liveset.examples;
 
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
+import dev.liveset.examples.control.Reply;
+import dev.liveset.examples.control.RunningHost;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -17,10 +20,22 @@ final class Complaints implements IParameterExceptionHandler, IExecutionExceptio
     public int handleParseException(ParameterException mistake, String[] arguments) {
         PrintWriter err = mistake.getCommandLine().getErr();
         mistake.getMessage().lines().map(PlainText::of).forEach(err::println);
+        tellProgram(
+                mistake.getCommandLine(),
+                List.of(arguments),
+                new Reply(CommandLine.ExitCode.USAGE, mistake.getMessage()));
         if (!UnmatchedArgumentException.printSuggestions(mistake, err)) {
             err.println("Try '" + mistake.getCommandLine().getCommandSpec().qualifiedName(" ") + " --help'.");
         }
         return CommandLine.ExitCode.USAGE;
+    }
+
+    /** A program that asks a running host reads an answer on standard output, whatever has gone wrong. */
+    private static void tellProgram(CommandLine command, List<String> arguments, Reply reply) {
+        if (arguments.contains("--json") && RunningHost.isAskedBy(command.getCommandSpec())) {
+            command.getOut().println(reply.inJson().text());
+            command.getOut().flush();
+        }
     }
 
     @Override
@@ -32,6 +47,7 @@ final class Complaints implements IParameterExceptionHandler, IExecutionExceptio
                     command.getErr().println(PlainText.of(more.getMessage()));
                 }
             }
+            tellProgram(command, parsed.originalArgs(), Reply.refused(trouble.getMessage()));
             return CommandLine.ExitCode.SOFTWARE;
         }
         if (trouble instanceof FileSystemException file) {

@@ -111,6 +111,7 @@ public record HostFile(PoolFile pool, Map<String, String> options) {
             List<String> mistakes,
             BiFunction<String, String, Optional<String>> complaints) {
         Map<String, String> options = new LinkedHashMap<>();
+        List<String> soundHosts = new ArrayList<>();
         List<String> known = new ArrayList<>(PoolFileReader.keys());
         known.addAll(OPTIONS);
         for (String key : settings.keys()) {
@@ -131,8 +132,15 @@ public record HostFile(PoolFile pool, Map<String, String> options) {
                                 "'" + key + "' is an unknown entry; " + NearestWord.hint(key, known) + ", or remove it")
                         .getMessage());
             } else {
-                alone(file, settings, key).ifPresent(mistakes::add);
+                alone(file, settings, key).ifPresentOrElse(mistakes::add, () -> {
+                    if (small.startsWith(PoolFileReader.HOST)) {
+                        soundHosts.add(key);
+                    }
+                });
             }
+        }
+        if (!mistakes.isEmpty()) {
+            together(file, settings.only(soundHosts::contains)).ifPresent(mistakes::add);
         }
         SettingsFile pool = settings.only(key -> !isOption(key));
         missing(pool).forEach(key -> mistakes.add(file + " has no entry '" + key + "'; add it."));
@@ -169,6 +177,20 @@ public record HostFile(PoolFile pool, Map<String, String> options) {
             // A relation between several times has no line, and is looked at in the whole file.
             boolean hasLine = e.getMessage().startsWith(file + ", line " + settings.line(key) + ":");
             return hasLine ? Optional.of(e.getMessage()) : Optional.empty();
+        }
+    }
+
+    /** Checks hosts that are valid one by one against each other: two may have the same id or address. */
+    private static Optional<String> together(Path file, SettingsFile hosts) {
+        SettingsFile all = hosts.or("timings", "balanced");
+        for (Map.Entry<String, String> sound : SOUND.entrySet()) {
+            all = all.or(sound.getKey(), sound.getValue());
+        }
+        try {
+            PoolFile unused = new PoolFileReader(all).read(file);
+            return Optional.empty();
+        } catch (LivesetException e) {
+            return Optional.of(e.getMessage()).filter(sentence -> sentence.startsWith(file + ", line "));
         }
     }
 

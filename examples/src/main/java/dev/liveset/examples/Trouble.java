@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * Something that is wrong with the pool, for a person who may have been woken up by it.
  *
- * @param about what it is about, the same as long as it lasts
+ * @param about its kind in one word, then the name of its host or VM if it has one; the same as long as it lasts
  * @param code the name that XenServer has for it; empty when it has none
  * @param sinceMillis since when, by the wall clock; 0 when that is not known
  * @param what a sentence that says what is wrong
@@ -61,7 +61,7 @@ public record Trouble(String about, String code, long sinceMillis, String what, 
     /** The watchdog of a host is not armed. */
     public static Trouble ofWatchdog(String host, long sinceMillis) {
         return new Trouble(
-                "watchdog of " + host,
+                "watchdog " + host,
                 "",
                 sinceMillis,
                 "Host " + host + " has no armed watchdog: its VMs are not restarted elsewhere when it dies.",
@@ -71,6 +71,16 @@ public record Trouble(String about, String code, long sinceMillis, String what, 
     /** So many host failures, in words. */
     public static String failures(int count) {
         return count == 1 ? "1 host failure" : count + " host failures";
+    }
+
+    /** The same for troubles that differ only in their host or VM. */
+    public String kind() {
+        return about.split(" ", 2)[0];
+    }
+
+    /** The name of the host or VM that it is about; for any other trouble, its kind. */
+    public String subject() {
+        return about.substring(about.indexOf(' ') + 1);
     }
 
     /** What is wrong and what to do, as one text. */

@@ -86,6 +86,14 @@ class HostFileTest {
     }
 
     @Test
+    void shouldNameTwoHostsWithOneIdBesideOtherMistakes() throws Exception {
+        List<String> complaints = complaints(
+                HostFile.EXAMPLE.replace("00000000000b", "00000000000a").replace("balanced", "balancd"));
+        assertEquals(2, complaints.size(), complaints::toString);
+        assertTrue(complaints.get(1).contains("is configured twice"), complaints::toString);
+    }
+
+    @Test
     void shouldLetNoRepeatedEntryHideAnotherMistake() throws Exception {
         List<String> complaints = complaints(HostFile.EXAMPLE + "vms = 5\nretry = maybe\n");
         assertEquals(2, complaints.size(), complaints::toString);

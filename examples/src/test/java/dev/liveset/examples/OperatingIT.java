@@ -29,8 +29,15 @@ class OperatingIT {
     private static final String HEADING = "## Three hosts on one machine";
 
     /** These need a fourth machine, or restart all agents for minutes; see {@link PoolChangesIT}. */
-    private static final Pattern CHANGES_THE_POOL =
-            Pattern.compile("(pool-eject|liveset (host (add|remove|replace)|ha (timings|policy|disk))) .*");
+    private static final Pattern CHANGES_THE_POOL = Pattern.compile(
+            "(pool-join|pool-eject|liveset (host (add|remove|replace)|ha (timings|policy|disk)))( .*)?");
+
+    /** Stands in for ssh: all hosts are on this machine, and differ in their state directories. */
+    private static final String SSH = """
+            #!/bin/sh
+            [ -d "$1" ] || exit 255
+            exec sh -c "$2 --state-dir $1"
+            """;
 
     @TempDir
     Path directory;
@@ -52,6 +59,7 @@ class OperatingIT {
         }
         assertEquals(2, blocks.size(), blocks::toString);
         shell = new TypedPool(directory, List.of("bash", "-c"));
+        shell.program("ssh", SSH);
     }
 
     @AfterEach
@@ -85,10 +93,12 @@ class OperatingIT {
 
         Answer refused = shell.type("cd pool && liveset host off --state-dir " + host);
         assertEquals(1, refused.code(), refused::text);
-        assertTrue(refused.text().contains("VMs run here: web"), refused::text);
-        shell.done("cd pool && liveset host off --evacuate --state-dir " + host);
+        assertTrue(refused.text().contains("VMs run on " + host + ": web"), refused::text);
+        shell.done("cd pool && liveset host maintenance " + host + " --reach 'ssh {host}' --state-dir " + other);
         await("liveset vm list --state-dir " + other, text -> text.matches("(?s).*web +runs +" + other + ".*"));
-        shell.done("cd pool && liveset host on --state-dir " + host);
+        Answer back = shell.type(
+                "cd pool && liveset host-enable host=" + host + " --json --reach 'ssh {host}' --state-dir " + other);
+        assertTrue(back.text().startsWith("{\"status\":\"DONE\",\"sentence\":\"Host " + host + " joins"), back::text);
         await("liveset status --state-dir " + host, text -> text.contains("2 of 3 hosts are in"));
         String told = shell.type("cd pool && liveset why " + host + " --state-dir " + other)
                 .text();
@@ -99,6 +109,13 @@ class OperatingIT {
         refused("vm add web 128 MiB", "has a VM web with other settings");
         refused("why wbe", "no host or VM 'wbe'");
         refused("pool on", "No VM waits to be started from this host");
+        refused("pool on --reach 'ssh {host}'", "No VM waits to be started. ");
+        refused("host maintenance beta", "This is host alpha. Type it on beta, or say by --reach");
+        refused("host maintenance beta --reach 'ssh far-{host}'", "'ssh far-beta' did not get to beta");
+        refused("host off beta --reach 'ssh gamma'", "This is host gamma. Type it on beta");
+        refused("host off bet --reach 'ssh {host}'", "There is no host 'bet'");
+        refused("host add delta 127.0.0.2:21694 --json", "{\"status\":\"REFUSED\",\"sentence\":");
+        refused("host restart beta --json", "{\"status\":\"REFUSED\",\"sentence\":\"This is host alpha.");
         refused("host restart", "is not the process of the systemd unit");
         refused("host add delta 127.0.0.2:21694", "an address of host beta");
         shell.done(
@@ -128,7 +145,7 @@ class OperatingIT {
         order(pool, "alpha", "vm stop idle");
         await("liveset vm list --state-dir alpha", text -> text.matches("(?s).*web +off.*idle +off.*mail +off.*"));
         await("liveset status --state-dir alpha", text -> text.contains("2 VMs were shut down from this host"));
-        order(pool, "alpha", "pool on");
+        shell.done("cd pool && liveset pool on --reach 'ssh {host}' --state-dir gamma");
         await(
                 "liveset vm list --state-dir alpha",
                 text -> text.matches("(?s).*web +runs +beta.*idle +off.*mail +runs +gamma.*"));
@@ -164,7 +181,9 @@ class OperatingIT {
             if (cells.size() < 6 || cells.get(1).isBlank()) {
                 continue;
             }
-            String where = (cells.get(4) + cells.get(1)).matches(".*(on beta:|work on a machine).*") ? "beta" : "alpha";
+            String where = (cells.get(4) + cells.get(1)).matches(".*(host (maintenance|on) beta|work on a machine).*")
+                    ? "beta"
+                    : "alpha";
             for (String words : spans(cells.get(2))) {
                 if (XeCommand.knows(words.split(" ", -1)[0])
                         && !CHANGES_THE_POOL.matcher(words).matches()) {

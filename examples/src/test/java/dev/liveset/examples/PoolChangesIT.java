@@ -34,6 +34,11 @@ class PoolChangesIT {
             host.beta    = 00000000-0000-4000-8000-00000000000b 127.0.0.2:21794
             """;
 
+    /** Each configuration has a page of its own, on another free port. */
+    private static final String METRICS_OF_BETA =
+            "port=$(grep -o 'localhost:[0-9]*' beta.log | tail -n 1 | cut -d: -f2);"
+                    + " exec 3<>/dev/tcp/127.0.0.1/$port; printf 'GET /metrics HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' >&3; cat <&3";
+
     @TempDir
     Path directory;
 
@@ -51,7 +56,7 @@ class PoolChangesIT {
         pool.done("(umask 077; echo " + "5e".repeat(32) + " > key); (cat pool.conf; echo key-file = key) > keyed.conf");
         pool.done("liveset format --pool keyed.conf");
         start("alpha", "--vm-program /bin/true --run-dir run");
-        start("beta", "");
+        start("beta", "--page 0");
         pool.await("liveset status --state-dir alpha", text -> text.contains("2 of 2 hosts are in"));
         order("ha on");
         order("vm add web 64 MiB");
@@ -77,6 +82,12 @@ class PoolChangesIT {
                 text -> text.contains("3 of 3 hosts are in") && !text.contains("under way"));
         pool.await("liveset vm list --state-dir gamma", text -> text.matches("(?s).*web +runs +beta.*mail +off.*"));
         assertEquals(1, pool.instances().size());
+
+        order("host add delta 127.0.0.4:21794");
+        order("host remove delta");
+        pool.await("liveset status --state-dir alpha", text -> text.contains("3 of 3 hosts are in"));
+        pool.await(METRICS_OF_BETA, text -> text.contains("liveset_hosts{pool=\"Changes\",host=\"beta\"} 3"));
+        order("upgrade --restart --anyway --reach 'sh -c' --restart-by true");
     }
 
     private void startACopyOfBeta() throws Exception {

@@ -1,15 +1,16 @@
 package dev.liveset.examples.control;
 
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Empties this machine's host for work on it. */
+/** Empties a host for work on its machine. */
 @Command(
         name = "maintenance",
         description = {
-            "Moves the VMs of this machine to other hosts and takes it out of the pool, until 'liveset host on'.",
+            "Moves the VMs of a host to others and takes it out of the pool, until 'liveset host on'.",
             "That is refused where the pool could then take fewer host failures than it is to take."
         },
         mixinStandardHelpOptions = true)
@@ -17,11 +18,14 @@ public final class HostMaintenanceCommand implements Callable<Integer> {
     @Mixin
     private RunningHost host;
 
-    @Parameters(arity = "0..1", paramLabel = "HOST", description = "Refuse unless this machine is that host.")
+    @Mixin
+    private Reach reach;
+
+    @Parameters(arity = "0..1", paramLabel = "HOST", description = "Which host; that of this machine by default.")
     private String name;
 
     @Override
-    public Integer call() {
-        return name == null ? host.ask("host", "off", "evacuate") : host.ask("host", "off", "evacuate", "host=" + name);
+    public Integer call() throws IOException, InterruptedException {
+        return reach.order(host, name, () -> host.askAs(name, "host", "off", "evacuate"), "host", "maintenance", name);
     }
 }

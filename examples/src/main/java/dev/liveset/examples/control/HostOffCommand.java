@@ -1,15 +1,17 @@
 package dev.liveset.examples.control;
 
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** Takes this machine's host out of the pool. */
+/** Takes a host out of the pool. */
 @Command(
         name = "off",
         description = {
-            "Takes the host of this machine out of the pool, so that the machine may be switched off. It stays out, also"
+            "Takes a host out of the pool, so that its machine may be switched off. It stays out, also"
                     + " after a reboot, until 'liveset host on'.",
             "That is refused while VMs of the pool run there, unless they are to go first."
         },
@@ -17,6 +19,12 @@ import picocli.CommandLine.Option;
 public final class HostOffCommand implements Callable<Integer> {
     @Mixin
     private RunningHost host;
+
+    @Mixin
+    private Reach reach;
+
+    @Parameters(arity = "0..1", paramLabel = "HOST", description = "Which host; that of this machine by default.")
+    private String name;
 
     @Option(
             names = "--evacuate",
@@ -30,9 +38,14 @@ public final class HostOffCommand implements Callable<Integer> {
     private boolean forReboot;
 
     @Override
-    public Integer call() {
-        return forReboot
-                ? host.ask("host", "off", "reboot")
-                : evacuate ? host.ask("host", "off", "evacuate") : host.ask("host", "off");
+    public Integer call() throws IOException, InterruptedException {
+        if (forReboot) {
+            return reach.order(
+                    host, name, () -> host.askAs(name, "host", "off", "reboot"), "host", "off", "--for-reboot", name);
+        }
+        return evacuate
+                ? reach.order(
+                        host, name, () -> host.askAs(name, "host", "off", "evacuate"), "host", "maintenance", name)
+                : reach.order(host, name, () -> host.askAs(name, "host", "off"), "host", "off", name);
     }
 }

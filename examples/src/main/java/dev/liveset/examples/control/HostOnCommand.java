@@ -1,20 +1,28 @@
 package dev.liveset.examples.control;
 
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
-/** Brings this machine's host back into the pool. */
+/** Brings a host back into the pool. */
 @Command(
         name = "on",
-        description = "Brings the host of this machine back into the pool, after 'liveset host off'.",
+        description = "Brings a host back into the pool, after 'liveset host off'.",
         mixinStandardHelpOptions = true)
 public final class HostOnCommand implements Callable<Integer> {
     @Mixin
     private RunningHost host;
 
+    @Mixin
+    private Reach reach;
+
+    @Parameters(arity = "0..1", paramLabel = "HOST", description = "Which host; that of this machine by default.")
+    private String name;
+
     @Override
-    public Integer call() {
-        return host.ask("host", "on");
+    public Integer call() throws IOException, InterruptedException {
+        return reach.order(host, name, () -> host.askAs(name, "host", "on"), "host", "on", name);
     }
 }

@@ -2,19 +2,19 @@ package dev.liveset.examples.control;
 
 import dev.liveset.LivesetException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** Restarts the agent of this machine's host under its VMs. */
+/** Restarts the agent of a host under its VMs. */
 @Command(
         name = "restart",
         description = {
-            "Restarts the agent of this machine's host, for example with a new version. Its VMs run on, and the pool takes no"
+            "Restarts the agent of a host, for example with a new version. Its VMs run on, and the pool takes no"
                     + " notice.",
             "Returns when the new agent is in the pool."
         },
@@ -28,6 +28,12 @@ public final class HostRestartCommand implements Callable<Integer> {
     @Mixin
     private RunningHost host;
 
+    @Mixin
+    private Reach reach;
+
+    @Parameters(arity = "0..1", paramLabel = "HOST", description = "Which host; that of this machine by default.")
+    private String name;
+
     @Option(
             names = "--by",
             paramLabel = "COMMAND",
@@ -37,6 +43,13 @@ public final class HostRestartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        return reach.order(host, name, this::restartHere, "host", "restart", name, "--by", by);
+    }
+
+    private int restartHere() throws IOException, InterruptedException {
+        if (name != null) {
+            host.answer("host", "here", "host=" + name);
+        }
         long former = host.processId();
         if (by.equals(BY_SYSTEMD) && !new SystemdUnit(UNIT).isProcess(former)) {
             // Otherwise a host that somebody only tries out would restart the real one of this machine.
@@ -57,22 +70,15 @@ public final class HostRestartCommand implements Callable<Integer> {
                 lastSeen = now;
             }
             if (process > 0 && process != former && host.isIn()) {
-                PrintWriter out = host.out();
-                out.println(String.format(
-                        Locale.ROOT,
-                        "A new process goes on as this host; its VMs ran on. For %.1f s there was none.",
-                        gap / 1e9));
-                out.flush();
-                return 0;
+                return host.say(String.format(
+                        Locale.ROOT, "A new process is this host now. For %.1f s there was none.", gap / 1e9));
             }
             if (!command.isAlive() && command.exitValue() != 0) {
-                System.err.println("'" + by + "' ended with " + command.exitValue() + ".");
-                return 1;
+                return host.refuse("'" + by + "' ended with " + command.exitValue() + ".");
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
-        System.err.println("The new process is not in the pool yet. See 'liveset status' and 'journalctl -u liveset'.");
-        return 1;
+        return host.refuse("The new process is not in the pool yet. See 'liveset status' and 'journalctl -u liveset'.");
     }
 
     /** 0 while none answers. */

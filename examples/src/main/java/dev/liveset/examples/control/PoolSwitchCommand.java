@@ -1,6 +1,8 @@
 package dev.liveset.examples.control;
 
-import java.util.Locale;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -12,11 +14,14 @@ import picocli.CommandLine.Parameters;
         description = {
             "Shuts down all VMs before the machines are switched off, or starts them again.",
             "  liveset pool off    shut them down, the last start group first",
-            "  liveset pool on     start what ran before; on the same host",
-            "That host also starts them by itself when it next joins the pool."
+            "  liveset pool on     start what ran before",
+            "The host on which they were shut down also starts them by itself when it next joins the pool."
         },
         mixinStandardHelpOptions = true)
 public final class PoolSwitchCommand implements Callable<Integer> {
+    /** The exit code for another host that asks, when no VM waits here. */
+    private static final int NONE_WAITS = 3;
+
     enum Position {
         ON,
         OFF
@@ -25,11 +30,42 @@ public final class PoolSwitchCommand implements Callable<Integer> {
     @Mixin
     private RunningHost host;
 
+    @Mixin
+    private Reach reach;
+
     @Parameters(paramLabel = "off|on", description = "What to do.")
     private Position position;
 
     @Override
-    public Integer call() {
-        return host.ask("pool", position.name().toLowerCase(Locale.ROOT));
+    public Integer call() throws IOException, InterruptedException {
+        if (position == Position.OFF) {
+            return host.ask("pool", "off");
+        }
+        boolean waitsHere = !host.reply("pool", "waiting").equals(Reply.done("0"));
+        if (!waitsHere && Reach.wasPassedOn()) {
+            return NONE_WAITS;
+        }
+        return waitsHere || !reach.leadsOn(host) ? host.ask("pool", "on") : askTheOthers();
+    }
+
+    /** Only the host that shut the VMs down knows which ran. */
+    private int askTheOthers() throws IOException, InterruptedException {
+        List<String> others =
+                new ArrayList<>(host.answer("host", "names").lines().toList());
+        others.remove(host.answer("host", "name"));
+        List<String> failed = new ArrayList<>();
+        for (String name : others) {
+            Reply reply = reach.type(name, host.withOptions(List.of("pool", "on")));
+            if (reply.code() == 0) {
+                return host.print(reply);
+            } else if (reply.code() != NONE_WAITS) {
+                failed.add(name);
+            }
+        }
+        return host.refuse(
+                failed.isEmpty()
+                        ? "No VM waits to be started. 'liveset vm start' starts one that was shut down by itself."
+                        : "The host on which 'liveset pool off' was typed knows what ran. It may be "
+                                + String.join(" or ", failed) + ": type 'liveset pool on' there.");
     }
 }

@@ -1,5 +1,9 @@
 package dev.liveset.examples.control;
 
+import dev.liveset.examples.JsonText;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
 /**
  * What a running host answers.
  *
@@ -13,5 +17,16 @@ public record Reply(int code, String text) {
 
     public static Reply refused(String text) {
         return new Reply(1, text);
+    }
+
+    /** A reply in words, as programs get the answer to every order. */
+    public Reply inJson() {
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("status", code == 0 ? "DONE" : "REFUSED");
+        all.put("sentence", text);
+        if (code == 2) {
+            all.put("error", text);
+        }
+        return new Reply(code, JsonText.of(all));
     }
 }

@@ -39,6 +39,19 @@ public final class RunningHost {
     @Option(names = "--json", description = "Answer in JSON, for programs.")
     private boolean json;
 
+    private boolean exact;
+
+    /** The answer is to be read in again, so its lines stay whole on a terminal too. */
+    RunningHost exactly() {
+        exact = true;
+        return this;
+    }
+
+    /** Whether the command has these options. */
+    public static boolean isAskedBy(CommandSpec command) {
+        return command.mixins().values().stream().anyMatch(mixin -> mixin.userObject() instanceof RunningHost);
+    }
+
     /** Passes these words to the host, prints what it says, and returns the exit code. */
     int ask(String... words) {
         return ask(List.of(words));
@@ -65,12 +78,50 @@ public final class RunningHost {
         });
         Reply reply = ControlClient.ask(directory(), request);
         answered.complete(null);
+        return print(reply);
+    }
+
+    /** Says what the command itself has done, and returns the exit code. */
+    int say(String sentence) {
+        return print(json ? Reply.done(sentence).inJson() : Reply.done(sentence));
+    }
+
+    /** Says why the command itself has not done something, and returns the exit code. */
+    int refuse(String sentence) {
+        return print(json ? Reply.refused(sentence).inJson() : Reply.refused(sentence));
+    }
+
+    /** Returns its exit code. */
+    int print(Reply reply) {
         var out = reply.code() == 0 || json
                 ? command.commandLine().getOut()
                 : command.commandLine().getErr();
-        out.println(reply.text());
+        out.println(json || exact || !Folding.isForTerminal() ? reply.text() : Folding.of(reply.text()));
         out.flush();
         return reply.code();
+    }
+
+    /** An order that only the host of this name may carry out; null for whichever is asked. */
+    int askAs(String name, String... words) {
+        List<String> all = new ArrayList<>(List.of(words));
+        if (name != null) {
+            all.add("host=" + name);
+        }
+        return ask(all);
+    }
+
+    /** These words, and the options that say how to answer. */
+    List<String> withOptions(List<String> typed) {
+        List<String> words = new ArrayList<>(typed);
+        if (json) {
+            words.add("--json");
+        }
+        return words;
+    }
+
+    /** Whether it is the host that this machine was set up with. */
+    boolean isOfThisMachine() {
+        return config.equals(CONFIG) && stateDirectory == null;
     }
 
     /** What the host says to these words, for another command. */
@@ -96,8 +147,9 @@ public final class RunningHost {
         return reply("status").code() == 0;
     }
 
-    PrintWriter out() {
-        return command.commandLine().getOut();
+    /** Where a command tells how far it is. A program reads only its answer on standard output. */
+    PrintWriter progress() {
+        return json ? command.commandLine().getErr() : command.commandLine().getOut();
     }
 
     Path config() {

@@ -3,10 +3,8 @@ package dev.liveset.examples.control;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -28,7 +26,6 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true)
 public final class UpgradeCommand implements Callable<Integer> {
-    private static final String HOST = "{host}";
     private static final String NOTE = "upgrade";
     private static final long LOOK_MILLIS = 500;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -39,13 +36,8 @@ public final class UpgradeCommand implements Callable<Integer> {
     @Option(names = "--restart", description = "Install nothing; only restart the agents.")
     private boolean restart;
 
-    @Option(
-            names = "--reach",
-            paramLabel = "COMMAND",
-            defaultValue = "ssh root@" + HOST,
-            description = "Runs a command on another host, which follows as the last argument; '${DEFAULT-VALUE}' by"
-                    + " default.")
-    private String reach;
+    @Mixin
+    private Reach reach;
 
     @Option(
             names = "--restart-by",
@@ -62,7 +54,7 @@ public final class UpgradeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException, URISyntaxException {
-        out = host.out();
+        out = host.progress();
         Path jar = restart ? null : jar();
         Path note = host.directory().resolve(NOTE);
         List<String> done = done(note, what(jar));
@@ -78,21 +70,18 @@ public final class UpgradeCommand implements Callable<Integer> {
             }
             String trouble = awaitReady(name);
             if (trouble != null) {
-                System.err.println("Stopped before " + name + ":\n" + trouble
-                        + "\nThe hosts before it are done. Type the same again to go on.");
-                return 1;
+                return host.refuse("Stopped before " + name + ":\n" + trouble + "\nType the same again to go on with "
+                        + name + ".");
             }
             say(name + " ...");
             if (run(name, name.equals(here), jar) != 0) {
-                System.err.println(
+                return host.refuse(
                         "Stopped at " + name + ". See 'liveset status' there. Type the same again to go on.");
-                return 1;
             }
             Files.writeString(note, name + "\n", StandardOpenOption.APPEND);
         }
         Files.delete(note);
-        say("All hosts are done. No VM was stopped.");
-        return 0;
+        return host.say("All hosts are done. No VM was stopped.");
     }
 
     private void say(String line) {
@@ -130,6 +119,7 @@ public final class UpgradeCommand implements Callable<Integer> {
     /** Returns null when the host may be restarted, else the reason that did not go away. */
     private String awaitReady(String name) throws InterruptedException {
         long begun = System.nanoTime();
+        boolean isTold = false;
         while (true) {
             String trouble;
             try {
@@ -141,32 +131,23 @@ public final class UpgradeCommand implements Callable<Integer> {
             if (trouble == null || System.nanoTime() - begun > PATIENCE_NANOS) {
                 return trouble;
             }
+            if (!isTold) {
+                isTold = true;
+                say("Waiting up to a minute before " + name + ": "
+                        + trouble.lines().findFirst().orElse(""));
+            }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
     }
 
     private int run(String name, boolean here, Path jar) throws IOException, InterruptedException {
-        String script = restartBy.replace(HOST, name);
+        String script = restartBy.replace(Reach.HOST, name);
         if (jar != null) {
             script = "set -e; new=$(mktemp); cat >$new; java -jar $new install; rm $new; systemctl daemon-reload; "
                     + script;
         }
-        List<String> command = new ArrayList<>(
-                here
-                        ? List.of("/bin/sh", "-c")
-                        : List.of(reach.replace(HOST, name).split(" ", -1)));
-        command.add(script);
-        Process process = new ProcessBuilder(command)
-                .redirectInput((jar == null ? Path.of("/dev/null") : jar).toFile())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        try (InputStream said = process.getInputStream()) {
-            for (String line : new String(said.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .toList()) {
-                say("  " + line);
-            }
-        }
-        return process.waitFor();
+        Reply reply = Reach.run(here ? List.of("/bin/sh", "-c") : reach.shellOn(name), script, jar);
+        reply.text().lines().forEach(line -> say("  " + line));
+        return reply.code();
     }
 }

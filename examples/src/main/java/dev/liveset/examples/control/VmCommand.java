@@ -121,7 +121,7 @@ public final class VmCommand implements Runnable {
             description = "Prints all VMs as the pool knows them, to keep: liveset vm export > vms.txt",
             mixinStandardHelpOptions = true)
     int export(@Mixin RunningHost host) {
-        return host.ask("vm", "export");
+        return host.exactly().ask("vm", "export");
     }
 
     @Command(
@@ -139,19 +139,22 @@ public final class VmCommand implements Runnable {
             if (!line.isEmpty() && !line.startsWith("#")) {
                 Reply checked = host.reply("vm", "check", line);
                 if (checked.code() != 0) {
-                    String why = checked.text().replaceFirst("^Line 1 of the list of VMs: ", "");
+
                     throw new LivesetException(
                             LivesetException.Code.INVALID_CONFIG,
-                            "No VM was imported. " + file + ", line " + (i + 1) + ": " + why);
+                            "No VM was imported. " + file + ", line " + (i + 1) + ": " + checked.text());
                 }
                 requests.add(line);
             }
         }
-        int worst = 0;
-        for (String line : requests) {
-            worst = Math.max(worst, host.ask("vm", "import", line));
+        for (int done = 0; done < requests.size(); done++) {
+            Reply reply = host.reply("vm", "import", requests.get(done));
+            if (reply.code() != 0) {
+                return host.refuse(reply.text() + "\n" + done + " of " + requests.size()
+                        + " VMs were imported. Type the same again when that is mended.");
+            }
         }
-        return worst;
+        return host.say("The pool knows the " + requests.size() + " VMs of the list. Those that were to run start.");
     }
 
     private static List<String> words(String verb, String name, List<String> more) {

@@ -3,6 +3,7 @@ package dev.liveset.examples.control;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Why something happened to a host or a VM. */
@@ -17,8 +18,11 @@ public final class WhyCommand implements Callable<Integer> {
     @Parameters(paramLabel = "HOST|VM", description = "Its name.")
     private String name;
 
+    @Option(names = "--all", description = "Tell everything that is known, not only the newest.")
+    private boolean all;
+
     @Override
     public Integer call() {
-        return host.ask("why", name);
+        return host.ask(all ? "why-all" : "why", name);
     }
 }

@@ -1,5 +1,7 @@
 package dev.liveset.examples.control;
 
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -24,6 +26,9 @@ public final class XeCommand implements Callable<Integer> {
     @Mixin
     private RunningHost host;
 
+    @Mixin
+    private Reach reach;
+
     @Parameters(arity = "1..*", paramLabel = "COMMAND [KEY=VALUE]", description = "As for xe.")
     private List<String> words;
 
@@ -36,7 +41,10 @@ public final class XeCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
-        return host.ask(wait, XeWords.translate(words));
+    public Integer call() throws IOException, InterruptedException {
+        List<String> order = XeWords.translate(words);
+        List<String> typed = new ArrayList<>(List.of("xe"));
+        typed.addAll(words);
+        return reach.order(host, XeWords.hostOf(order), () -> host.ask(wait, order), typed.toArray(String[]::new));
     }
 }

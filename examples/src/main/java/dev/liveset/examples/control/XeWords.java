@@ -25,6 +25,7 @@ final class XeWords {
             "host-disable",
             "host-evacuate",
             "host-declare-dead",
+            "pool-join",
             "pool-eject",
             "vm-list",
             "vm-start",
@@ -67,6 +68,8 @@ final class XeWords {
             case "host-disable" -> hostWords("off", "", given, named);
             case "host-evacuate" -> hostWords("off", "evacuate", given, named);
             case "host-declare-dead" -> List.of("confirm-dead", name(given, named, "host", "uuid"));
+            case "pool-join" ->
+                throw invalid("A pool takes a host in; type on one of its hosts: liveset host add NAME ADDRESS:PORT");
             case "pool-eject" -> List.of("host", "remove", name(given, named, "host-uuid", "host"));
             case "vm-list" -> List.of("vm", "list");
             case "vm-start" -> {
@@ -84,6 +87,12 @@ final class XeWords {
                 throw invalid("'" + typed.get(0) + "' is no command of xe that means something here; "
                         + NearestWord.hint(typed.get(0), COMMANDS) + ".");
         };
+    }
+
+    /** The host that must carry out a translated order itself; null for any. */
+    static String hostOf(List<String> order) {
+        String last = order.get(order.size() - 1);
+        return order.get(0).equals("host") && last.startsWith("host=") ? last.substring("host=".length()) : null;
     }
 
     private static List<String> poolSet(Map<String, String> given) {

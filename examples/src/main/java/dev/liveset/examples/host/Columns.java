@@ -6,10 +6,19 @@ import java.util.List;
 
 /** A table of words for a terminal: each column as wide as its widest word. */
 final class Columns {
+    private static final int FEW = 5;
+
     private final List<String[]> rows = new ArrayList<>();
 
     Columns(String... heads) {
         rows.add(heads);
+    }
+
+    /** Names for a sentence: the first ones, and how many more there are. */
+    static String few(List<String> names) {
+        return names.size() <= FEW + 1
+                ? String.join(", ", names)
+                : String.join(", ", names.subList(0, FEW)) + " and " + (names.size() - FEW) + " more";
     }
 
     void add(String... cells) {

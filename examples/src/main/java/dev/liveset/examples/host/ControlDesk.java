@@ -43,6 +43,7 @@ final class ControlDesk {
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final PoolConfig pool;
+    private final int self;
     private final Supplier<LivesetHost> host;
     private final Supplier<String> whyNot;
     private final DiskLook disk;
@@ -58,6 +59,7 @@ final class ControlDesk {
      */
     ControlDesk(
             PoolConfig pool,
+            int self,
             Supplier<LivesetHost> host,
             Supplier<String> whyNot,
             DiskLook disk,
@@ -66,6 +68,7 @@ final class ControlDesk {
             OnOff wanted,
             StartAgain again) {
         this.pool = pool;
+        this.self = self;
         this.host = host;
         this.whyNot = whyNot;
         this.disk = disk;
@@ -76,36 +79,41 @@ final class ControlDesk {
         handingOver = new HandingOver(pool);
     }
 
-    static boolean endsTheAgent(List<String> request) {
-        return Collections.indexOfSubList(request, List.of("host", "off")) >= 0
-                || Collections.indexOfSubList(request, List.of("host", HandingOver.READY)) >= 0;
+    static boolean endsTheAgent(Request request) {
+        return List.of("host off", "host " + HandingOver.READY).contains(request.verb());
     }
 
     /** On a thread of the socket's, so it may wait for the pool. */
-    Reply answer(List<String> request) {
-        boolean json = request.get(0).equals("--json");
-        List<String> rest = json ? request.subList(1, request.size()) : request;
-        boolean wait = !rest.isEmpty() && rest.get(0).equals("--wait");
-        List<String> words = wait ? rest.subList(1, rest.size()) : rest;
-        if (words.isEmpty() || words.get(0).isBlank()) {
+    Reply answer(Request request) {
+        if (request.verb().isBlank()) {
             return new Reply(2, "Nothing was asked.");
         }
         try {
-            return answer(words, json, wait);
+            return carryOut(request);
         } catch (LivesetException e) {
-            return new Reply(2, json ? JsonText.of(Map.of("error", e.getMessage())) : PlainText.of(e.getMessage()));
+            return request.told(new Reply(2, request.json() ? e.getMessage() : PlainText.of(e.getMessage())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Reply.refused("The host ends.");
+            return request.told(Reply.refused("The host ends."));
         }
     }
 
-    private Reply answer(List<String> words, boolean json, boolean wait) throws InterruptedException {
-        String verb = words.get(0) + (words.size() > 1 && !words.get(0).equals("why") ? " " + words.get(1) : "");
-        if (verb.equals("host on")) {
+    private Reply carryOut(Request request) throws InterruptedException {
+        List<String> words = request.words();
+        String verb = request.verb();
+        boolean json = request.json();
+        if (words.get(0).equals("host")) {
             refuseOther(words);
+        }
+        if (verb.equals("host on")) {
             wanted.on();
-            return Reply.done("This host joins the pool again; 'liveset status' shows when it is in.");
+            return request.told(
+                    Reply.done("Host " + name() + " joins the pool again; 'liveset status' shows when it is in."));
+        } else if (verb.equals("host here")) {
+            return Reply.done(name());
+        } else if (verb.equals("host other")) {
+            int named = orders.host(words.get(words.size() - 1));
+            return Reply.done(named == self ? "" : pool.host(named).name());
         }
         LivesetHost current = host.get();
         if (verb.equals("host process")) {
@@ -115,7 +123,7 @@ final class ControlDesk {
         }
         PoolStatus status = current == null ? null : current.status();
         if (status == null || !status.online() || current.ended().isDone()) {
-            return notIn(words, json);
+            return notIn(request);
         }
         return switch (verb) {
             case "status" -> status(json);
@@ -123,31 +131,44 @@ final class ControlDesk {
                 Reply.done(json ? answers().vmsJson() : answers().vms().stripTrailing());
             case "host list" ->
                 Reply.done(json ? answers().hostsJson() : answers().hosts().stripTrailing());
-            case "ha timings", "ha policy", "ha disk" -> Reply.done(answers().settings());
-            case "ha max" -> Reply.done(max());
+            case "ha timings", "ha policy", "ha disk" ->
+                Reply.done(json ? answers().settingsJson() : answers().settings());
+            case "ha max" -> Reply.done(max(json));
             case "pool get" -> get(words);
-            case "pool off" -> new PoolSwitch(current, again).off(picture());
-            case "pool on" -> new PoolSwitch(current, again).on();
-            case "why" -> {
-                WhyStory story =
-                        new WhyStories(pool, current, this::picture).about(words.size() == 2 ? words.get(1) : "");
-                yield Reply.done(json ? story.json() : story.text(System.currentTimeMillis()));
+            case "pool off" -> request.told(new PoolSwitch(current, again).off(picture()));
+            case "pool waiting" -> Reply.done(Integer.toString(again.waiting()));
+            case "pool on" -> request.told(new PoolSwitch(current, again).on());
+            case "why", "why-all" -> {
+                WhyStory story = new WhyStories(pool, current, this::picture)
+                        .about(words.size() == 2 ? words.get(1) : "", json || verb.equals("why-all"));
+                yield Reply.done(json ? story.json() : story.text(System.currentTimeMillis(), verb.equals("why-all")));
             }
-            case "host off" -> off(words, current);
-            case "host name" -> Reply.done(pool.host(status.host()).name());
+            case "host off" -> request.told(off(words, current));
+            case "host name" -> Reply.done(name());
             case "host names" ->
                 Reply.done(String.join(
-                        "\n", pool.hosts().stream().map(HostConfig::name).toList()));
+                        "\n",
+                        pool.hosts().stream()
+                                .filter(one -> !one.isVacant())
+                                .map(HostConfig::name)
+                                .toList()));
             case "host may-restart" -> RollingCheck.of(picture(), orders.host(words.get(words.size() - 1)));
-            case "vm export" -> Reply.done(VmList.write(status.table(), pool).stripTrailing());
+            case "vm export" -> {
+                String list = VmList.write(status.table(), pool);
+                yield Reply.done(json ? JsonText.of(Map.of("list", list)) : list.stripTrailing());
+            }
             case "vm check" -> Reply.done(PlainText.of(entry(words).vm().name()));
-            case "vm import" -> take(words, current);
-            default -> order(words, current, json, wait);
+            case "vm import" -> request.told(take(words, current));
+            default -> order(words, current, json, request.waits());
         };
     }
 
+    private String name() {
+        return pool.host(self).name();
+    }
+
     /** What is said while this host is not in the pool. */
-    private Reply notIn(List<String> words, boolean json) {
+    private Reply notIn(Request request) {
         String reason = wanted.isOff()
                 ? wanted.lasts()
                         ? "It was taken out by 'liveset host off'; 'liveset host on' brings it back."
@@ -155,14 +176,14 @@ final class ControlDesk {
                 : whyNot.get().isEmpty()
                         ? "It is starting, and joins when it finds the others."
                         : "Its last attempt to join failed: " + whyNot.get() + " It tries again by itself.";
-        if (words.size() > 1 && words.get(0).equals("host") && words.get(1).equals("off")) {
-            wanted.off(!words.contains("reboot"));
+        if (request.verb().equals("host off")) {
+            wanted.off(!request.words().contains("reboot"));
             if (host.get() != null) {
                 var unused = host.get().leave(); // It may be about to join.
             }
-            return Reply.done("This host is not in the pool, and stays out.");
+            return request.told(Reply.done("Host " + name() + " is not in the pool, and stays out."));
         }
-        if (json) {
+        if (request.json()) {
             Map<String, Object> out = new LinkedHashMap<>();
             out.put("pool", pool.name());
             out.put("online", false);
@@ -206,7 +227,7 @@ final class ControlDesk {
                     0,
                     waiting + (waiting == 1 ? " VM was" : " VMs were")
                             + " shut down from this host, to start again later.",
-                    "'liveset pool on' here starts them now."));
+                    "'liveset pool on' starts them now."));
         }
         if (pool.edition().isUnderWay()) {
             troubles.add(new Trouble(
@@ -231,11 +252,18 @@ final class ControlDesk {
                 .join();
     }
 
-    private String max() {
-        int tolerates = picture().tolerates();
-        return tolerates < 0
-                ? "Not known now: the heartbeat disk does not answer, or VMs that are to run have no place."
-                : "The pool can take " + Trouble.failures(tolerates) + " now.";
+    private String max(boolean json) {
+        PoolPicture picture = picture();
+        int tolerates = picture.tolerates();
+        if (json) {
+            return JsonText.of(Collections.singletonMap("ha_plan_exists_for", tolerates < 0 ? null : tolerates));
+        }
+        if (tolerates >= 0) {
+            return "The pool can take " + Trouble.failures(tolerates) + " now.";
+        }
+        return picture.hasDisk()
+                ? "None: VMs that are to run have no place even now. 'liveset status' names them."
+                : "Not known now: the heartbeat disk does not answer.";
     }
 
     /** A parameter by XenServer's name, bare, for scripts. */
@@ -266,7 +294,6 @@ final class ControlDesk {
     }
 
     private Reply off(List<String> words, LivesetHost current) throws InterruptedException {
-        refuseOther(words);
         Departure.Vms vms = words.contains("reboot")
                 ? Departure.Vms.MOVE_OR_STOP
                 : words.contains("evacuate") ? Departure.Vms.MOVE : Departure.Vms.KEEP;
@@ -278,14 +305,11 @@ final class ControlDesk {
         for (String word : words) {
             if (word.startsWith("host=")) {
                 int named = orders.host(word.substring("host=".length()));
-                LivesetHost current = host.get();
-                if (current == null
-                        || current.status() == null
-                        || current.status().host() != named) {
+                if (named != self) {
                     throw new LivesetException(
                             LivesetException.Code.INVALID_CONFIG,
-                            "A host leaves and joins the pool only by an order on its own machine; say it on "
-                                    + pool.host(named).name() + ".");
+                            "This is host " + name() + ". Type it on "
+                                    + pool.host(named).name() + ", or say by --reach how to get there.");
                 }
             }
         }
@@ -293,7 +317,7 @@ final class ControlDesk {
 
     /** The line of a list of VMs that follows the verb. */
     private VmList.Entry entry(List<String> words) {
-        return VmList.read(words.subList(2, words.size()), pool).get(0);
+        return VmList.readLine(String.join(" ", words.subList(2, words.size())).strip(), pool);
     }
 
     private Reply take(List<String> words, LivesetHost current) {
@@ -369,8 +393,9 @@ final class ControlDesk {
                     LivesetException.Code.INVALID_CONFIG,
                     "Write 'liveset host off' to take this host out of the pool.");
         }
-        if (words.get(1).equals("add") && forPool.command() instanceof PoolCommand.DefineVm define) {
-            WordOrders.requireNew(define.vm(), before);
+        VmRecord defined = forPool.command() instanceof PoolCommand.DefineVm define ? define.vm() : null;
+        if (words.get(1).equals("add") && defined != null) {
+            WordOrders.requireNew(defined, before);
         }
         if (forPool.command() instanceof PoolCommand.ShutdownVm stop) {
             again.leaveDown(stop.vm());
@@ -380,7 +405,10 @@ final class ControlDesk {
         }
         CommandResult result = current.submit(command).join();
         catchUp(current, before, result);
-        return reply(result, result.status() == Status.DONE ? done(words) : result.sentence(), json);
+        return reply(
+                result,
+                result.status() == Status.DONE ? Receipts.of(words, before, defined, pool) : result.sentence(),
+                json);
     }
 
     private static Reply reply(CommandResult result, String sentence, boolean json) {
@@ -397,27 +425,5 @@ final class ControlDesk {
                 && System.nanoTime() - begun < CATCH_UP_NANOS) {
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
-    }
-
-    private static String done(List<String> words) {
-        String last = words.get(words.size() - 1);
-        String name = words.size() > 2 ? words.get(2) : last;
-        return switch (words.get(0) + " " + words.get(1)) {
-            case "vm add" -> name + " is known to the pool. Start it: liveset vm start " + name;
-            case "vm set" -> name + " is changed.";
-            case "vm remove" -> name + " is out of the pool. Its disks are as they were.";
-            case "vm start" -> name + " is to run; 'liveset vm list' shows where it starts.";
-            case "vm stop" -> name + " is being shut down, and stays down until it is started.";
-            case "vm migrate", "vm move" -> name + " moves to " + last + "; 'liveset vm list' shows when it is there.";
-            case "ha on" -> "Restarts are on for the whole pool.";
-            case "ha off" -> "Restarts are off: no VM is restarted when its host dies.";
-            case "ha tolerate" ->
-                "'liveset status' warns when the pool can take fewer than " + Trouble.failures(Integer.parseInt(last))
-                        + ".";
-            default ->
-                words.get(0).startsWith("confirm-")
-                        ? "Noted. The VMs of " + last + " may start elsewhere now."
-                        : "Done.";
-        };
     }
 }

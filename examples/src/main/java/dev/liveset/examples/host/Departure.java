@@ -39,6 +39,8 @@ final class Departure {
     /** A VM may arrive just when the host asks to leave. A machine that shuts down asks again. */
     private static final int MOST_REFUSALS = 50;
 
+    private static final int MOST_NAMED = 8;
+
     private final LivesetHost host;
     private final Supplier<PoolPicture> look;
     private final OnOff wanted;
@@ -59,6 +61,7 @@ final class Departure {
 
     /** Returns when the host has left, or why it stays. */
     Reply leave(Vms vms) throws InterruptedException {
+        String name = look.get().name(host.status().host());
         String broken = vms == Vms.MOVE_OR_STOP
                 ? null
                 : look.get().brokenWithout(host.status().host());
@@ -68,8 +71,8 @@ final class Departure {
         }
         List<String> here = here();
         if (!here.isEmpty() && vms == Vms.KEEP) {
-            return Reply.refused("VMs run here: " + String.join(", ", here)
-                    + ". Move them first, or all at once: liveset host off --evacuate");
+            return Reply.refused("VMs run on " + name + ": " + Columns.few(here)
+                    + ". Move them first, or all at once: liveset host maintenance " + name);
         }
         String trouble = here.isEmpty() ? null : orderMoves();
         trouble = trouble == null ? leaveWhenEmpty(vms) : trouble;
@@ -79,7 +82,8 @@ final class Departure {
         return Reply.done(
                 vms == Vms.MOVE_OR_STOP
                         ? "This host has left the pool until its next start."
-                        : "This host has left the pool. The machine may be switched off. 'liveset host on' brings it back.");
+                        : "Host " + name + " has left the pool. Its machine may be switched off. 'liveset host on "
+                                + name + "' brings it back.");
     }
 
     /** Names of the pool's VMs that may run here. */
@@ -154,7 +158,7 @@ final class Departure {
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
-        return "These VMs are still here: " + String.join(", ", here()) + ". See 'liveset vm list'.";
+        return "These VMs are still here: " + Columns.few(here()) + ". See 'liveset vm list'.";
     }
 
     /** The VMs that will not go by themselves: their move has failed, or they came from another host that leaves too. */
@@ -173,12 +177,17 @@ final class Departure {
     }
 
     private String cannotMove(List<VmRecord> staying) {
-        StringBuilder text = new StringBuilder("Some VMs cannot move, so this host stays in the pool:");
-        for (VmRecord vm : staying) {
+        StringBuilder text = new StringBuilder(
+                "Some VMs cannot move, so " + look.get().name(host.status().host()) + " stays in the pool:");
+        for (VmRecord vm : staying.subList(0, Math.min(MOST_NAMED, staying.size()))) {
             CommandResult move = moves.containsKey(vm.vm()) ? moves.get(vm.vm()).join() : CommandResult.OK;
             String why = move.status() == Status.DONE ? "it has come here meanwhile; try again" : move.sentence();
             text.append("\n  ").append(PlainText.of(vm.name() + ": " + why));
         }
-        return text.toString();
+        if (staying.size() > MOST_NAMED) {
+            text.append("\n  and ").append(staying.size() - MOST_NAMED).append(" more");
+        }
+        return text.append("\nMake room on other hosts, or shut these VMs down, and type it again.")
+                .toString();
     }
 }

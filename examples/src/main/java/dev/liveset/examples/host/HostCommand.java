@@ -235,7 +235,7 @@ public final class HostCommand implements Callable<Integer> {
         PoolKeys keys = keyFile == null ? PoolKeys.none() : PoolKeys.read(keyFile);
         PoolNow now = new PoolNow(given, keys);
         PoolFile file = now.file();
-        HostId self = self(file.pool());
+        HostId self = self(file.pool(), given.pool());
         if (watchdog == null && watchdogOptions.given()) {
             throw new LivesetException(
                     Code.INVALID_CONFIG,
@@ -311,8 +311,12 @@ public final class HostCommand implements Callable<Integer> {
         }
     }
 
-    /** This host's id: what was said, or that of the host with this machine's name. */
-    private HostId self(PoolConfig among) throws IOException {
+    /**
+     * This host's id: what was said, or that of the host with this machine's name.
+     *
+     * @param written the pool as the file has it
+     */
+    private HostId self(PoolConfig among, PoolConfig written) throws IOException {
         if (id != null) {
             HostId self = HostId.parse(id);
             among.indexOf(self);
@@ -325,12 +329,22 @@ public final class HostCommand implements Callable<Integer> {
                 return host.id();
             }
         }
+        if (written.hosts().stream().anyMatch(host -> names.contains(host.name()))) {
+            throw new LivesetException(
+                    Code.INVALID_CONFIG,
+                    "Host " + names.get(0) + " was removed from the pool, or replaced. To take it in again,"
+                            + " type on a host of the pool: liveset host add " + names.get(0) + " ADDRESS:PORT");
+        }
         throw new LivesetException(
                 Code.INVALID_CONFIG,
                 "The pool has no host named " + names.get(0) + "; say by 'name' which of its hosts this machine is: "
                         + String.join(
                                 ", ",
-                                among.hosts().stream().map(HostConfig::name).toList()) + ".");
+                                among.hosts().stream()
+                                        .filter(host -> !host.isVacant())
+                                        .map(HostConfig::name)
+                                        .toList())
+                        + ".");
     }
 
     /** Reads what is to be recorded. */

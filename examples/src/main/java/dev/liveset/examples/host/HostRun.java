@@ -114,7 +114,7 @@ final class HostRun {
         wanted = new OnOff(options.stateDirectory());
         again = new StartAgain(file.pool(), options.stateDirectory());
         DiskLook disk = new DiskLook(file, self, options.keys());
-        desk = new ControlDesk(file.pool(), () -> host, () -> whyNot, disk, diary, words, wanted, again);
+        desk = new ControlDesk(file.pool(), self, () -> host, () -> whyNot, disk, diary, words, wanted, again);
     }
 
     /** A machine of the lab ends with its process, and nobody goes on there. */
@@ -155,7 +155,7 @@ final class HostRun {
         List<AutoCloseable> open = new ArrayList<>();
         try {
             if (!options.inLab()) {
-                open.add(ControlSocket.open(options.stateDirectory(), words -> answer(words, changes)));
+                open.add(ControlSocket.open(options.stateDirectory(), words -> answer(Request.of(words), changes)));
                 alerts.start();
                 open.add(alerts::close);
             }
@@ -170,15 +170,15 @@ final class HostRun {
         }
     }
 
-    private Reply answer(List<String> words, PoolOrders changes) {
-        if (ControlDesk.endsTheAgent(words) && !wanted.isOff()) {
+    private Reply answer(Request request, PoolOrders changes) {
+        if (ControlDesk.endsTheAgent(request) && !wanted.isOff()) {
             // An agent that goes on under running VMs does not know of them before it has joined.
             firstStart
                     .copy()
                     .completeOnTimeout(null, JOIN_SECONDS, TimeUnit.SECONDS)
                     .join();
         }
-        return PoolOrders.takes(words) ? changes.answer(words) : desk.answer(words);
+        return PoolOrders.takes(request) ? request.told(changes.answer(request.words())) : desk.answer(request);
     }
 
     private PageServer page() throws IOException {

@@ -1,6 +1,6 @@
 package dev.liveset.examples.host;
 
-import dev.liveset.PoolConfig;
+import dev.liveset.HostSet;
 import dev.liveset.PoolSteps;
 import dev.liveset.TimingPresets;
 import dev.liveset.examples.JsonText;
@@ -14,10 +14,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Puts a picture of the pool into words for a terminal, or into JSON. */
 final class PoolAnswers {
     private static final long MIB_PER_GIB = 1024;
+
+    /** More troubles of one kind, or a longer table, would push the gravest trouble off a terminal. */
+    private static final int OF_A_KIND = 2;
+
+    private static final int HOSTS_IN_STATUS = 8;
 
     private final PoolPicture picture;
     private final long nowMillis;
@@ -46,33 +52,65 @@ final class PoolAnswers {
         if (troubles.isEmpty()) {
             text.append("Nothing is wrong.\n");
         }
-        for (Trouble trouble : troubles) {
-            text.append("! ").append(PlainText.of(trouble.what()));
-            if (trouble.sinceMillis() > 0) {
-                text.append(" (for ")
-                        .append(lasting(nowMillis - trouble.sinceMillis()))
-                        .append(')');
+        Map<String, List<Trouble>> byKind = new LinkedHashMap<>();
+        troubles.forEach(trouble ->
+                byKind.computeIfAbsent(trouble.kind(), any -> new ArrayList<>()).add(trouble));
+        for (List<Trouble> alike : byKind.values()) {
+            int told = alike.size() <= OF_A_KIND + 1 ? alike.size() : OF_A_KIND;
+            alike.subList(0, told).forEach(trouble -> tell(trouble, text));
+            if (told < alike.size()) {
+                List<String> names = alike.subList(told, alike.size()).stream()
+                        .map(Trouble::subject)
+                        .toList();
+                text.append("! Likewise ")
+                        .append(PlainText.of(Columns.few(names)))
+                        .append(".\n  'liveset why NAME' tells of each.\n");
             }
-            text.append("\n  ").append(PlainText.of(trouble.toDo())).append('\n');
         }
-        return text.append('\n').append(hosts()).toString();
+        boolean fits = picture.hosts().size() <= HOSTS_IN_STATUS;
+        return text.append('\n')
+                .append(fits ? hosts() : "'liveset host list' has the hosts.\n")
+                .toString();
+    }
+
+    private void tell(Trouble trouble, StringBuilder text) {
+        text.append("! ").append(PlainText.of(trouble.what()));
+        if (trouble.sinceMillis() > 0) {
+            text.append(" (for ")
+                    .append(lasting(nowMillis - trouble.sinceMillis()))
+                    .append(')');
+        }
+        text.append("\n  ").append(PlainText.of(trouble.toDo())).append('\n');
     }
 
     private String summary() {
         int in = Long.bitCount(picture.status().liveset());
         int tolerates = picture.tolerates();
+        long toRun = picture.vms().stream()
+                .filter(vm -> vm.record().desiredRunning())
+                .count();
         long running = picture.vms().stream().filter(vm -> isUp(vm.does())).count();
         return "Pool " + picture.pool().name() + ": " + in + " of "
-                + picture.hosts().size() + " hosts are in, master "
+                + picture.hosts().size() + " hosts are in" + leaving() + ", master "
                 + picture.name(picture.status().master()) + ". " + running + " of "
-                + picture.vms().stream()
-                        .filter(vm -> vm.record().desiredRunning())
-                        .count()
+                + toRun
                 + " VMs that are to run do.\n"
                 + (picture.status().table().haEnabled()
                         ? "Restarts are on"
-                                + (tolerates < 0 ? "." : "; the pool can take " + Trouble.failures(tolerates) + ".")
+                                + (toRun == 0
+                                        ? ". No VM is to run."
+                                        : tolerates < 0
+                                                ? "."
+                                                : "; the pool can take " + Trouble.failures(tolerates) + ".")
                         : "Restarts are OFF: no VM is restarted when its host dies. 'liveset ha on' turns them on.");
+    }
+
+    private String leaving() {
+        List<String> names = picture.hosts().stream()
+                .filter(host -> picture.isIn(host) && picture.isOff(host))
+                .map(picture::name)
+                .toList();
+        return names.isEmpty() ? "" : " (leaving: " + Columns.few(names) + ")";
     }
 
     private static boolean isUp(Does does) {
@@ -80,14 +118,30 @@ final class PoolAnswers {
     }
 
     String settings() {
-        PoolConfig pool = picture.pool();
-        String timings = TimingPresets.NAMES.stream()
-                .filter(name -> PoolSteps.isSame(TimingPresets.named(name), pool.timings()))
-                .findFirst()
-                .orElse("those of the file");
-        String disk = pool.edition().statefile().disk();
-        return "Timings: " + timings + ". Policy: " + pool.policy().name().toLowerCase(Locale.ROOT)
-                + ". Heartbeat disk: " + (disk.isEmpty() ? "that of the file" : PlainText.of(disk)) + ".";
+        String disk = picture.pool().edition().statefile().disk();
+        return "Timings: " + preset().orElse("those of the file") + ". Policy: " + policy() + ". Heartbeat disk: "
+                + (disk.isEmpty() ? "that of the file" : PlainText.of(disk)) + ".";
+    }
+
+    /** Null stands for what the host's file says. */
+    String settingsJson() {
+        String disk = picture.pool().edition().statefile().disk();
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("timings", preset().orElse(null));
+        all.put("policy", policy());
+        all.put("disk", disk.isEmpty() ? null : disk);
+        return JsonText.of(all);
+    }
+
+    private Optional<String> preset() {
+        return TimingPresets.NAMES.stream()
+                .filter(name -> PoolSteps.isSame(
+                        TimingPresets.named(name), picture.pool().timings()))
+                .findFirst();
+    }
+
+    private String policy() {
+        return picture.pool().policy().name().toLowerCase(Locale.ROOT);
     }
 
     String hosts() {
@@ -221,6 +275,15 @@ final class PoolAnswers {
                     one.put("protection", protection(record));
                     one.put("order", record.order());
                     one.put("start_delay_ms", record.startDelayMillis());
+                    one.put(
+                            "hosts",
+                            picture.hosts().stream()
+                                    .filter(host -> HostSet.contains(record.allowedHosts(), host))
+                                    .map(picture::name)
+                                    .toList());
+                    one.put("group", record.group() == 0 ? null : record.group());
+                    one.put("always_apart", record.hardGroup());
+                    one.put("stays_down", record.haltedStaysDown());
                     return one;
                 })
                 .toList());

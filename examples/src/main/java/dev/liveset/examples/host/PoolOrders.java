@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** Changes the pool while it runs: hosts that come, go or are replaced, other timings, policy and disk (PROTOCOL.md §8). */
+/** Changes the pool while it runs: hosts that come, go or are replaced, other timings, policy and disk (EDITIONS.md). */
 final class PoolOrders {
     private static final List<String> VERBS =
             List.of("host add", "host remove", "host replace", "ha timings", "ha policy", "ha disk");
@@ -41,9 +41,9 @@ final class PoolOrders {
         this.now = now;
     }
 
-    /** Whether these words, as they come through the control socket, are for this class. */
-    static boolean takes(List<String> words) {
-        return words.size() > 2 && VERBS.contains(words.get(0) + " " + words.get(1));
+    /** Whether this class carries it out. Without a further word, the verbs of {@code ha} only ask. */
+    static boolean takes(Request request) {
+        return request.words().size() > 2 && VERBS.contains(request.verb());
     }
 
     Reply answer(List<String> words) {
@@ -82,7 +82,7 @@ final class PoolOrders {
 
     private Reply remove(PoolConfig pool, String name) throws IOException, InterruptedException {
         int place = place(pool, name);
-        requireOut(place, name, "'liveset host off --evacuate' there takes it out.");
+        requireOut(place, name, "'liveset host maintenance " + name + "' takes it out.");
         List<HostConfig> hosts = new ArrayList<>(pool.hosts());
         hosts.set(place, hosts.get(place).vacated());
         return take(
@@ -94,7 +94,7 @@ final class PoolOrders {
     private Reply replace(PoolConfig pool, List<String> words) throws IOException, InterruptedException {
         String name = words.get(0);
         int place = place(pool, name);
-        requireOut(place, name, "Switch it off, or take it out with 'liveset host off --evacuate' there.");
+        requireOut(place, name, "Switch it off, or take it out: liveset host maintenance " + name);
         boolean isRenamed = words.size() > 1 && words.get(1).indexOf(':') < 0;
         String other = isRenamed ? words.get(1) : name;
         if (!other.equals(name)) {
@@ -118,7 +118,8 @@ final class PoolOrders {
     private Reply policy(PoolConfig pool, String name) throws IOException, InterruptedException {
         for (PoolConfig.Policy policy : PoolConfig.Policy.values()) {
             if (policy.name().equalsIgnoreCase(name)) {
-                return take(pool.withPolicy(policy), "Every host lives by the policy " + name + " now.");
+                PoolConfig wanted = pool.withPolicy(policy);
+                return take(wanted, "Every host lives by the policy " + name + " now." + Troubles.byMajority(wanted));
             }
         }
         throw invalid("There is no policy '" + name + "'; there are xenserver and majority.");

@@ -80,6 +80,13 @@ record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests)
         return HostSet.contains(status.excluded(), host);
     }
 
+    /** Whether nothing runs on a host that is out: its watchdog has reset it, or a person has seen it without power. */
+    boolean isDead(int host) {
+        Manifest manifest = manifest(host);
+        boolean isConfirmed = status.table().confirmedDead().stream().anyMatch(dead -> dead.host() == host);
+        return !isIn(host) && (isConfirmed || manifest != null && manifest.armed());
+    }
+
     boolean hasDisk() {
         return !manifests.isEmpty();
     }
@@ -106,7 +113,7 @@ record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests)
         int where = NOWHERE;
         for (int host = 0; host < pool.hostCount() && hasDisk(); host++) {
             Claim claim = claim(vm, host);
-            if (claim == null || claim.state() == ClaimState.INCOMING) {
+            if (claim == null || claim.state() == ClaimState.INCOMING || isDead(host)) {
                 continue;
             }
             Does here = isIn(host) ? does(vm, claim.state()) : Does.UNCLEAR;
@@ -223,7 +230,7 @@ record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests)
         return (lost.isEmpty()
                         ? ": there is no place for "
                         : ": after a loss of " + String.join(" and ", lost) + " there is no place for ")
-                + String.join(", ", left);
+                + Columns.few(left);
     }
 
     private PlannerPool planned() {

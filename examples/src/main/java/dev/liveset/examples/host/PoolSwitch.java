@@ -49,7 +49,7 @@ final class PoolSwitch {
             }
         }
         return Reply.done("All VMs are shut down. Now shut down the machines, in any order.\n"
-                + "What ran starts again when this host is back, or by 'liveset pool on' here.");
+                + "What ran starts again when this host is back, or by 'liveset pool on'.");
     }
 
     /** Nothing would have started such a VM again. */
@@ -67,7 +67,7 @@ final class PoolSwitch {
                     "No VM waits to be started from this host. Type it where 'liveset pool off' was typed.");
         }
         return trouble == null
-                ? Reply.done("What was shut down from this host is to run again; 'liveset vm list' shows where.")
+                ? Reply.done("What ran before is to run again; 'liveset vm list' shows where.")
                 : Reply.refused("Not all VMs start again. " + PlainText.of(trouble));
     }
 }

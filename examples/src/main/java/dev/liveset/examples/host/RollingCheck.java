@@ -16,11 +16,11 @@ final class RollingCheck {
 
     static Reply of(PoolPicture picture, int host) {
         List<String> reasons = new ArrayList<>();
-        for (int other = 0; other < picture.pool().hostCount(); other++) {
+        for (int other : picture.hosts()) {
             if (!picture.isIn(other) && !picture.isOff(other)) {
-                reasons.add(
-                        picture.name(other) + " is not in the pool. Bring it back first, or take it out for good there:"
-                                + " liveset host off");
+                reasons.add(picture.name(other)
+                        + " is not in the pool. Bring it back first, or let go of it for good: liveset host remove "
+                        + picture.name(other));
             }
         }
         if (picture.status().master() < 0) {
@@ -38,11 +38,13 @@ final class RollingCheck {
     }
 
     private static void lookAtVms(PoolPicture picture, int host, List<String> reasons) {
-        for (PoolPicture.Vm vm : picture.vms()) {
-            boolean isOnItsWay = vm.does() != Does.RUNS && vm.does() != Does.OFF;
-            if (isOnItsWay && vm.record().desiredRunning()) {
-                reasons.add("VM " + PlainText.of(vm.record().name()) + " is to run and does not yet, or moves.");
-            }
+        List<String> unsettled = picture.vms().stream()
+                .filter(vm -> vm.record().desiredRunning() && vm.does() != Does.RUNS)
+                .map(vm -> PlainText.of(vm.record().name()))
+                .toList();
+        if (!unsettled.isEmpty()) {
+            reasons.add("These VMs are to run and do not yet, or move: " + Columns.few(unsettled)
+                    + ". 'liveset status' says why; shut down those that cannot start.");
         }
         Map<?, Integer> places = reasons.isEmpty() ? picture.placesWithout(host) : Map.of();
         long homeless = places.values().stream().filter(place -> place < 0).count();

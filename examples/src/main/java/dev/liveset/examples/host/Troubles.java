@@ -1,5 +1,6 @@
 package dev.liveset.examples.host;
 
+import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.agent.HostReport;
 import dev.liveset.agent.PoolStatus;
@@ -74,14 +75,24 @@ final class Troubles {
                         ? " is not heard over the network."
                         : unheard <= beatMillis ? " does not write to the heartbeat disk." : " is silent.";
                 silent.add(new Trouble(
-                        "silence of " + picture.name(host),
+                        "silence " + picture.name(host),
                         "",
                         nowMillis - Math.max(unheard, unseen),
                         "Host " + picture.name(host) + what,
-                        "If that lasts, the pool decides who goes on, and restarts the VMs of the others."));
+                        "If that lasts, the pool decides who goes on, and restarts the VMs of the others."
+                                + byMajority(picture.pool())));
             }
         }
         return silent;
+    }
+
+    /** A sentence on the longer wait of that policy, to follow another one; empty for any other policy. */
+    static String byMajority(PoolConfig pool) {
+        long longerMillis = 3 * pool.timings().heartbeatTimeoutNanos() / 1_000_000;
+        return pool.policy() == PoolConfig.Policy.MAJORITY
+                ? " By the policy majority the VMs of a lost host restart " + PoolAnswers.lasting(longerMillis)
+                        + " later than by xenserver."
+                : "";
     }
 
     private void network() {
@@ -120,6 +131,15 @@ final class Troubles {
                 .orElse(null);
         String name = picture.name(host);
         Manifest manifest = picture.manifest(host);
+        if (manifest != null && manifest.incarnation() == 0) {
+            add(
+                    "host " + name,
+                    "HA_HOST_FAILED",
+                    diary.hostMillis(host),
+                    "Host " + name + " has never been in the pool.",
+                    "Start liveset there with the same file and key, and see what 'liveset status' says there.");
+            return;
+        }
         boolean unfenced = manifest != null
                 && !manifest.armed()
                 && manifest.claims().stream().anyMatch(claim -> claim.state() != ClaimState.INCOMING)

@@ -20,12 +20,17 @@ record WhyDown(String why, String toDo) {
         if (vm.does() == Does.UNCLEAR && vm.host() >= 0) {
             return unclear(picture, vm);
         } else if (vm.does() == Does.OFF) {
-            return new WhyDown("it was shut down and is to stay down", "Start it: liveset vm start " + name);
+            return new WhyDown(
+                    "it was shut down through the pool",
+                    "Start it: liveset vm start " + name
+                            + ". After 'pool off', 'liveset pool on' starts all that ran.");
         } else if (vm.does() != Does.DOWN) {
             return null;
         }
         Answer answer = answer(picture, record);
-        boolean wasUp = answer != null && answer.kind() == Answer.Kind.STOPPED;
+        boolean isLost = record.assignment() != null
+                && picture.isDead(record.assignment().host());
+        boolean wasUp = isLost || answer != null && answer.kind() == Answer.Kind.STOPPED;
         if (wasUp && record.protection() == VmRecord.Protection.UNPROTECTED) {
             return new WhyDown("it ended and is not protected", "Start it: liveset vm start " + name);
         } else if (wasUp && !picture.status().table().haEnabled()) {
@@ -47,17 +52,12 @@ record WhyDown(String why, String toDo) {
                     host + " cannot tell whether it runs there",
                     "See what the hypervisor on " + host + " says; a call that hangs holds the VM up.");
         }
-        Manifest manifest = picture.manifest(vm.host());
-        boolean confirmed =
-                picture.status().table().confirmedDead().stream().anyMatch(dead -> dead.host() == vm.host());
-        if (manifest != null && !manifest.armed() && !confirmed) {
-            return new WhyDown(
-                    "it was on " + host + ", which is out and had no armed watchdog, so it may still run there",
-                    "Make sure that " + host + " has no power, and say so: liveset confirm-dead " + host);
+        if (!picture.hasDisk()) {
+            return new WhyDown("it was on " + host + ", which is out", "Look again when the heartbeat disk answers.");
         }
         return new WhyDown(
-                "it was on " + host + ", which is out",
-                "It starts elsewhere as soon as that host is known to be reset.");
+                "it was on " + host + ", which is out and had no armed watchdog, so it may still run there",
+                "Make sure that " + host + " has no power, and say so: liveset confirm-dead " + host);
     }
 
     private static WhyDown noPlace(LeftOver left, String name) {

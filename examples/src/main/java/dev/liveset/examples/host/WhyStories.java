@@ -26,13 +26,17 @@ final class WhyStories {
         this.picture = picture;
     }
 
-    /** Throws {@link LivesetException} when no host or VM has this name or id. */
-    WhyStory about(String name) {
+    /**
+     * Throws {@link LivesetException} when no host or VM has this name or id.
+     *
+     * @param withElections whether elections are told too. They follow the loss of a master, and would stand above its reason
+     */
+    WhyStory about(String name, boolean withElections) {
         PoolTable table = current.status().table();
         VmRecord vm = WordOrders.find(name, table);
         for (HostConfig host : pool.hosts()) {
             if (WordOrders.isNamed(host, name)) {
-                WhyStory story = of(host);
+                WhyStory story = of(host, withElections);
                 if (vm != null) {
                     story.now("This is about the host. For the VM of that name: liveset why " + vm.vm());
                 }
@@ -53,13 +57,13 @@ final class WhyStories {
                                 .orElse("'liveset host list' and 'liveset vm list' have all."));
     }
 
-    private WhyStory of(HostConfig host) {
+    private WhyStory of(HostConfig host, boolean withElections) {
         WhyStory story = new WhyStory("Nothing was decided about " + host.name() + " lately.");
         boolean followsElection = false;
         for (ToldVerdict told : current.why(host.id())) {
             // Each change of the pool brings several elections in a row, which would bury the rest.
             boolean isElection = told.verdict().code() == VerdictCode.MASTER_CHANGED;
-            if (!isElection || !followsElection) {
+            if (!isElection || withElections && !followsElection) {
                 story.add(
                         told.wallClockMillis(),
                         told.verdict().code().name(),

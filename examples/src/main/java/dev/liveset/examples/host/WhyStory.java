@@ -9,6 +9,9 @@ import java.util.Map;
 
 /** What was told of a host or a VM, the newest first. */
 final class WhyStory {
+    /** So many lines fit a terminal, and tell a reset with the return after it. */
+    private static final int NEWEST = 8;
+
     private record Line(long wallClockMillis, String code, String sentence) {}
 
     private final String nothing;
@@ -28,18 +31,23 @@ final class WhyStory {
         lines.add(new Line(wallClockMillis, code, sentence));
     }
 
-    String text(long nowMillis) {
+    /** @param all whether older lines are told too */
+    String text(long nowMillis, boolean all) {
         StringBuilder text = new StringBuilder();
         now.lines().forEach(line -> text.append(PlainText.of(line)).append('\n'));
         if (lines.isEmpty() && !nothing.isEmpty()) {
             text.append(PlainText.of(nothing)).append('\n');
         }
-        for (Line line : lines) {
+        int told = all ? lines.size() : Math.min(lines.size(), NEWEST);
+        for (Line line : lines.subList(0, told)) {
             text.append(PoolAnswers.lasting(nowMillis - line.wallClockMillis()))
                     .append(" ago: ")
                     .append(line.code().isEmpty() ? "" : line.code() + ": ")
                     .append(PlainText.of(line.sentence()))
                     .append('\n');
+        }
+        if (told < lines.size()) {
+            text.append("--all tells ").append(lines.size() - told).append(" more.");
         }
         return text.toString().stripTrailing();
     }

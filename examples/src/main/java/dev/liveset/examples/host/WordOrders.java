@@ -1,8 +1,10 @@
 package dev.liveset.examples.host;
 
 import dev.liveset.HostConfig;
+import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
+import dev.liveset.NearestWord;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.Command;
@@ -84,7 +86,7 @@ final class WordOrders {
             }
             case "ha" -> {
                 if (words.length == 3 && words[1].equals("tolerate") && words[2].matches("[0-9]{1,2}")) {
-                    yield pool(new PoolCommand.SetHostFailuresToTolerate(Integer.parseInt(words[2])));
+                    yield pool(new PoolCommand.SetHostFailuresToTolerate(tolerable(Integer.parseInt(words[2]))));
                 }
                 require(words, 2, 2, "ha on, or ha off, or ha tolerate N with a number");
                 if (!words[1].equals("on") && !words[1].equals("off")) {
@@ -101,6 +103,15 @@ final class WordOrders {
             }
             default -> throw invalid("There is no order '" + verb + "'; 'help' lists all.");
         };
+    }
+
+    /** The master counts the places of removed hosts too. */
+    private int tolerable(int failures) {
+        int hosts = pool.hostCount() - HostSet.size(pool.vacantPlaces());
+        if (failures >= hosts && failures < pool.hostCount()) {
+            throw invalid("A pool of " + hosts + " hosts can tolerate 0 to " + (hosts - 1) + " host failures.");
+        }
+        return failures;
     }
 
     /** Throws when adding this VM would change one that the pool has. To add the same again does no harm. */
@@ -120,7 +131,10 @@ final class WordOrders {
 
     /** The host's index, by its name or id. */
     int host(String name) {
-        List<String> names = pool.hosts().stream().map(HostConfig::name).toList();
+        List<String> names = pool.hosts().stream()
+                .filter(host -> !host.isVacant())
+                .map(HostConfig::name)
+                .toList();
         for (int host = 0; host < pool.hostCount(); host++) {
             if (isNamed(pool.host(host), name)) {
                 return host;
@@ -162,7 +176,12 @@ final class WordOrders {
         if (known == null) {
             List<String> names = table.vms().stream().map(VmRecord::name).toList();
             throw invalid("There is no VM '" + name + "'; "
-                    + (names.isEmpty() ? "the pool has none yet." : "this pool has " + String.join(", ", names) + "."));
+                    + (names.isEmpty()
+                            ? "the pool has none yet."
+                            : NearestWord.of(name, names)
+                                            .map(near -> "write " + near)
+                                            .orElse("this pool has " + Columns.few(names))
+                                    + "."));
         }
         return known;
     }

@@ -151,7 +151,9 @@ class PoolAnswersTest {
                 List.of(new Answer(MAIL, permit(1), Answer.Kind.FAILED, "no such disk")));
         assertEquals("its start failed on h2: no such disk", why(MAIL).why());
         vms.set(0, vms.get(0).withDesired(false));
-        assertEquals("Start it: liveset vm start mail", why(MAIL).toDo());
+        assertEquals(
+                "Start it: liveset vm start mail. After 'pool off', 'liveset pool on' starts all that ran.",
+                why(MAIL).toDo());
     }
 
     private WhyDown why(VmId vm) {
@@ -204,6 +206,62 @@ class PoolAnswersTest {
                 picture().brokenWithout(0));
         target = 2;
         assertNull(picture().brokenWithout(0), "that does not hold now either");
+    }
+
+    @Test
+    void shouldNameTheLackOfRoomForAVmWhoseHostIsKnownToBeReset() {
+        vm(WEB, "web", 600, 0);
+        vm(MAIL, "mail", 600, 1);
+        vm(DB, "db", 600, 2);
+        host(0, true, runs(WEB, 0));
+        host(1, true, runs(MAIL, 1));
+        host(2, true, runs(DB, 2));
+        liveset = 0b011;
+        assertTrue(text().contains("! VM db is to run and does not: no host has room for it"), text());
+
+        vms.set(
+                2,
+                VmRecord.agile(DB, "db", 64, VmRecord.Protection.UNPROTECTED)
+                        .withDesired(true)
+                        .withAssignment(permit(2)));
+        assertTrue(text().contains("! VM db is to run and does not: it ended and is not protected"), text());
+    }
+
+    @Test
+    void shouldSayWhereAnOrderLeavesAVmThatRuns() {
+        vm(WEB, "web", 64, 2);
+        PoolTable table = status().table();
+        String started = Receipts.of(List.of("vm", "start", "web", "h1"), table, null, WordOrdersTest.POOL);
+        assertTrue(
+                started.endsWith("given to h3 before. If it runs there, move it: liveset vm migrate web h1"), started);
+        VmRecord tied = new VmSettings(name -> 0).apply(table.find(WEB), "hosts=h1");
+        String set = Receipts.of(List.of("vm", "set", "web", "hosts=h1"), table, tied, WordOrdersTest.POOL);
+        assertTrue(set.startsWith("web is changed. It stays on h3 until"), set);
+    }
+
+    @Test
+    void shouldFitATerminalWhenAThousandVmsAreDown() {
+        for (int vm = 1; vm <= 1_000; vm++) {
+            vm(new VmId(1, vm), "vm" + vm, 2_048, -1);
+        }
+        liveset = 0b011;
+        String text = text();
+        assertTrue(text.lines().count() <= 24, text);
+        assertTrue(text.contains("! Host h3 is not in the pool"), text);
+        assertTrue(text.contains("! VM vm2 is to run and does not"), text);
+        assertTrue(text.contains("! Likewise vm3, vm4, vm5, vm6, vm7 and 993 more."), text);
+        String json = new PoolAnswers(picture(), now).statusJson(troubles());
+        assertTrue(json.contains("VM vm1000 is to run"), "programs get all");
+    }
+
+    @Test
+    void shouldTellTheNewestOfALongStoryUnlessAllIsAskedFor() {
+        WhyStory story = new WhyStory("");
+        for (int age = 1; age <= 30; age++) {
+            story.add(now - age * 1_000L, "", "number " + age);
+        }
+        assertTrue(story.text(now, false).endsWith("8 s ago: number 8\n--all tells 22 more."), story.text(now, false));
+        assertTrue(story.text(now, true).endsWith("30 s ago: number 30"), story.text(now, true));
     }
 
     @Test

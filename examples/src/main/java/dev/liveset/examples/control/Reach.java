@@ -1,0 +1,106 @@
+package dev.liveset.examples.control;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+
+/** How a command gets to another machine of the pool. A host that is out hears no heartbeats, so this takes ssh. */
+public final class Reach {
+    static final String HOST = "{host}";
+
+    private static final String BY_SSH = "ssh root@" + HOST;
+
+    /** Set for a command that came from another machine. It goes no further, so that none runs in a circle. */
+    private static final String PASSED_ON = "LIVESET_PASSED_ON";
+
+    /** What ssh ends with when it did not get there. */
+    private static final int NOT_REACHED = 255;
+
+    private static final Path NOTHING = Path.of("/dev/null");
+
+    @Option(
+            names = "--reach",
+            paramLabel = "COMMAND",
+            defaultValue = BY_SSH,
+            description = "Runs a command on another host, which follows as the last argument; '${DEFAULT-VALUE}' by"
+                    + " default.")
+    private String reach;
+
+    /** Gives an order on the machine of the host that it is for. */
+    interface Here {
+        int order() throws IOException, InterruptedException;
+    }
+
+    static boolean wasPassedOn() {
+        return System.getenv(PASSED_ON) != null;
+    }
+
+    /** Hosts that somebody only tries out may have the names of real machines, so ssh is for this machine's own host only. */
+    boolean leadsOn(RunningHost from) {
+        return !wasPassedOn() && (from.isOfThisMachine() || !reach.equals(BY_SSH));
+    }
+
+    /**
+     * Has an order carried out by the host that it names, and returns the exit code.
+     *
+     * @param name of that host, or its id; null for the one that is asked
+     * @param typed the order as it is typed behind {@code liveset}, with that name
+     * @param here what to do when the host is the one that is asked, or cannot be reached; it refuses an order for another host
+     */
+    int order(RunningHost from, String name, Here here, String... typed) throws IOException, InterruptedException {
+        Reply other = name == null || !leadsOn(from) ? null : from.reply("host", "other", name);
+        if (other == null || other.code() != 0 || other.text().isEmpty()) {
+            return here.order();
+        }
+        Reply reply = type(other.text(), from.withOptions(List.of(typed)));
+        if (reply.code() == NOT_REACHED) {
+            return from.refuse(notReached(other.text(), typed));
+        }
+        return reply.text().isEmpty() ? reply.code() : from.print(reply);
+    }
+
+    private String notReached(String name, String... typed) {
+        return "'" + reach.replace(HOST, name) + "' did not get to " + name
+                + ", or was cut off. See 'liveset status', and type it there: liveset " + String.join(" ", typed);
+    }
+
+    /** Types a command of this tool on another machine, and returns its answer. Complaints go to standard error at once. */
+    Reply type(String name, List<String> typed) throws IOException, InterruptedException {
+        String words = typed.stream().map(Reach::quoted).collect(Collectors.joining(" "));
+        return run(shellOn(name), PASSED_ON + "=1 liveset " + words, null);
+    }
+
+    private static String quoted(String word) {
+        return "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    /** What runs a script on the machine of that host. */
+    List<String> shellOn(String name) {
+        return List.of(reach.split(" ", -1)).stream()
+                .map(word -> word.replace(HOST, name))
+                .toList();
+    }
+
+    /**
+     * Returns the exit code and the standard output of a script.
+     *
+     * @param input what it reads, null for nothing
+     */
+    static Reply run(List<String> shell, String script, Path input) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(shell);
+        command.add(script);
+        Process process = new ProcessBuilder(command)
+                .redirectInput((input == null ? NOTHING : input).toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try (InputStream said = process.getInputStream()) {
+            String text = new String(said.readAllBytes(), StandardCharsets.UTF_8);
+            return new Reply(process.waitFor(), text.stripTrailing());
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package dev.liveset.examples.host;
+
+import dev.liveset.examples.control.Reply;
+import java.util.List;
+
+/**
+ * What comes through the control socket.
+ *
+ * @param json whether a program reads the answer
+ * @param waits whether the answer is to come only when the order is carried out
+ * @param words the question or order itself
+ */
+record Request(boolean json, boolean waits, List<String> words) {
+    static Request of(List<String> all) {
+        boolean json = all.get(0).equals("--json");
+        List<String> rest = json ? all.subList(1, all.size()) : all;
+        boolean waits = !rest.isEmpty() && rest.get(0).equals("--wait");
+        return new Request(json, waits, waits ? rest.subList(1, rest.size()) : rest);
+    }
+
+    /** The words that say what is to be done, such as "vm start". */
+    String verb() {
+        boolean isOneWord = words.size() < 2 || words.get(0).startsWith("why");
+        return String.join(" ", words.subList(0, Math.min(words.size(), isOneWord ? 1 : 2)));
+    }
+
+    /** A reply in sentences, in the form that was asked for. */
+    Reply told(Reply reply) {
+        return json ? reply.inJson() : reply;
+    }
+}
