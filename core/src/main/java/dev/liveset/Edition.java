@@ -1,8 +1,7 @@
 package dev.liveset;
 
 /**
- * Which configuration of its pool a {@link PoolConfig} is. A pool takes on one after the other while it runs (PROTOCOL.md
- * §8).
+ * Which configuration of its pool a {@link PoolConfig} is. A pool takes on one after the other while it runs (EDITIONS.md).
  *
  * @param number 0 for the configuration with which the pool was formatted; each later one has a higher number
  * @param after the number of the configuration from which this one was made

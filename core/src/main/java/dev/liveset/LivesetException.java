@@ -7,7 +7,7 @@ package dev.liveset;
 public final class LivesetException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** What went wrong; names are stable. The first eleven are the start failures of PROTOCOL.md §6. */
+    /** What went wrong; names are stable. The first eleven are the start failures of HOSTS.md. */
     public enum Code {
         WATCHDOG_ERROR("The watchdog could not be opened, set or trusted."),
         CANNOT_ACCESS_STATEFILE("The host could not join the liveset because it could not access the heartbeat disk."),

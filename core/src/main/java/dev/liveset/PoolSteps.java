@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * Which configurations a pool can take on while it runs (PROTOCOL.md §8). For a moment hosts with the old one and hosts with
+ * Which configurations a pool can take on while it runs (EDITIONS.md). For a moment hosts with the old one and hosts with
  * the new one live side by side, so each must be safe beside the other. What cannot be changed at once is changed in steps.
  */
 public final class PoolSteps {

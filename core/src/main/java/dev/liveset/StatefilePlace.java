@@ -1,7 +1,7 @@
 package dev.liveset;
 
 /**
- * A disk to which a pool moves its statefile while it runs (PROTOCOL.md §8).
+ * A disk to which a pool moves its statefile while it runs (EDITIONS.md).
  *
  * @param disk the name by which every host opens it; what it means is up to the embedder
  * @param maxVms the number of VMs for which it was formatted

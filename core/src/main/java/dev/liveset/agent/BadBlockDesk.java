@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Has the section of a dead host overwritten when it is this host's turn (PROTOCOL.md, "A section that cannot be
+ * Has the section of a dead host overwritten when it is this host's turn (STORAGE.md, "A section that cannot be
  * read"), and tells the operator what came of it. The write goes between two cycles, like every other request. A write
  * that does not help is told once while the section stays unreadable, and is repeated when the quorum asks for it.
  */

@@ -150,7 +150,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Overwrite the unreadable section of a host that waits for its removal (PROTOCOL.md, "A section that cannot be
+     * Overwrite the unreadable section of a host that waits for its removal (STORAGE.md, "A section that cannot be
      * read"). The new bytes name this host, its boot and the attempt, so that no two writes are alike. Regions are
      * never overwritten. Answered by {@link Event.SectionOverwritten}.
      */

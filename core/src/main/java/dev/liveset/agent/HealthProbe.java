@@ -1,7 +1,7 @@
 package dev.liveset.agent;
 
 /**
- * The port to the management agent of this host, for its health check (PROTOCOL.md §5). Both calls may block and throw;
+ * The port to the management agent of this host, for its health check (HOSTS.md). Both calls may block and throw;
  * they are made on a thread of their own, never on the agent's, one at a time, and are never interrupted. A call that takes
  * longer than {@link HealthSettings} allows counts as failed, however it ends.
  */

@@ -3,7 +3,7 @@ package dev.liveset.agent;
 import java.time.Duration;
 
 /**
- * When the management agent of a host is checked, and what is done when it is not well (PROTOCOL.md §3 and §5).
+ * When the management agent of a host is checked, and what is done when it is not well (HOSTS.md).
  *
  * @param interval tX: from the end of one check to the next
  * @param timeout TX: a check that takes longer has failed

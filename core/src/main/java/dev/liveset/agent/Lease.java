@@ -32,7 +32,7 @@ final class Lease {
     private final Outages outages;
     private final QuorumRules rules;
 
-    /** While the pool is between two policies, only own writes count (PROTOCOL.md §8). */
+    /** While the pool is between two policies, only own writes count (EDITIONS.md). */
     private final boolean diskOnly;
     /** When the newest own write began that a read has shown. */
     private long readBackNanos = Sightings.NEVER;

@@ -3,7 +3,7 @@ package dev.liveset.codec;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What a host writes over the section of another host that cannot be read (PROTOCOL.md, "A section that cannot be
+ * What a host writes over the section of another host that cannot be read (STORAGE.md, "A section that cannot be
  * read"). It is no valid section, and no two are alike, so every reader sees that something was written; little-endian.
  *
  * <pre>

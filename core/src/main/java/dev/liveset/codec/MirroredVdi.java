@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 
 /**
- * The two disks of a statefile that moves (PROTOCOL.md §8). One is read, and both are written. The mirror is written first, so a
+ * The two disks of a statefile that moves (EDITIONS.md). One is read, and both are written. The mirror is written first, so a
  * write that is read back stands on both. They may have room for different numbers of VMs. Owns both; single-threaded.
  */
 public final class MirroredVdi implements StatefileVdi {

@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 /**
  * Which configuration each host of a pool held when the heartbeat disk was read. A pool may have taken on another one since a
- * host's own was written (PROTOCOL.md §8), and a host starts with the one that counts.
+ * host's own was written (EDITIONS.md), and a host starts with the one that counts.
  */
 public final class PoolEditions {
     private static final int SECTION = GlobalSectionLayout.SECTION_BYTES;

@@ -8,7 +8,7 @@ import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 
-/** Makes a second disk ready for the statefile of a pool that runs (PROTOCOL.md §8). */
+/** Makes a second disk ready for the statefile of a pool that runs (EDITIONS.md). */
 public final class StatefileMove {
     private static final int SECTION = GlobalSectionLayout.SECTION_BYTES;
 

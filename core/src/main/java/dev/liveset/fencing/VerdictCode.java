@@ -53,12 +53,12 @@ public enum VerdictCode {
     /** The health check failed for good. */
     HEALTH_CHECK_FAILED(
             "the management agent of this host failed its health check and could not be restarted",
-            "PROTOCOL.md 5: health check",
+            "HOSTS.md: health check",
             "a management agent that answers within its timeout"),
     /** The operator asked twice to end a host that still runs VMs. */
     OPERATOR(
             "the operator ended this host although protected VMs ran on it",
-            "PROTOCOL.md 5: leaving",
+            "HOSTS.md: leaving",
             "the VMs stopped or moved first"),
     /** The agent failed by a programmer error. */
     AGENT_FAILED(
@@ -88,10 +88,10 @@ public enum VerdictCode {
     /** The agent stopped: its start failed, or it may not go on; the code is the evidence. */
     START_REFUSED(
             "the agent of this host did not start, or stopped",
-            "PROTOCOL.md 6: start failures",
+            "HOSTS.md: start failures",
             "what the sentence in the evidence asks for"),
     /** The agent left cleanly. */
-    LEFT("this host left the pool cleanly", "PROTOCOL.md 5: leaving", "nobody having asked for it"),
+    LEFT("this host left the pool cleanly", "HOSTS.md: leaving", "nobody having asked for it"),
     /** The agent began a life. */
     STARTED("the agent of this host started", "RECOVERY.md, E8: agent start", "nobody having started it"),
     /** The former life of this host ended without a word. */

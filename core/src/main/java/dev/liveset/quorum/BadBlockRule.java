@@ -5,7 +5,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.RuleBranch;
 
 /**
- * When a survivor overwrites the section of a dead host because no read returns it (PROTOCOL.md §3,
+ * When a survivor overwrites the section of a dead host because no read returns it (STORAGE.md,
  * <i>A section that cannot be read</i>, with the proof). {@code BadBlockTest} and the scenarios with dead blocks attack this
  * rule.
  */

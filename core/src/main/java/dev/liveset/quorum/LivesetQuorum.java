@@ -106,7 +106,7 @@ public interface LivesetQuorum {
     /** All sections of a read were handed in; {@code poolState} is null when the global section was not usable. */
     void onReadCompleted(PoolState poolState);
 
-    /** Nothing resets this host any more: it takes part in rounds but removes nobody (PROTOCOL.md §5, <i>Leaving</i>). */
+    /** Nothing resets this host any more: it takes part in rounds but removes nobody (HOSTS.md, <i>Leaving</i>). */
     void onDisarmed();
 
     /**

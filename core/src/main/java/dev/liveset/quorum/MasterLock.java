@@ -200,8 +200,8 @@ final class MasterLock {
 
     /**
      * Ours, in interop pools: whether the grants of this xhad may still answer a request of this host's former life, because
-     * an xhad knows no incarnations. It wrote its second section since this host's first one after a whole read that shows
-     * no such request, so from then on its grants count.
+     * an xhad knows no incarnations. An xhad reads between any two writes. So its second write after this host's
+     * first one knows that the old request is gone.
      */
     private boolean isOfFormerLife(int host) {
         return state.isXhad(host) && seen.movesBesideOwn[host] < 2;

@@ -108,8 +108,7 @@ final class SilenceRule {
 
     /**
      * Whether the host may still feed its watchdog by an echo that this host sent under rule 2. Such a packet may be on its
-     * way for T1. It does not matter whether the other host ever told this one of rule 2: it counts only what this
-     * host said while rule 2 held here.
+     * way for T1. Only the time of rule 2 on this host matters, because the other host counts no other echo.
      */
     boolean mayLiveByOurWord(long lastSignNanos) {
         return lastSignNanos - state.ruledNanos <= state.timings.heartbeatTimeoutNanos();

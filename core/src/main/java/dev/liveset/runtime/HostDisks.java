@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** The disks that a host's edition names, and this host's part in a move of the statefile (PROTOCOL.md §8). */
+/** The disks that a host's edition names, and this host's part in a move of the statefile (EDITIONS.md). */
 final class HostDisks {
     private final PoolConfig pool;
     private final PoolKeys keys;

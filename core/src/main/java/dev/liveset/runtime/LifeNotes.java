@@ -234,7 +234,7 @@ final class LifeNotes {
         return others != null && digest == ConfigDigest.timings(others) ? others : pool.timings();
     }
 
-    /** A life also goes on with the next configuration of the pool (PROTOCOL.md §8). */
+    /** A life also goes on with the next configuration of the pool (EDITIONS.md). */
     private static boolean isOf(PoolConfig pool, long config) {
         return config == ConfigDigest.whole(pool)
                 || pool.edition().number() > 0 && config == pool.edition().former();

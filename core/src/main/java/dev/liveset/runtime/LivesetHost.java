@@ -131,7 +131,7 @@ public final class LivesetHost implements AutoCloseable {
     }
 
     /**
-     * Asks the pool to take on another configuration while it runs (PROTOCOL.md §8): other hosts, timings, policy or
+     * Asks the pool to take on another configuration while it runs (EDITIONS.md): other hosts, timings, policy or
      * disk. {@link dev.liveset.PoolSteps#between} has the steps; each is asked for by itself, of a host that has gone on
      * with the one before. The answer is DONE when the change is decided. It is REFUSED, and nothing has changed, when a host
      * cannot go on with it, or when not all have agreed within the time.
@@ -281,7 +281,7 @@ public final class LivesetHost implements AutoCloseable {
         }
 
         /**
-         * Instead of {@link #statefile}, for a pool whose statefile may move while it runs (PROTOCOL.md §8). {@code port} opens
+         * Instead of {@link #statefile}, for a pool whose statefile may move while it runs (EDITIONS.md). {@code port} opens
          * a disk by the name of its {@link dev.liveset.StatefilePlace}, or throws {@link LivesetException}. The empty name is
          * the disk that this host was given. The host closes what it has opened.
          */
@@ -341,7 +341,7 @@ public final class LivesetHost implements AutoCloseable {
         }
 
         /**
-         * Lets the pool take on another configuration while this host runs (PROTOCOL.md §8). {@code port} gets the next one,
+         * Lets the pool take on another configuration while this host runs (EDITIONS.md). {@code port} gets the next one,
          * perhaps several times. When it has returned, and no VM is being started, stopped or moved, the agent of this host
          * ends, and its watchdog and its VMs run on. After {@link LivesetHost#ended()} the embedder builds the host with that
          * configuration and starts it, at once and in the same way as before. Without this the host agrees to no change. Needs

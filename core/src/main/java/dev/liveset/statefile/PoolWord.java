@@ -3,7 +3,7 @@ package dev.liveset.statefile;
 import dev.liveset.PoolConfig;
 
 /**
- * What a host says of the pool's configuration in its section (PROTOCOL.md §8).
+ * What a host says of the pool's configuration in its section (EDITIONS.md).
  *
  * @param running the number of the edition by which its agent lives
  * @param held the newest edition that counts for it; its agent is about to live by it when it does not yet

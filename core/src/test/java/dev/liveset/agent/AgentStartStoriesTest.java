@@ -12,7 +12,7 @@ import dev.liveset.statefile.SectionStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** PROTOCOL.md §5, <i>Start</i>, and §6 around the quorum (T2 is 10 s, Tboot 60 s): what is read, taken over and armed before a host shows itself. */
+/** PROTOCOL.md §5, <i>Start</i>, around the quorum (T2 is 10 s, Tboot 60 s): what is read, taken over and armed before a host shows itself. */
 class AgentStartStoriesTest {
     private static final long SECOND = 1_000_000_000L;
 

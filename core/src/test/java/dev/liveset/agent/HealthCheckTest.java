@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** PROTOCOL.md §5, <i>Health check</i>: what becomes of a host whose agent is not well and may not be restarted. */
+/** HOSTS.md, <i>Health check</i>: what becomes of a host whose agent is not well and may not be restarted. */
 class HealthCheckTest {
     private static final long WELL = 0b10;
     private static final long ILL = 0b10;

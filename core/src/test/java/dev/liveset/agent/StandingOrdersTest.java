@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What makes an online host leave without a command (PROTOCOL.md §5, <i>Leaving</i>, and §6). */
+/** What makes an online host leave without a command (HOSTS.md, <i>Leaving</i>). */
 class StandingOrdersTest {
     private final List<Effect> effects = new ArrayList<>();
     private final StandingOrders orders = new StandingOrders(link(), QuorumRules.OURS);

@@ -2,7 +2,10 @@ package dev.liveset.sim.faults;
 
 import java.util.Locale;
 
-/** What a timeline can make happen; the comment shows its arguments. Faults heal after the time they are given. */
+/**
+ * What a timeline can make happen; the comment shows its arguments. Faults heal after the time they are given. The order counts:
+ * faults stand between {@link #POWER_ON} and {@link #ENABLE_HA}, expectations from {@link #EXPECT_ONLINE} on.
+ */
 public enum Verb {
     /** {@code power-on h1}: plug in, or start again after a clean leave. */
     POWER_ON(Shape.HOST),

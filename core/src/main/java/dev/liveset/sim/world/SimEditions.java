@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The configurations of a pool that changes while it runs (PROTOCOL.md §8), and the person who changes it: asks one host after
+ * The configurations of a pool that changes while it runs (EDITIONS.md), and the person who changes it: asks one host after
  * the other for the next step, until every host lives by what is wanted.
  */
 public final class SimEditions {
@@ -200,7 +200,7 @@ public final class SimEditions {
 
     /**
      * Whether no host has just taken on a change. Its new agent feeds the watchdog only once the disk has shown a write of its
-     * own; if the disk is lost before, the host goes (PROTOCOL.md §8). What a fault may cost is known for the first policy
+     * own; if the disk is lost before, the host goes (EDITIONS.md). What a fault may cost is known for the first policy
      * only.
      */
     public boolean isQuiet() {
