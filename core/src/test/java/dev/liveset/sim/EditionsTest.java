@@ -199,6 +199,26 @@ class EditionsTest {
                 .violation());
     }
 
+    /** In both the storage fails while an agent is replaced, which is two faults at once. */
+    @ParameterizedTest
+    @CsvSource({"3, 9201219", "4, 9201771"})
+    void shouldNotBlameAHarmlessFaultForAChangeOfAgentsBesideIt(int hosts, long seed) {
+        assertNull(new Simulation(SimPools.fast(hosts), SimSettings.rough())
+                .withSuccessors()
+                .withChanges()
+                .run(seed)
+                .violation());
+    }
+
+    @Test
+    void shouldRestoreAPoolThatWasDeclaredInvalidWhileItsStatefileMoved() {
+        assertNull(new Simulation(SimPools.fast(3), SimSettings.rough())
+                .withSuccessors()
+                .withChanges()
+                .run(9_205_186)
+                .violation());
+    }
+
     /** A bit has rotted where a pool with a key has the signature. */
     @Test
     void shouldLetAToolRestoreAnInvalidPoolWhoseGlobalSectionHasRotted() {

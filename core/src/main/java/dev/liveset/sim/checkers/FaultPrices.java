@@ -9,6 +9,7 @@ import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.StrangeHosts;
 import dev.liveset.sim.faults.Verb;
+import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.util.EnumSet;
 import java.util.Set;
@@ -40,8 +41,7 @@ public final class FaultPrices {
     }
 
     /**
-     * The fault begins: its price is known, or nothing is claimed until the next one. A late write on its way is a fault
-     * that is not over.
+     * The fault begins: its price is known, or nothing is claimed until the next one.
      */
     public void judge(SimAction action) {
         Verb verb = action.verb();
@@ -53,9 +53,9 @@ public final class FaultPrices {
             return;
         }
         if (!convergence.allAtRest()
-                || !pool.editions().isQuiet()
+                || !pool.editions().keepsFirstPolicy()
                 || !schedule.claimsLiveness()
-                || pool.hosts().stream().anyMatch(host -> host.storage().owesWrite())
+                || pool.hosts().stream().anyMatch(FaultPrices::owesFault)
                 || isMajorityLeaving(action.atNanos())
                 || pool.masterHunt().goesOn()) {
             radius.end();
@@ -80,6 +80,13 @@ public final class FaultPrices {
             }
             default -> radius.end();
         }
+    }
+
+    /** A late write on its way is a fault that is not over. So is one that waits for the middle of a step, and a change of agents. */
+    private static boolean owesFault(SimHost host) {
+        return host.storage().owesWrite()
+                || host.hasNewAgent()
+                || host.process() != null && host.process().awaitsFault();
     }
 
     /** Whether a host that counts for the majority has just left. Until its removal the others need a majority without it. */

@@ -215,6 +215,11 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
     }
 
     @Override
+    public boolean awaitsFault() {
+        return effectsUntilFreeze >= 0 || effectsUntilEnd >= 0;
+    }
+
+    @Override
     public boolean reaches(Effect effect) {
         if (life.isClosed()) {
             return false;

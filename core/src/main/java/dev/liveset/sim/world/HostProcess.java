@@ -29,6 +29,11 @@ public interface HostProcess {
     /** This happens in the middle of its next step. */
     void withinNextStep(Runnable what);
 
+    /** Whether a fault waits for the middle of a step. */
+    default boolean awaitsFault() {
+        return false;
+    }
+
     boolean isFrozen();
 
     boolean isServedBy(SimStatefile statefile);

@@ -31,11 +31,12 @@ public final class SimEditions {
     private final PoolConfig[] next = new PoolConfig[HostSet.MAX_HOSTS];
     private PoolConfig wanted;
     private boolean asks;
-    private long switchedNanos = Long.MIN_VALUE / 2;
     private int asked;
 
     /** The newest edition with which an agent has started. */
     private PoolConfig newest;
+
+    private PoolConfig lastGiven;
 
     /** @param later hosts that the pool does not have yet, the last ones */
     SimEditions(SimPool pool, long later) {
@@ -79,11 +80,19 @@ public final class SimEditions {
         PoolConfig given = next[index] == null ? newest(host) : next[index];
         next[index] = null;
         running[index] = given;
+        lastGiven = given;
         if (changes() && given.edition().number() >= newest.edition().number()) {
             newest = given;
             pool.diskView().follow(given.edition().statefile().disk());
         }
         return given;
+    }
+
+    /** Looks at the disk that the last agent was given. A pool whose hosts are all down may go back from a move that had begun. */
+    void followLastStart() {
+        if (changes() && lastGiven != null) {
+            pool.diskView().follow(lastGiven.edition().statefile().disk());
+        }
     }
 
     private PoolConfig newest(SimHost host) {
@@ -115,7 +124,6 @@ public final class SimEditions {
     void goOn(SimHost host, PoolConfig with) {
         pool.tally().count("agents that took on a change of the pool");
         next[host.index()] = with;
-        switchedNanos = pool.queue().now();
         pool.queue().after(0, () -> host.restartAgent(SWITCH_NANOS));
     }
 
@@ -198,15 +206,9 @@ public final class SimEditions {
         return any || !changes();
     }
 
-    /**
-     * Whether no host has just taken on a change. Its new agent feeds the watchdog only once the disk has shown a write of its
-     * own; if the disk is lost before, the host goes (EDITIONS.md). What a fault may cost is known for the first policy
-     * only.
-     */
-    public boolean isQuiet() {
-        return pool.queue().now() - switchedNanos > pool.config().timings().statefileTimeoutNanos()
-                && !newest.edition().diskOnly()
-                && newest.policy() == first.policy();
+    /** Whether the pool lives by its first policy. What a fault may cost is known for that one only. */
+    public boolean keepsFirstPolicy() {
+        return !newest.edition().diskOnly() && newest.policy() == first.policy();
     }
 
     private boolean isWanted(PoolConfig config) {

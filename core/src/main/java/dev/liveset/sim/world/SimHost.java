@@ -68,6 +68,7 @@ public final class SimHost {
 
     private final int[] heardInItsLife = new int[HostSet.MAX_HOSTS];
     private HostProcess process;
+    private long nextAgentNanos = Long.MIN_VALUE / 2;
 
     SimHost(SimPool pool, int index) {
         this.pool = pool;
@@ -358,6 +359,7 @@ public final class SimHost {
         }
         pool.log().add(index, () -> "agent ended, another one follows");
         persists = true;
+        nextAgentNanos = pool.queue().now() + afterNanos;
         endProcess(false);
         int planned = life;
         pool.queue().after(afterNanos, () -> {
@@ -367,7 +369,12 @@ public final class SimHost {
         });
     }
 
-    /** The same in the midst of a step. */
+    /** Whether another agent has just gone on. Until the others have read its first write, the gap before it still counts. */
+    public boolean hasNewAgent() {
+        return pool.queue().now() - nextAgentNanos <= pool.config().timings().statefileTimeoutNanos();
+    }
+
+    /** As {@link #restartAgent}, in the midst of a step. */
     public void restartAgentWithinStep(long afterNanos) {
         if (process != null) {
             process.withinNextStep(() -> restartAgent(afterNanos));

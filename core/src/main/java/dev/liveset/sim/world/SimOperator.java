@@ -83,6 +83,9 @@ public final class SimOperator {
         if (pool.statefileSwap().isReplaced()) {
             return; // an offline tool refuses another generation's
         }
+        if (online() == 0) {
+            pool.editions().followLastStart();
+        }
         PoolState state = pool.diskView().poolState();
         if (state == PoolState.INVALID && online() != 0) {
             giveToAny(new Command.SetPoolState(PoolState.ACTIVE));
