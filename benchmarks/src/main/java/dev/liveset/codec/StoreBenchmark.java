@@ -84,6 +84,9 @@ public class StoreBenchmark {
             @Override
             public void close() {}
         });
+        store.ignoreStrangers();
+        // The store reads into two buffers in turn, and both must hold the sections.
+        store.readInPlace(snapshot, 0);
         store.readInPlace(snapshot, 0);
     }
 
