@@ -44,7 +44,6 @@ final class RecordingFiles implements AutoCloseable {
     private final long start;
     private final Blocks blocks = new Blocks();
     private FileChannel file;
-    private int number;
     private long bytes;
     private boolean isForced = true;
 
@@ -82,8 +81,7 @@ final class RecordingFiles implements AutoCloseable {
 
     private void next() throws IOException {
         closeFile();
-        number = number == 0 ? firstFree() : number + 1;
-        Path path = directory.resolve("recording-" + start + "-" + number + ".lvr");
+        Path path = directory.resolve("recording-" + start + "-" + firstFree() + ".lvr");
         boolean posix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
         FileAttribute<?>[] owners = posix
                 ? new FileAttribute<?>[] {
@@ -100,7 +98,7 @@ final class RecordingFiles implements AutoCloseable {
         forgetOld();
     }
 
-    /** An agent that goes on with the life of a former one leaves what that one has recorded. */
+    /** Agents of one life share the numbers, and the former one may still write its last file. */
     private int firstFree() throws IOException {
         return 1
                 + in(directory).stream()
