@@ -203,15 +203,15 @@ public final class StatefileStore implements AutoCloseable {
             boolean usable = into.status[host].usable() || (readable >>> host & 1) == 0;
             tellStranger(into, host, usable ? null : span, HostSectionLayout.offset(host));
         }
-        int header = (HostSet.MAX_HOSTS - configured) * SECTION;
-        int bytes = into.maxVms == 0 || vdi.sizeBytes() < Geometry.AREA + SECTION ? header : header + SECTION;
-        beyond = beyond == null ? CheckedMemory.allocate(header + SECTION) : beyond;
+        int headerAt = (HostSet.MAX_HOSTS - configured) * SECTION;
+        int bytes = into.maxVms == 0 || vdi.sizeBytes() < Geometry.AREA + SECTION ? headerAt : headerAt + SECTION;
+        beyond = beyond == null ? CheckedMemory.allocate(headerAt + SECTION) : beyond;
         boolean there = bytes == 0 || readBeyond(HostSectionLayout.offset(configured), bytes);
-        if (bytes > header) {
+        if (bytes > headerAt) {
             if (!there) {
-                vdi.read(Geometry.AREA, beyond.buffer(header, SECTION));
+                vdi.read(Geometry.AREA, beyond.buffer(headerAt, SECTION));
             }
-            regions.lookAtSignpost(beyond, header);
+            regions.lookAtSignpost(beyond, headerAt);
         }
         into.hiddenPlaces = 0;
         for (int place = configured; place < HostSet.MAX_HOSTS; place++) {

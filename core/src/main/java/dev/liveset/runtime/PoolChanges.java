@@ -163,8 +163,8 @@ final class PoolChanges implements PoolWords {
     }
 
     /**
-     * An agent waits for rest before it ends, but not for ever. Hosts that start take the configuration that is held, and cannot
-     * show themselves beside this agent. By a majority its round may wait for just those hosts.
+     * The switch to a decided configuration waits for the end of a round, but for Tboot at most. Hosts that start have the new
+     * configuration, and give up beside an agent with the old one. By a majority, the round may need their word to end.
      */
     private boolean isDue() {
         long nowNanos = clock.getAsLong();

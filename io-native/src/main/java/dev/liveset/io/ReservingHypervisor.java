@@ -53,7 +53,7 @@ public final class ReservingHypervisor implements Hypervisor {
 
     /**
      * @param hypervisor what starts and stops the VMs
-     * @param pool the pool, whose hosts are the only ones that use the disks. Make another one when hosts are added
+     * @param pool the pool, whose hosts are the only ones that use the disks. After a host was added, make this hypervisor anew
      * @param self this host
      * @param disks the disks of a VM
      * @param news takes what each disk answered, on the thread of the call

@@ -7,7 +7,7 @@ import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 
-/** Hosts that count each other live by the same edition, or one by the next. Every proof of EDITIONS.md rests on that. */
+/** Hosts that count each other live by the same edition, or one by the next. EDITIONS.md relies on that. */
 final class NeighbouringEditions extends Checker {
     NeighbouringEditions(SimPool pool) {
         super(pool);

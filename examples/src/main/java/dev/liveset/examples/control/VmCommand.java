@@ -139,7 +139,6 @@ public final class VmCommand implements Runnable {
             if (!line.isEmpty() && !line.startsWith("#")) {
                 Reply checked = host.reply("vm", "check", line);
                 if (checked.code() != 0) {
-
                     throw new LivesetException(
                             LivesetException.Code.INVALID_CONFIG,
                             "No VM was imported. " + file + ", line " + (i + 1) + ": " + checked.text());

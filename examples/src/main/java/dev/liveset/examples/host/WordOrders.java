@@ -105,7 +105,7 @@ final class WordOrders {
         };
     }
 
-    /** The master counts the places of removed hosts too. */
+    /** Refuses what only passes the master's check because that counts the places of removed hosts too. */
     private int tolerable(int failures) {
         int hosts = pool.hostCount() - HostSet.size(pool.vacantPlaces());
         if (failures >= hosts && failures < pool.hostCount()) {
