@@ -3,8 +3,8 @@ package dev.liveset;
 import java.util.Locale;
 
 /**
- * The branches of the rules in PROTOCOL.md and RECOVERY.md. A {@link RuleTally} counts them, because a branch that no
- * simulation takes is untested. Names begin with the rule, or with its subject.
+ * The branches of the rules in PROTOCOL.md and RECOVERY.md: a rule returns the one that it took, as its reason. A {@link
+ * RuleTally} counts them, because a branch that no simulation takes is untested. Names begin with the rule, or with its subject.
  */
 public enum RuleBranch {
     // Start (PROTOCOL.md §5): how a host comes into a liveset, and each way in which that fails.

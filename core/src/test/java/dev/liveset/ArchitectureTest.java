@@ -175,6 +175,24 @@ class ArchitectureTest {
     private static final Map<String, Set<String>> LIBRARIES = Map.of(
             "net.openhft.", Set.of("codec"), "org.slf4j.", Set.of("runtime", "codec"), "jdk.jfr.", Set.of("runtime"));
 
+    /** What puts rules together or applies one to each host or VM, and two released functions that are given the counter. */
+    private static final Set<String> COUNTING = Set.of(
+            "HostAgent",
+            "EvictionNotice",
+            "QuorumRules",
+            "RendezvousQuorum",
+            "Domains",
+            "Joining",
+            "FaultHandler",
+            "RemovalWait",
+            "MasterLock",
+            "TableRecovery",
+            "ClaimLedger",
+            "Clearance",
+            "MoveDriver",
+            "SurvivalRules",
+            "ViewMerge");
+
     @Test
     void shouldKnowOnlyMoreStablePackages() throws Exception {
         Set<String> violations = new TreeSet<>();
@@ -217,6 +235,17 @@ class ArchitectureTest {
             }
         });
         assertEquals(Set.of(), violations);
+    }
+
+    @Test
+    void shouldLeaveTheCountingOfReasonsToTheClassesThatCallTheRules() throws Exception {
+        Set<String> counting = new TreeSet<>();
+        forEachClass((name, references) -> {
+            if (references.methods().stream().anyMatch(called -> called.matches(".*(Quorum|Recovery)Rules\\.hit.*"))) {
+                counting.add(name.substring(name.lastIndexOf('.') + 1));
+            }
+        });
+        assertEquals(new TreeSet<>(COUNTING), counting);
     }
 
     @Test

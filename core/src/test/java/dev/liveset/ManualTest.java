@@ -44,7 +44,7 @@ class ManualTest {
 
     /** A page with what follows it up to the end of the sentence or bracket. */
     private static final Pattern PAGE = Pattern.compile(
-            "\\b(PROTOCOL|HOSTS|EDITIONS|STORAGE|RECOVERY|FORMATS|ARCHITECTURE|PLANNER|DESIGN)\\.md([^)(;<]*)");
+            "\\b(PROTOCOL|NETWORK|MAJORITY|INTEROP|HOSTS|EDITIONS|STORAGE|RECOVERY|FORMATS|ARCHITECTURE|PLANNER|DESIGN)\\.md([^)(;<]*)");
 
     private static final Pattern NUMBERS =
             Pattern.compile("^,? ?(?:§|section )? ?(\\d)\\b(?:(–| to §?| and §?)(\\d)\\b)?");

@@ -11,7 +11,6 @@ import java.util.List;
 /** The parts of one agent, each made once. A class that needs only a few of them is given those instead. */
 final class AgentParts {
     final AgentConfig config;
-    final QuorumRules rules;
     final VmRecovery recovery;
     final List<Effect> effects = new ArrayList<>();
     final OwnFence ownFence;
@@ -38,7 +37,6 @@ final class AgentParts {
     AgentParts(AgentConfig config, VmRecovery recovery, QuorumRules rules) {
         this.config = config;
         this.recovery = recovery;
-        this.rules = rules;
         PoolConfig pool = config.pool();
         ownFence = new OwnFence(config, recovery, effects);
         quorum = new RendezvousQuorum(pool, config.self(), config.asksForMaster(), rules, ownFence::judge);
@@ -50,15 +48,15 @@ final class AgentParts {
         sameMachine = new SameMachine(pool);
         intake = new StatefileIntake(config, quorum, link.view, sameMachine);
         eviction = new EvictionNotice(config, quorum, rules);
-        health = new HealthCheck(config, effects, rules);
+        health = new HealthCheck(config, effects);
         publisher = new Publisher(config, quorum, recovery, intake, health, arming, beats);
-        power = new PowerDesk(config, quorum, rules, effects);
+        power = new PowerDesk(config, quorum, effects);
         badBlocks = new BadBlockDesk(config, quorum, statefile, effects);
-        orders = new StandingOrders(link, rules);
+        orders = new StandingOrders(link);
         verdicts = new FenceVerdicts(pool, config.self(), quorum, power);
         ownFence.speakBy(verdicts, publisher);
         outages = new Outages(config, quorum);
-        lease = new Lease(config, arming, quorum, outages, rules);
+        lease = new Lease(config, arming, quorum, outages);
         reporter = new Reporter(config, quorum, beats, health, intake);
         packets = new PacketIntake(config, quorum, lease, reporter, eviction, verdicts, link.view, sameMachine);
     }

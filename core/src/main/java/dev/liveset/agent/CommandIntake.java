@@ -1,6 +1,7 @@
 package dev.liveset.agent;
 
 import dev.liveset.LivesetException.Code;
+import dev.liveset.agent.StandingOrders.Order;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.recovery.CommandResult;
@@ -97,7 +98,7 @@ final class CommandIntake implements Command.Taker {
         }
         parts.publisher.excluded = set.excluded();
         if (set.excluded()) {
-            leave(Code.EXCLUDED_SET_WHILE_RUNNING, StandingOrders.sentence(Code.EXCLUDED_SET_WHILE_RUNNING));
+            leave(Order.EXCLUDED.code, Order.EXCLUDED.whenLeft);
         } else {
             link.answer(id, CommandResult.OK);
         }

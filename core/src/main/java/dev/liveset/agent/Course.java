@@ -59,16 +59,16 @@ final class Course {
     }
 
     /** Goes on with a departure. */
-    void depart(long nowNanos) {
+    RuleBranch depart(long nowNanos) {
         if (departure.isClean() && arming.armed() && parts.recovery.hostsPoolVms()) {
-            parts.rules.hit(RuleBranch.LEAVE_CALLED_OFF);
             departure.callOff();
             parts.publisher.excluded = false;
             life = Life.RUNNING;
-            return;
+            return RuleBranch.LEAVE_CALLED_OFF;
         }
         endIf(departure.advance(nowNanos, parts.recovery.durablyDisarmed()));
         parts.publisher.excluded |= departure.saysGoodbye();
+        return null;
     }
 
     /** A write of the own section completed, which said so of the excluded flag. */
@@ -97,14 +97,14 @@ final class Course {
     }
 
     /** The quorum has decided that this host does not go on. */
-    void lose(long nowNanos) {
-        if (arming.doesWithout() || arming.rests()) {
-            parts.rules.hit(RuleBranch.LOSER_STEPS_ASIDE_DISARMED);
-            departure.stepAside();
-        } else {
-            parts.ownFence.fenceByQuorum(nowNanos, parts.quorum);
-        }
+    RuleBranch lose(long nowNanos) {
         life = Life.ENDED;
+        if (arming.doesWithout() || arming.rests()) {
+            departure.stepAside();
+            return RuleBranch.LOSER_STEPS_ASIDE_DISARMED;
+        }
+        parts.ownFence.fenceByQuorum(nowNanos, parts.quorum);
+        return null;
     }
 
     /** The watchdog's deadline has passed before this step. */

@@ -22,6 +22,7 @@ final class EventIntake implements Event.Taker {
     private final GlobalWishes global;
     private final CommandIntake commands;
     private long nowNanos;
+    private RuleBranch reason;
 
     EventIntake(AgentParts parts, Course course, Startup startup, OnlineDuties duties, StatusWatch status) {
         this.parts = parts;
@@ -35,13 +36,16 @@ final class EventIntake implements Event.Taker {
         commands = new CommandIntake(parts, course, duties, global);
     }
 
-    void take(long now, Event event) {
+    /** Returns the reason of what the event has decided, null for nothing. */
+    RuleBranch take(long now, Event event) {
         nowNanos = now;
+        reason = null;
         if (event instanceof Event.PacketReceived packet) {
             take(packet); // Nine events of ten are packets and ticks, and a call among many kinds is slow.
         } else if (!(event instanceof Event.Tick)) {
             event.giveTo(this);
         }
+        return reason;
     }
 
     /** It brings nothing but the time. */
@@ -75,7 +79,9 @@ final class EventIntake implements Event.Taker {
             course.giveUp(fatal, snapshot.globalStatus.sentence());
             return;
         }
-        parts.intake.take(nowNanos, snapshot, parts.lease.read(nowNanos, snapshot), parts.effects);
+        boolean showsOwnWrite = parts.lease.read(nowNanos, snapshot);
+        reason = showsOwnWrite ? null : RuleBranch.READ_LACKS_OWN_WRITE;
+        parts.intake.take(nowNanos, snapshot, showsOwnWrite, parts.effects);
         if (startup.failsBy(nowNanos, snapshot)) {
             return;
         }
@@ -84,7 +90,7 @@ final class EventIntake implements Event.Taker {
             parts.packets.sameDisk().onRead(nowNanos, snapshot);
         }
         if (parts.lease.isExcludedByAnother(snapshot)) {
-            parts.rules.hit(RuleBranch.EXCLUDED_BY_ANOTHER);
+            reason = RuleBranch.EXCLUDED_BY_ANOTHER;
             parts.orders.onExcludedByAnother();
         }
         course.obey(nowNanos, parts.eviction.bySection(nowNanos, snapshot));
@@ -98,10 +104,10 @@ final class EventIntake implements Event.Taker {
             int self = parts.config.self();
             global.onRead(snapshot.global, quorum.online(), self, quorum.master() == self, parts.effects);
             if (course.is(Life.READING)) {
-                startup.firstRead(snapshot);
+                reason = startup.firstRead(snapshot);
             }
         } else if (snapshot.globalStatus != SectionStatus.UNREADABLE) {
-            parts.rules.hit(RuleBranch.GLOBAL_SECTION_DAMAGED);
+            reason = RuleBranch.GLOBAL_SECTION_DAMAGED;
             global.onDamaged(quorum.online(), quorum.master());
         }
     }
@@ -197,17 +203,17 @@ final class EventIntake implements Event.Taker {
 
     @Override
     public void take(Event.HealthChecked checked) {
-        parts.health.onChecked(nowNanos, checked);
+        reason = parts.health.onChecked(nowNanos, checked);
     }
 
     @Override
     public void take(Event.ManagementRestarted restarted) {
-        parts.health.onRestarted(nowNanos, restarted);
+        reason = parts.health.onRestarted(nowNanos, restarted);
     }
 
     @Override
     public void take(Event.PowerReported reported) {
-        parts.power.onReported(nowNanos, reported);
+        reason = parts.power.onReported(nowNanos, reported);
     }
 
     @Override

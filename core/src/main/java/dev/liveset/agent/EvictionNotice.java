@@ -43,25 +43,28 @@ final class EvictionNotice {
      * @return the notice, null when there is none
      */
     Evidence byPacket(HeartbeatMessage beat) {
+        return notice(judge(beat), beat.hostIndex);
+    }
+
+    private RuleBranch judge(HeartbeatMessage beat) {
         int sender = beat.hostIndex;
+        // By the majority policy, a host without the statefile does not command one that has it.
+        boolean blind = pool.policy() == PoolConfig.Policy.MAJORITY && beat.sfdomain == 0 && quorum.statefileAccess();
+        boolean listens = quorum.online() && !blind;
+        if (listens && heard.hasRemoved(sender, beat.incarnation, beat.currentLiveset)) {
+            return RuleBranch.REMOVED_AND_STILL_ALIVE;
+        }
+        if (!beat.fenceRequest) {
+            return null;
+        }
         boolean meant = HostSet.contains(beat.currentLiveset, sender) && !HostSet.contains(beat.proposedLiveset, self);
         boolean mutual = HostSet.contains(quorum.currentLiveset(), sender)
                 && !HostSet.contains(quorum.proposedLiveset(), sender)
                 && beat.trailer;
-        if (beat.fenceRequest) {
-            rules.hit(
-                    !meant
-                            ? RuleBranch.FENCE_REQUEST_NOT_MEANT
-                            : mutual ? RuleBranch.FENCE_REQUEST_MUTUAL : RuleBranch.FENCE_REQUEST_MEANT);
+        if (!meant) {
+            return RuleBranch.FENCE_REQUEST_NOT_MEANT;
         }
-        // By the majority policy, a host without the statefile does not command one that has it.
-        boolean blind = pool.policy() == PoolConfig.Policy.MAJORITY && beat.sfdomain == 0 && quorum.statefileAccess();
-        if (quorum.online() && !blind && heard.hasRemoved(sender, beat.incarnation, beat.currentLiveset)) {
-            return removedBy(sender);
-        }
-        return beat.fenceRequest && meant && !mutual && !blind && quorum.online()
-                ? new Evidence(pool.host(sender).name(), "asked for it and no longer proposes this host")
-                : null;
+        return mutual ? RuleBranch.FENCE_REQUEST_MUTUAL : listens ? RuleBranch.FENCE_REQUEST_MEANT : null;
     }
 
     /**
@@ -106,17 +109,24 @@ final class EvictionNotice {
             HostSection section = snapshot.section[host];
             boolean shown = host != self && snapshot.status[host].usable() && quorum.isNewest(host, section);
             if (shown && read.hasRemoved(host, section.incarnation, section.currentLiveset)) {
-                return removedBy(host);
+                return notice(RuleBranch.REMOVED_AND_STILL_ALIVE, host);
             }
         }
         return null;
     }
 
-    private Evidence removedBy(int host) {
-        rules.hit(RuleBranch.REMOVED_AND_STILL_ALIVE);
-        return new Evidence(
-                pool.host(host).name(),
-                "has removed this host from its liveset, as it does with a host that was silent for its whole watchdog timeout");
+    /** The words for a decision by which this host must go; null for every other one. */
+    private Evidence notice(RuleBranch decision, int host) {
+        rules.hit(decision);
+        if (decision == RuleBranch.FENCE_REQUEST_MEANT) {
+            return new Evidence(pool.host(host).name(), "asked for it and no longer proposes this host");
+        }
+        if (decision == RuleBranch.REMOVED_AND_STILL_ALIVE) {
+            return new Evidence(
+                    pool.host(host).name(),
+                    "has removed this host from its liveset, as it does with a host that was silent for its whole watchdog timeout");
+        }
+        return null;
     }
 
     private boolean evicts(HostSection section, int host) {

@@ -2,7 +2,6 @@ package dev.liveset.agent;
 
 import dev.liveset.RuleBranch;
 import dev.liveset.fencing.Evidence;
-import dev.liveset.quorum.QuorumRules;
 import dev.liveset.recovery.PoolNews;
 import java.util.List;
 
@@ -33,7 +32,6 @@ final class HealthCheck {
     private final HealthSettings settings;
     private final long farewellNanos;
     private final List<Effect> effects;
-    private final QuorumRules rules;
     private final long intervalNanos;
     private final long timeoutNanos;
     private final long restartTimeoutNanos;
@@ -54,8 +52,7 @@ final class HealthCheck {
     /** Whether the operator was told that the host stays although its agent is not well. */
     private boolean toldSpared;
 
-    HealthCheck(AgentConfig config, List<Effect> effects, QuorumRules rules) {
-        this.rules = rules;
+    HealthCheck(AgentConfig config, List<Effect> effects) {
         this.settings = config.health();
         this.self = config.self();
         this.resets = config.healthResets();
@@ -77,47 +74,39 @@ final class HealthCheck {
     }
 
     /**
-     * Goes on; only while the host is online. Returns the evidence when it is time to fence, else null.
+     * Goes on; only while the host is online. Returns which deadline has passed, null for none.
      *
-     * @param othersWell members that are heard, and whose agents are well as far as they say
      * @param othersIll members that are heard and say that their agents are not well
      */
-    Evidence advance(long nowNanos, long othersWell, long othersIll) {
-        switch (stage) {
-            case OFF -> begin(nowNanos);
-            case WAITING -> {
-                long pauseNanos = othersIll == 0 ? intervalNanos : Math.min(intervalNanos, timeoutNanos);
-                if (nowNanos - sinceNanos >= pauseNanos) {
-                    check(nowNanos);
-                }
-            }
-            case CHECKING -> {
-                if (inTrouble && nowNanos - troubleNanos >= restartTimeoutNanos) {
-                    rules.hit(RuleBranch.HEALTH_NOT_BACK);
-                    giveUp(nowNanos, NOT_BACK);
-                } else if (nowNanos - sinceNanos >= timeoutNanos) {
-                    rules.hit(RuleBranch.HEALTH_CHECK_LATE);
-                    fail(nowNanos, LATE);
-                }
-            }
-            case RESTARTING -> {
-                if (nowNanos - troubleNanos >= restartTimeoutNanos) {
-                    rules.hit(RuleBranch.HEALTH_RESTART_LATE);
-                    giveUp(nowNanos, NOT_BACK);
-                }
-            }
-            case HOPELESS -> {
-                boolean heard = nowNanos - illNanos >= timeoutNanos + farewellNanos;
-                if (heard && nowNanos - sinceNanos >= farewellNanos) {
-                    return end(nowNanos, othersWell != 0);
-                }
-            }
+    RuleBranch advance(long nowNanos, long othersIll) {
+        long pauseNanos = othersIll == 0 ? intervalNanos : Math.min(intervalNanos, timeoutNanos);
+        boolean isNotBack = inTrouble && nowNanos - troubleNanos >= restartTimeoutNanos;
+        if (stage == Stage.OFF) {
+            begin(nowNanos);
+        } else if (stage == Stage.WAITING && nowNanos - sinceNanos >= pauseNanos) {
+            check(nowNanos);
+        } else if (stage == Stage.RESTARTING && isNotBack) {
+            return giveUp(nowNanos, NOT_BACK, RuleBranch.HEALTH_RESTART_LATE);
+        } else if (stage == Stage.CHECKING && isNotBack) {
+            return giveUp(nowNanos, NOT_BACK, RuleBranch.HEALTH_NOT_BACK);
+        } else if (stage == Stage.CHECKING && nowNanos - sinceNanos >= timeoutNanos) {
+            return fail(nowNanos, LATE, RuleBranch.HEALTH_CHECK_LATE);
         }
         return null;
     }
 
-    /** Nothing has helped, and the others had the time to check their own agents. */
-    private Evidence end(long nowNanos, boolean anotherIsWell) {
+    /**
+     * The evidence when it is time to fence, else null: nothing has helped, and the others had the time to check their own
+     * agents.
+     *
+     * @param othersWell members that are heard, and whose agents are well as far as they say
+     */
+    Evidence toFence(long nowNanos, long othersWell) {
+        boolean heard = nowNanos - illNanos >= timeoutNanos + farewellNanos;
+        if (stage != Stage.HOPELESS || !heard || nowNanos - sinceNanos < farewellNanos) {
+            return null;
+        }
+        boolean anotherIsWell = othersWell != 0;
         if (anotherIsWell && resets < MAX_RESETS) {
             return new Evidence("the management agent", "is not well: " + error);
         }
@@ -141,43 +130,46 @@ final class HealthCheck {
         error = why.isEmpty() ? "it does not say why" : why;
     }
 
-    void onChecked(long nowNanos, Event.HealthChecked answer) {
+    RuleBranch onChecked(long nowNanos, Event.HealthChecked answer) {
         if (stage != Stage.CHECKING || answer.callId() != callId) {
-            return;
+            return null;
         }
-        switch (answer.outcome()) {
-            case WELL -> {
-                rules.hit(inTrouble ? RuleBranch.HEALTH_WELL_AGAIN : RuleBranch.HEALTH_WELL);
-                error = "";
-                toldSpared = false;
-                inTrouble = false;
-                failedLaunches = 0;
-                await(nowNanos);
-            }
-            case FAILED -> fail(nowNanos, answer.why());
-            case NOT_LAUNCHED -> {
-                rules.hit(RuleBranch.HEALTH_CHECK_NOT_LAUNCHED);
-                failedLaunches++;
-                if (failedLaunches > MAX_FAILED_LAUNCHES) {
-                    giveUp(nowNanos, answer.why());
-                } else {
-                    tell(nowNanos, answer.why());
-                    await(nowNanos);
-                }
-            }
-        }
+        return switch (answer.outcome()) {
+            case WELL -> onWell(nowNanos);
+            case FAILED -> fail(nowNanos, answer.why(), null);
+            case NOT_LAUNCHED -> onNotLaunched(nowNanos, answer.why());
+        };
     }
 
-    void onRestarted(long nowNanos, Event.ManagementRestarted answer) {
+    private RuleBranch onWell(long nowNanos) {
+        boolean again = inTrouble;
+        error = "";
+        toldSpared = false;
+        inTrouble = false;
+        failedLaunches = 0;
+        await(nowNanos);
+        return again ? RuleBranch.HEALTH_WELL_AGAIN : RuleBranch.HEALTH_WELL;
+    }
+
+    private RuleBranch onNotLaunched(long nowNanos, String why) {
+        failedLaunches++;
+        if (failedLaunches > MAX_FAILED_LAUNCHES) {
+            return giveUp(nowNanos, why, RuleBranch.HEALTH_CHECK_NOT_LAUNCHED);
+        }
+        tell(nowNanos, why);
+        await(nowNanos);
+        return RuleBranch.HEALTH_CHECK_NOT_LAUNCHED;
+    }
+
+    RuleBranch onRestarted(long nowNanos, Event.ManagementRestarted answer) {
         if (stage != Stage.RESTARTING || answer.callId() != callId) {
-            return;
+            return null;
         }
-        if (answer.ok()) {
-            check(nowNanos);
-        } else {
-            rules.hit(RuleBranch.HEALTH_RESTART_FAILED);
-            fail(nowNanos, answer.why());
+        if (!answer.ok()) {
+            return fail(nowNanos, answer.why(), RuleBranch.HEALTH_RESTART_FAILED);
         }
+        check(nowNanos);
+        return null;
     }
 
     private void begin(long nowNanos) {
@@ -199,15 +191,14 @@ final class HealthCheck {
         effects.add(new Effect.CheckHealth(++callId));
     }
 
-    private void fail(long nowNanos, String why) {
+    /** Restarts the agent for this reason, or gives up because no restart is left. */
+    private RuleBranch fail(long nowNanos, String why, RuleBranch reason) {
         failedLaunches = 0;
         if (nowNanos - budgetNanos >= DAY_NANOS) {
             restartsLeft = settings.restarts();
         }
         if (restartsLeft == 0) {
-            rules.hit(RuleBranch.HEALTH_NO_RESTART_LEFT);
-            giveUp(nowNanos, why);
-            return;
+            return giveUp(nowNanos, why, RuleBranch.HEALTH_NO_RESTART_LEFT);
         }
         tell(nowNanos, why);
         if (restartsLeft == settings.restarts()) {
@@ -220,11 +211,13 @@ final class HealthCheck {
         }
         stage = Stage.RESTARTING;
         effects.add(new Effect.RestartManagement(++callId));
+        return reason;
     }
 
-    private void giveUp(long nowNanos, String why) {
+    private RuleBranch giveUp(long nowNanos, String why, RuleBranch reason) {
         tell(nowNanos, why);
         stage = Stage.HOPELESS;
         sinceNanos = nowNanos;
+        return reason;
     }
 }

@@ -1,5 +1,6 @@
 package dev.liveset.agent;
 
+import dev.liveset.RuleBranch;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.quorum.QuorumRules;
 import dev.liveset.recovery.VmRecovery;
@@ -15,6 +16,7 @@ import java.util.List;
  */
 public final class HostAgent {
     private final AgentParts parts;
+    private final QuorumRules rules;
     private final LivesetQuorum quorum;
     private final VmRecovery recovery;
     private final Arming arming;
@@ -37,6 +39,7 @@ public final class HostAgent {
     /** As above, for a simulation that counts in {@code rules} which branches are taken. */
     public HostAgent(AgentConfig config, VmRecovery recovery, QuorumRules rules) {
         this.recovery = recovery;
+        this.rules = rules;
         parts = new AgentParts(config, recovery, rules);
         quorum = parts.quorum;
         arming = parts.arming;
@@ -65,12 +68,12 @@ public final class HostAgent {
             return parts.effects;
         }
         stalls.onStep(nowNanos);
-        events.take(nowNanos, event);
+        rules.hit(events.take(nowNanos, event));
         if (!ended()) {
             quorum.weigh(parts.linkEvidence.weight(nowNanos));
             quorum.onNetworkSigns(parts.linkEvidence.signs(nowNanos));
             quorum.advance(nowNanos);
-            proceed(nowNanos);
+            rules.hit(proceed(nowNanos));
         }
         if (!ended()) {
             publish(nowNanos);
@@ -88,10 +91,9 @@ public final class HostAgent {
         return course.is(Life.ENDED);
     }
 
-    private void proceed(long nowNanos) {
+    private RuleBranch proceed(long nowNanos) {
         if (quorum.fence() != LivesetQuorum.Fence.NONE) {
-            course.lose(nowNanos);
-            return;
+            return course.lose(nowNanos);
         }
         startup.giveUpInTime(nowNanos);
         if (!course.is(Life.READING) && !course.hasFailed() && !startup.waits(nowNanos)) {
@@ -100,16 +102,17 @@ public final class HostAgent {
             parts.link.refresh(nowNanos, quorum, runs, startup.isReadable(), trusted, course.is(Life.DEPARTING));
             recovery.advance(parts.link.view, parts.link);
         }
-        switch (course.life()) {
-            case TAKING_OVER -> startup.takeOver(nowNanos);
-            case ARMING -> startup.armed(nowNanos);
+        return switch (course.life()) {
             case RUNNING -> run(nowNanos);
             case DEPARTING -> course.depart(nowNanos);
-            default -> {}
-        }
+            default -> {
+                startup.advance(nowNanos);
+                yield null;
+            }
+        };
     }
 
-    private void run(long nowNanos) {
+    private RuleBranch run(long nowNanos) {
         arming.rest(recovery.watchdogsRest());
         if (!arming.isSteady()) {
             arming.onReady(recovery.mayLiveOn());
@@ -119,9 +122,7 @@ public final class HostAgent {
                 quorum.onDisarmed();
             }
         }
-        if (quorum.online()) {
-            duties.advance(nowNanos);
-        }
+        return quorum.online() ? duties.advance(nowNanos) : null;
     }
 
     private void publish(long nowNanos) {

@@ -2,11 +2,9 @@ package dev.liveset.agent;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
-import dev.liveset.RuleBranch;
 import dev.liveset.fencing.DeadManSwitch;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.LivesetQuorum;
-import dev.liveset.quorum.QuorumRules;
 import dev.liveset.quorum.Sightings;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;
@@ -30,7 +28,6 @@ final class Lease {
     private final PoolConfig pool;
     private final LivesetQuorum quorum;
     private final Outages outages;
-    private final QuorumRules rules;
 
     /** While the pool is between two policies, only own writes count (EDITIONS.md). */
     private final boolean diskOnly;
@@ -39,7 +36,7 @@ final class Lease {
     /** Since when more than half of the pool, this host included, has heard it. Only the majority policy counts that. */
     private long majorityNanos = Sightings.NEVER;
 
-    Lease(AgentConfig config, Arming arming, LivesetQuorum quorum, Outages outages, QuorumRules rules) {
+    Lease(AgentConfig config, Arming arming, LivesetQuorum quorum, Outages outages) {
         this.self = config.self();
         this.deadMan = arming.deadMan();
         this.readBack = new ReadBack(self, config.incarnation());
@@ -48,7 +45,6 @@ final class Lease {
         this.pool = config.pool();
         this.quorum = quorum;
         this.outages = outages;
-        this.rules = rules;
         diskOnly = pool.edition().diskOnly();
     }
 
@@ -106,9 +102,6 @@ final class Lease {
             arming.onShown(readBackNanos);
             outages.onReadBack(nowNanos, readBackNanos);
             readBack.shown(snapshot);
-        }
-        if (!shown) {
-            rules.hit(RuleBranch.READ_LACKS_OWN_WRITE);
         }
         return shown;
     }

@@ -5,18 +5,9 @@ import dev.liveset.Timings;
 import dev.liveset.quorum.NetworkSigns;
 
 /**
- * This host's weight (PROTOCOL.md §5): 1, what the operator adds, and what speaks for this host's own side. So in a tie
- * the host whose own side is broken loses.
- *
- * <ul>
- *   <li>Its own link: 16 while it has a carrier.
- *   <li>The witness, where the pool has one: 1 while it is reached. That decides only between sides that are alike in
- *       everything else. A carrier, a further host and what an operator adds weigh as much or more.
- * </ul>
- *
- * <p>A link or witness that was missing counts again only after a time without a break in which everybody has heard
- * this host again. Until then, what this host misses is still its own fault. Weight never starts a round and never
- * removes a host: a witness that nobody reaches makes nobody fence.
+ * This host's weight (NETWORK.md, <i>Weight</i>): in a tie, the host whose own side of the network is broken loses. The
+ * witness weighs least, so it decides only between sides that are alike in everything else. A link or witness that was
+ * missing counts again once every host could hear this one. Until then, what this host misses is still its own fault.
  */
 final class LinkEvidence {
     /** Weight that a host with a carrier on its own link has above one without. */

@@ -1,7 +1,7 @@
 package dev.liveset.agent;
 
 import dev.liveset.HostSet;
-import dev.liveset.LivesetException.Code;
+import dev.liveset.RuleBranch;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.quorum.LivesetQuorum;
@@ -33,41 +33,48 @@ final class OnlineDuties {
         evacuates = true;
     }
 
-    void advance(long nowNanos) {
+    RuleBranch advance(long nowNanos) {
         if (!wasOnline) {
             wasOnline = true;
             parts.publisher.excluded = false;
         }
-        if ((evacuates || parts.orders.isGiven(parts.intake.poolState())) && leaves()) {
-            return;
+        if (evacuates || parts.orders.isGiven(parts.intake.poolState())) {
+            RuleBranch reason = leaveIfFree();
+            if (course.is(Life.DEPARTING)) {
+                return reason;
+            }
         }
+        RuleBranch ofPower = null;
         if (hasPowerFencer || quorum.inRound()) {
             boolean armed = parts.arming.trustedTimeoutMillis() > 0;
-            parts.power.advance(nowNanos, armed);
+            ofPower = parts.power.advance(nowNanos, armed);
             parts.badBlocks.advance(nowNanos, armed);
         }
-        if (checksHealth) {
-            checkHealth(nowNanos);
-        }
+        RuleBranch ofHealth = checksHealth ? checkHealth(nowNanos) : null;
+        return ofPower == null ? ofHealth : ofPower;
     }
 
-    private boolean leaves() {
+    private RuleBranch leaveIfFree() {
         boolean claimsNothing = !parts.recovery.hostsPoolVms();
-        Code order = parts.orders.toLeave(parts.intake.poolState(), claimsNothing, quorum.inRound());
+        StandingOrders.Order order = parts.orders.toLeave(parts.intake.poolState(), claimsNothing, quorum.inRound());
         if (order != null) {
-            course.leave(order, StandingOrders.sentence(order));
-        } else if (evacuates && claimsNothing && !quorum.inRound()) {
+            course.leave(order.code, order.whenLeft);
+            return order.reason;
+        }
+        if (evacuates && claimsNothing && !quorum.inRound()) {
             course.leave(null, "");
         }
-        return course.is(Life.DEPARTING);
+        return null;
     }
 
-    private void checkHealth(long nowNanos) {
+    private RuleBranch checkHealth(long nowNanos) {
         long others = HostSet.without(quorum.currentLiveset() & quorum.hbdomain(), parts.config.self());
         long ill = parts.reporter.ill();
-        Evidence unwell = parts.health.advance(nowNanos, others & ~ill, others & ill);
+        RuleBranch reason = parts.health.advance(nowNanos, others & ill);
+        Evidence unwell = parts.health.toFence(nowNanos, others & ~ill);
         if (unwell != null && parts.arming.armed()) {
             course.fence(nowNanos, VerdictCode.HEALTH_CHECK_FAILED, unwell);
         }
+        return reason;
     }
 }

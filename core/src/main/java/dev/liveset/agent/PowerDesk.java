@@ -6,7 +6,6 @@ import dev.liveset.RuleBranch;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.PowerReport;
 import dev.liveset.quorum.LivesetQuorum;
-import dev.liveset.quorum.QuorumRules;
 import java.util.List;
 
 /**
@@ -18,7 +17,6 @@ final class PowerDesk {
     private final PoolConfig pool;
     private final long deadlineNanos;
     private final LivesetQuorum quorum;
-    private final QuorumRules rules;
     private final List<Effect> effects;
     private final long[] askedNanos = new long[HostSet.MAX_HOSTS];
     /** By host: the newest question, and the boot that it is about. */
@@ -32,37 +30,38 @@ final class PowerDesk {
 
     private long lastCall;
 
-    PowerDesk(AgentConfig config, LivesetQuorum quorum, QuorumRules rules, List<Effect> effects) {
+    PowerDesk(AgentConfig config, LivesetQuorum quorum, List<Effect> effects) {
         this.pool = config.pool();
         this.deadlineNanos = config.powerDeadlineNanos();
         this.quorum = quorum;
-        this.rules = rules;
         this.effects = effects;
     }
 
     /** Asks what is due. {@code armed}: whether this host has an armed watchdog on which others may rely. */
-    void advance(long nowNanos, boolean armed) {
+    RuleBranch advance(long nowNanos, boolean armed) {
         if (deadlineNanos == 0 || !armed) {
-            return;
+            return null;
         }
-        giveUp(nowNanos);
+        RuleBranch late = giveUp(nowNanos);
         for (long rest = quorum.mayBeOff() & ~open; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             if (callId[host] == 0 || nowNanos - askedNanos[host] >= deadlineNanos) {
                 ask(nowNanos, host);
             }
         }
+        return late;
     }
 
-    private void giveUp(long nowNanos) {
+    private RuleBranch giveUp(long nowNanos) {
+        long before = open;
         for (long rest = open; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             if (nowNanos - askedNanos[host] > deadlineNanos) {
-                rules.hit(RuleBranch.POWER_FENCER_LATE);
                 open = HostSet.without(open, host);
                 outcome[host] = "did not answer within " + deadlineNanos / 1_000_000 + " ms";
             }
         }
+        return open == before ? null : RuleBranch.POWER_FENCER_LATE;
     }
 
     private void ask(long nowNanos, int host) {
@@ -74,21 +73,21 @@ final class PowerDesk {
         effects.add(new Effect.PowerOff(host, lastCall));
     }
 
-    void onReported(long nowNanos, Event.PowerReported answer) {
-        giveUp(nowNanos);
+    RuleBranch onReported(long nowNanos, Event.PowerReported answer) {
+        RuleBranch late = giveUp(nowNanos);
         int host = answer.host();
         if (!HostSet.contains(open, host) || answer.callId() != callId[host]) {
-            return;
+            return late;
         }
         open = HostSet.without(open, host);
         PowerReport report = answer.report();
         outcome[host] = "answered " + report.status() + " after " + (nowNanos - askedNanos[host]) / 1_000_000 + " ms: "
                 + report.evidence();
-        boolean confirms = report.status().isOff();
-        rules.hit(confirms ? RuleBranch.POWER_FENCER_CONFIRMED : RuleBranch.POWER_FENCER_CONFIRMED_NOTHING);
-        if (confirms) {
-            quorum.onPowerOff(host, boot[host], askedNanos[host], nowNanos);
+        if (!report.status().isOff()) {
+            return RuleBranch.POWER_FENCER_CONFIRMED_NOTHING;
         }
+        quorum.onPowerOff(host, boot[host], askedNanos[host], nowNanos);
+        return RuleBranch.POWER_FENCER_CONFIRMED;
     }
 
     /** What the power fencer said of this boot of the host, null when it was not asked. */

@@ -3,7 +3,6 @@ package dev.liveset.agent;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolState;
 import dev.liveset.RuleBranch;
-import dev.liveset.quorum.QuorumRules;
 
 /**
  * What makes an online host leave without a command: the pool was declared invalid, or an offline tool has set this
@@ -14,23 +13,39 @@ import dev.liveset.quorum.QuorumRules;
  * VMs could lose the round by that.
  */
 final class StandingOrders {
-    private static final String INVALID = "The pool was declared invalid, so this host stopped.";
-    private static final String INVALID_WAITS =
-            "The pool was declared invalid, but protected VMs run on this host; it stops once they are shut down.";
-    private static final String EXCLUDED =
-            "This host was excluded while it ran, so it stopped;" + " start it again if it is to take part.";
-    private static final String EXCLUDED_WAITS =
-            "This host was excluded on the heartbeat disk while it runs, but protected VMs run on it;"
-                    + " it stops once they are moved or shut down.";
+    /** Why the host leaves, in a code for programs and in words for the operator. */
+    enum Order {
+        INVALID(
+                RuleBranch.LEAVES_INVALID_POOL,
+                Code.INVALID_POOL_STATE,
+                "The pool was declared invalid, so this host stopped.",
+                "The pool was declared invalid, but protected VMs run on this host; it stops once they are shut down."),
+        EXCLUDED(
+                RuleBranch.LEAVES_EXCLUDED,
+                Code.EXCLUDED_SET_WHILE_RUNNING,
+                "This host was excluded while it ran, so it stopped; start it again if it is to take part.",
+                "This host was excluded on the heartbeat disk while it runs, but protected VMs run on it;"
+                        + " it stops once they are moved or shut down.");
+
+        final RuleBranch reason;
+        final Code code;
+        final String whenLeft;
+        final String whileItWaits;
+
+        Order(RuleBranch reason, Code code, String whenLeft, String whileItWaits) {
+            this.reason = reason;
+            this.code = code;
+            this.whenLeft = whenLeft;
+            this.whileItWaits = whileItWaits;
+        }
+    }
 
     private final RecoveryLink link;
-    private final QuorumRules rules;
     private boolean excluded;
-    private Code warned;
+    private Order warned;
 
-    StandingOrders(RecoveryLink link, QuorumRules rules) {
+    StandingOrders(RecoveryLink link) {
         this.link = link;
-        this.rules = rules;
     }
 
     /** A read shows that an offline tool has set the excluded flag in the own section. */
@@ -44,27 +59,18 @@ final class StandingOrders {
     }
 
     /** The order to leave now, or null: there is none, or VMs may run here, or a round is under way. */
-    Code toLeave(PoolState poolState, boolean claimsNothing, boolean inRound) {
-        boolean invalid = poolState == PoolState.INVALID;
+    Order toLeave(PoolState poolState, boolean claimsNothing, boolean inRound) {
         if (!isGiven(poolState)) {
             return null;
         }
-        Code order = invalid ? Code.INVALID_POOL_STATE : Code.EXCLUDED_SET_WHILE_RUNNING;
-        if (claimsNothing && inRound) {
-            return null;
-        }
+        Order order = poolState == PoolState.INVALID ? Order.INVALID : Order.EXCLUDED;
         if (claimsNothing) {
-            rules.hit(invalid ? RuleBranch.LEAVES_INVALID_POOL : RuleBranch.LEAVES_EXCLUDED);
-            return order;
+            return inRound ? null : order;
         }
         if (warned != order) {
             warned = order;
-            link.warn(invalid ? INVALID_WAITS : EXCLUDED_WAITS);
+            link.warn(order.whileItWaits);
         }
         return null;
-    }
-
-    static String sentence(Code order) {
-        return order == Code.INVALID_POOL_STATE ? INVALID : EXCLUDED;
     }
 }

@@ -74,18 +74,29 @@ final class Startup {
     }
 
     /** The first valid read tells whether this host may start at all. */
-    void firstRead(StatefileSnapshot snapshot) {
+    RuleBranch firstRead(StatefileSnapshot snapshot) {
         int self = parts.config.self();
         if (parts.intake.knowsThisBoot(snapshot)) {
-            parts.rules.hit(RuleBranch.START_FAILED_ROLLED_BACK);
             course.giveUp(Code.INVALID_LOCALHOST_STATE, StatefileIntake.ROLLED_BACK);
-        } else if (parts.intake.otherPolicy(snapshot, 0)) {
+            return RuleBranch.START_FAILED_ROLLED_BACK;
+        }
+        if (parts.intake.otherPolicy(snapshot, 0)) {
             course.giveUp(Code.POOL_POLICY_MISMATCH, "");
         } else {
             if (snapshot.status[self].usable()) {
                 parts.publisher.continueFrom(snapshot.section[self]);
             }
             course.enter(Life.TAKING_OVER);
+        }
+        return null;
+    }
+
+    /** Goes on with the stage that the start has reached. */
+    void advance(long nowNanos) {
+        if (course.is(Life.TAKING_OVER)) {
+            takeOver(nowNanos);
+        } else if (course.is(Life.ARMING)) {
+            armed(nowNanos);
         }
     }
 
@@ -117,7 +128,7 @@ final class Startup {
         return course.is(Life.TAKING_OVER) && otherConfig.isUnsure(nowNanos);
     }
 
-    void takeOver(long nowNanos) {
+    private void takeOver(long nowNanos) {
         if (parts.recovery.readyToJoin()) {
             course.enter(Life.ARMING);
             parts.arming.begin(nowNanos, parts.recovery.watchdogsRest(), parts.effects);
@@ -126,7 +137,7 @@ final class Startup {
         }
     }
 
-    void armed(long nowNanos) {
+    private void armed(long nowNanos) {
         if (parts.arming.failure() != null) {
             course.giveUp(Code.WATCHDOG_ERROR, parts.arming.failure());
         } else if ((parts.arming.armed() || parts.arming.rests()) && !otherConfig.isUnsure(nowNanos)) {

@@ -1,6 +1,6 @@
 package dev.liveset.codec;
 
-/** Whether a datagram is a heartbeat to be believed, or the first reason why not (PROTOCOL.md §2). */
+/** Whether a datagram is a heartbeat to be believed, or the first reason why not (NETWORK.md, <i>Acceptance</i>). */
 public enum PacketStatus {
     /** Checked, decoded, believed. */
     ACCEPTED,

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Makes a heartbeat disk ready for a pool, and tells what is wrong with one that is not (PROTOCOL.md §1,
+ * Makes a heartbeat disk ready for a pool, and tells what is wrong with one that is not (FORMATS.md,
  * <i>Formatting</i>; FORMATS.md, extension area). To be used while no host of the pool runs.
  */
 public final class StatefileFormat {

@@ -3,7 +3,7 @@ package dev.liveset.heartbeat;
 import dev.liveset.HostSet;
 
 /**
- * Tells from the numbers of the packets whether too many of a host's packets are lost (PROTOCOL.md §2, <i>Lost packets</i>).
+ * Tells from the numbers of the packets whether too many of a host's packets are lost (NETWORK.md, <i>Lost packets</i>).
  * Hosts that lose packets send and ask for more of them, so that one gets through within T1.
  */
 public final class LossMeter {

@@ -3,7 +3,7 @@ package dev.liveset.heartbeat;
 import dev.liveset.HostSet;
 
 /**
- * Decides which packet of a peer is new (PROTOCOL.md §2, <i>Sequence</i>). With a trailer, a packet is new when it is
+ * Decides which packet of a peer is new (NETWORK.md, <i>Sequence</i>). With a trailer, a packet is new when it is
  * of a later boot or has a higher sequence of the same boot.
  *
  * <p>Packets without a trailer come from xhad in an interop pool. For them its 32-bit sequence counts, which is

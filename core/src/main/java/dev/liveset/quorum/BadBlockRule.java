@@ -2,7 +2,6 @@ package dev.liveset.quorum;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
-import dev.liveset.RuleBranch;
 
 /**
  * When a survivor overwrites the section of a dead host because no read returns it (STORAGE.md,
@@ -88,7 +87,6 @@ final class BadBlockRule {
         }
         leftAlone = HostSet.without(leftAlone, host);
         turnNanos[host] = nowNanos + silence.silenceNanos() + (HostSet.size(mates[host]) + 1) * turn;
-        state.rules.hit(RuleBranch.BAD_BLOCK_OVERWRITTEN);
         return true;
     }
 }

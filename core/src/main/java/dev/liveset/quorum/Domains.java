@@ -132,29 +132,31 @@ final class Domains {
      * Takes a peer out of the heartbeat domain when both hosts are in a round and the peer does not hear this one: the link
      * works in one direction only.
      */
-    void dropOneWay(int host) {
-        if (state.handlingFault()
+    RuleBranch dropOneWay(int host) {
+        boolean isOneWay = state.handlingFault()
                 && Sightings.inFaultHandling(seen.heardPhase[host])
-                && !HostSet.contains(seen.heardHbdomain[host], state.self)) {
-            if (HostSet.contains(state.hbdomain, host)) {
-                state.rules.hit(RuleBranch.ONE_WAY_LINK_DROPPED);
-            }
-            state.hbdomain = HostSet.without(state.hbdomain, host);
+                && HostSet.contains(state.hbdomain, host)
+                && !HostSet.contains(seen.heardHbdomain[host], state.self);
+        if (!isOneWay) {
+            return null;
         }
+        state.hbdomain = HostSet.without(state.hbdomain, host);
+        return RuleBranch.ONE_WAY_LINK_DROPPED;
     }
 
+    /** The domain after a look at this host, whose last packet or write has this age. */
     private long judge(long domain, int host, long age, long timeout, boolean mayEnter, boolean mayJudge) {
-        if (HostSet.contains(domain, host)) {
-            // After this host stood still, its judgement waits once, not for ever.
-            boolean silent = age >= timeout && (mayJudge || age >= timeout + state.timings.pauseBudgetNanos());
-            if (!silent && age >= timeout) {
-                state.rules.hit(RuleBranch.JUDGEMENT_WAITS_AFTER_OWN_STALL);
-            }
-            return silent ? HostSet.without(domain, host) : domain;
+        boolean isIn = HostSet.contains(domain, host);
+        if (isIn == (age < timeout)) {
+            return domain;
         }
-        if (age < timeout) {
-            state.rules.hit(mayEnter ? RuleBranch.DOMAIN_ENTERED : RuleBranch.DOMAIN_ENTRY_BLOCKED);
+        // After this host stood still, its judgement waits once, not for ever.
+        if (isIn && (mayJudge || age >= timeout + state.timings.pauseBudgetNanos())) {
+            return HostSet.without(domain, host);
         }
-        return mayEnter && age < timeout ? HostSet.with(domain, host) : domain;
+        RuleBranch entry = mayEnter ? RuleBranch.DOMAIN_ENTERED : RuleBranch.DOMAIN_ENTRY_BLOCKED;
+        RuleBranch decision = isIn ? RuleBranch.JUDGEMENT_WAITS_AFTER_OWN_STALL : entry;
+        state.rules.hit(decision);
+        return decision == RuleBranch.DOMAIN_ENTERED ? HostSet.with(domain, host) : domain;
     }
 }

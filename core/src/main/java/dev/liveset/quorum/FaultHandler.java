@@ -1,10 +1,11 @@
 package dev.liveset.quorum;
 
 import dev.liveset.HostSet;
+import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
 import dev.liveset.RuleBranch;
 import dev.liveset.Timings;
-import dev.liveset.quorum.SurvivalRules.Rule1;
+import dev.liveset.quorum.SurvivalJudge.Decision;
 
 /**
  * Fault handling (PROTOCOL.md §5): a round of five rendezvous. The members agree on one view, each judges its own survival,
@@ -126,22 +127,41 @@ final class FaultHandler {
             return;
         }
         if (rendezvous == null) {
-            network.advance(nowNanos);
-            called |= network.isCalled();
-            letGoOfTheDead(nowNanos);
-            if (!called && lost(nowNanos) == 0) {
-                return;
-            }
-            state.rules.hit(called ? RuleBranch.ROUND_CALLED : RuleBranch.ROUND_BY_LOSS);
+            state.rules.hit(beginIfDue(nowNanos));
+        }
+        // Every move may satisfy the next wait at once; a round has fewer than 16 of them.
+        boolean moved = true;
+        for (int move = 0; move < 16 && moved && rendezvous != null && !fenced; move++) {
+            Phase phase = state.phase;
+            boolean wasDone = stepDone;
+            state.rules.hit(advanceOnce(nowNanos));
+            moved = state.phase != phase || stepDone != wasDone;
+        }
+        RuleBranch limit = passedLimit(nowNanos);
+        if (limit != null) {
+            state.rules.hit(limit);
+            fenced = true;
+            stuck = true;
+            takeSnapshot();
+        }
+    }
+
+    /** Returns why a round begins, or why none does although a member is missing. */
+    private RuleBranch beginIfDue(long nowNanos) {
+        network.advance(nowNanos);
+        called |= network.isCalled();
+        letGoOfTheDead(nowNanos);
+        if (called) {
             begin(nowNanos);
+            return RuleBranch.ROUND_CALLED;
         }
-        // Every pass may satisfy the next wait at once; a round has fewer than 16 of them.
-        for (int pass = 0; pass < 16 && rendezvous != null && !fenced; pass++) {
-            if (!advanceOnce(nowNanos)) {
-                break;
-            }
+        long missing = missing();
+        long awaited = awaited(nowNanos);
+        if ((missing & ~awaited) != 0) {
+            begin(nowNanos);
+            return RuleBranch.ROUND_BY_LOSS;
         }
-        checkDeadlines(nowNanos);
+        return awaited == 0 ? null : RuleBranch.ROUND_WAITS_FOR_FIRST_SIGHT;
     }
 
     /**
@@ -165,12 +185,12 @@ final class FaultHandler {
      * Liveset hosts that are missing from a domain; losses of the statefile do not count under rule 2, and those of the
      * network not under rule 3.
      */
-    private long lost(long nowNanos) {
+    private long missing() {
         state.withoutStatefile &= ~state.sfdomain;
         long writing = state.sfdomain | state.withoutStatefile;
         long present = state.sr2 ? state.hbdomain : state.networkLost ? writing : state.hbdomain & writing;
         state.kept &= ~present;
-        return state.current & ~present & ~state.kept & ~awaited(nowNanos);
+        return state.current & ~present & ~state.kept;
     }
 
     /**
@@ -187,9 +207,6 @@ final class FaultHandler {
                 awaited = HostSet.with(awaited, host);
             }
         }
-        if (awaited != 0) {
-            state.rules.hit(RuleBranch.ROUND_WAITS_FOR_FIRST_SIGHT);
-        }
         return awaited;
     }
 
@@ -202,27 +219,29 @@ final class FaultHandler {
         enterFirst(Rendezvous.FIRST);
     }
 
-    private boolean advanceOnce(long nowNanos) {
+    /** Makes the next move of the round if its wait is over: into a second phase, into a step, or out of a step. */
+    private RuleBranch advanceOnce(long nowNanos) {
+        if (stepDone) {
+            return finishStep(nowNanos);
+        }
+        boolean alone = rendezvous.awaited(state, inSecond) != 0;
+        if (alone && !overdue(nowNanos)) {
+            return null;
+        }
         if (!inSecond) {
-            if (rendezvous.awaited(state, false) != 0 && !overdue(nowNanos)) {
-                return false;
-            }
             inSecond = true;
             state.enter(rendezvous.second);
-            return true;
+            return null;
         }
-        if (!stepDone) {
-            boolean alone = rendezvous.awaited(state, true) != 0;
-            if (alone && !overdue(nowNanos)) {
-                return false;
-            }
-            state.rules.hit(alone ? RuleBranch.RENDEZVOUS_3_ALONE : RuleBranch.RENDEZVOUS_BY_ALL);
-            stepDone = true;
-            stepNanos = nowNanos;
-            beginStep(nowNanos);
-            return true;
+        stepDone = true;
+        stepNanos = nowNanos;
+        switch (rendezvous) {
+            case FIRST -> look.begin(nowNanos);
+            case SECOND -> capNanos = nowNanos + timings.longestTimeoutNanos() + capSlackNanos;
+            case FOURTH -> state.rules.hit(removal.begin(nowNanos));
+            case THIRD, FIFTH -> {}
         }
-        return finishStep(nowNanos);
+        return alone ? RuleBranch.RENDEZVOUS_3_ALONE : RuleBranch.RENDEZVOUS_BY_ALL;
     }
 
     /**
@@ -234,57 +253,41 @@ final class FaultHandler {
                 && nowNanos >= capNanos - (capSlackNanos + timings.watchdogGranularityNanos()) / 2;
     }
 
-    private void beginStep(long nowNanos) {
-        switch (rendezvous) {
-            case FIRST -> look.begin(nowNanos);
-            case SECOND -> capNanos = nowNanos + timings.longestTimeoutNanos() + capSlackNanos;
-            case THIRD -> decide(nowNanos);
-            case FOURTH -> removal.begin(nowNanos);
-            case FIFTH -> {}
-        }
-    }
-
-    private boolean finishStep(long nowNanos) {
+    private RuleBranch finishStep(long nowNanos) {
         return switch (rendezvous) {
             case FIRST -> finishFreshLook();
             case SECOND -> finishViews(nowNanos);
-            case THIRD -> {
-                enterFirst(Rendezvous.FOURTH);
-                yield true;
-            }
+            case THIRD -> decide(nowNanos);
             case FOURTH -> finishRemoval(nowNanos);
             case FIFTH -> {
                 rendezvous = null;
-                yield true;
+                yield null;
             }
         };
     }
 
-    private boolean finishFreshLook() {
+    private RuleBranch finishFreshLook() {
         if (!look.isDone()) {
-            state.rules.hit(RuleBranch.FRESH_LOOK_WAITS);
-            return false;
+            return RuleBranch.FRESH_LOOK_WAITS;
         }
         state.commitWeight();
         enterFirst(Rendezvous.SECOND);
-        return true;
+        return null;
     }
 
-    private boolean finishViews(long nowNanos) {
+    private RuleBranch finishViews(long nowNanos) {
         boolean consistent = viewsConsistent();
         boolean split = !consistent && SplitViews.areSettled(state);
         if (!consistent && !split && nowNanos - stepNanos < timings.longestTimeoutNanos()) {
-            return false;
+            return null;
         }
         takeSnapshot();
         state.meetsOnStatefile = network.isProven();
-        state.rules.hit(
-                consistent ? RuleBranch.VIEWS_CONSISTENT : split ? RuleBranch.VIEWS_SPLIT : RuleBranch.VIEWS_MERGED);
         if (!consistent && !state.meetsOnStatefile) {
             mergeViews();
         }
         enterFirst(Rendezvous.THIRD);
-        return true;
+        return consistent ? RuleBranch.VIEWS_CONSISTENT : split ? RuleBranch.VIEWS_SPLIT : RuleBranch.VIEWS_MERGED;
     }
 
     private void mergeViews() {
@@ -295,19 +298,17 @@ final class FaultHandler {
         }
     }
 
-    private boolean finishRemoval(long nowNanos) {
-        if (!removal.advance(nowNanos)) {
-            if (isBlindBesideXhad(nowNanos)) {
-                state.rules.hit(RuleBranch.BLIND_BESIDE_XHAD);
-                fenced = true;
-                takeSnapshot();
-            }
-            return false;
+    private RuleBranch finishRemoval(long nowNanos) {
+        if (removal.advance(nowNanos)) {
+            state.fenceRequests = 0;
+            state.joinBlock = false;
+            enterFirst(Rendezvous.FIFTH);
+        } else if (isBlindBesideXhad(nowNanos)) {
+            fenced = true;
+            takeSnapshot();
+            return RuleBranch.BLIND_BESIDE_XHAD;
         }
-        state.fenceRequests = 0;
-        state.joinBlock = false;
-        enterFirst(Rendezvous.FIFTH);
-        return true;
+        return null;
     }
 
     /**
@@ -391,70 +392,61 @@ final class FaultHandler {
         view.weight[state.self] = state.weight;
     }
 
-    private void decide(long nowNanos) {
+    /** Step 3: this host fences itself, or goes on with the other survivors. */
+    private RuleBranch decide(long nowNanos) {
         state.networkLost = state.meetsOnStatefile;
         if (state.networkLost) {
-            capNanos = Long.MAX_VALUE;
             state.withoutStatefile = 0;
-            evictAllBut(view.sfdomain, nowNanos);
-            return;
+            return goOnWith(view.sfdomain, null, nowNanos);
         }
-        Rule1 rule1 = SurvivalRules.rule1(view);
-        state.rules.hit(rule1.branch);
-        if (rule1 != Rule1.HEARS_ALL && rule1 != Rule1.NOT_IN_OWN_RESULT) {
-            state.rules.hit(SurvivalRules.wonBy(view));
-        }
-        SurvivalJudge.Decision decision = judge.judge(view, rule1.survives, SurvivalRules.rule2(view));
-        if (decision == SurvivalJudge.Decision.FENCE) {
-            state.rules.hit(state.sr2 ? RuleBranch.RULE_2_LOST_AGAIN : RuleBranch.SURVIVAL_LOST);
+        Decision decision = judge.judge(view, SurvivalRules.rule1(view, state.rules), SurvivalRules.rule2(view));
+        RuleBranch reason = switch (decision) {
+            case FENCE -> state.sr2 ? RuleBranch.RULE_2_LOST_AGAIN : RuleBranch.SURVIVAL_LOST;
+            case RULE1 -> state.sr2 ? RuleBranch.RULE_1_UNDER_RULE_2 : null;
+            case RULE2 -> state.sr2 ? RuleBranch.RULE_2_HOLDS_AGAIN : RuleBranch.RULE_2_ENTERED;
+            case MAJORITY -> null;
+        };
+        if (decision == Decision.FENCE) {
             fenced = true;
-            return;
+            return reason;
         }
-        capNanos = Long.MAX_VALUE;
-        if (decision == SurvivalJudge.Decision.RULE1 && state.sr2) {
-            state.rules.hit(RuleBranch.RULE_1_UNDER_RULE_2);
-        }
-        if (decision == SurvivalJudge.Decision.RULE2) {
-            state.rules.hit(state.sr2 ? RuleBranch.RULE_2_HOLDS_AGAIN : RuleBranch.RULE_2_ENTERED);
-            state.sr2 = true;
-        }
-        boolean byMajority = decision == SurvivalJudge.Decision.MAJORITY;
+        state.sr2 |= decision == Decision.RULE2;
+        boolean byMajority = decision == Decision.MAJORITY;
         long survivors = state.sr2 || byMajority ? view.hbdomain : view.hbdomain & view.sfdomain;
         state.withoutStatefile = byMajority ? survivors & ~view.sfdomain : 0;
-        evictAllBut(survivors, nowNanos);
+        return goOnWith(survivors, reason, nowNanos);
     }
 
-    private void evictAllBut(long survivors, long nowNanos) {
+    /** Evicts all other hosts, and returns the reason that is given. A disarmed host evicts nobody, and says that instead. */
+    private RuleBranch goOnWith(long survivors, RuleBranch reason, long nowNanos) {
+        capNanos = Long.MAX_VALUE;
+        enterFirst(Rendezvous.FOURTH);
         long evicted = state.all & ~survivors;
         if (state.disarmed) {
-            state.rules.hit(RuleBranch.EVICTS_NOBODY_DISARMED);
             state.kept |= evicted & state.current;
-            return;
+            return RuleBranch.EVICTS_NOBODY_DISARMED;
         }
         removal.judged(nowNanos, (evicted & (state.hbdomain | state.sfdomain)) != 0);
         state.proposed &= ~evicted;
         state.acked &= ~evicted;
         state.hbdomain &= ~evicted;
         state.sfdomain &= ~evicted;
+        return reason;
     }
 
-    private void checkDeadlines(long nowNanos) {
+    /** The limit that the round has passed without a verdict, null for none. */
+    private RuleBranch passedLimit(long nowNanos) {
         if (rendezvous == null || fenced) {
-            return;
+            return null;
         }
-        boolean first = rendezvous == Rendezvous.FIRST && !stepDone;
-        boolean second = rendezvous == Rendezvous.FIRST || (rendezvous == Rendezvous.SECOND && !stepDone);
         long sinceRound = nowNanos - roundNanos;
-        boolean firstOver = first && sinceRound > timings.rendezvous1LimitNanos();
-        boolean secondOver = second && sinceRound > timings.rendezvous2LimitNanos();
-        if (firstOver || secondOver || nowNanos > capNanos) {
-            state.rules.hit(
-                    firstOver
-                            ? RuleBranch.RENDEZVOUS_1_LIMIT
-                            : secondOver ? RuleBranch.RENDEZVOUS_2_LIMIT : RuleBranch.ROUND_CAP);
-            fenced = true;
-            stuck = true;
-            takeSnapshot();
+        if (rendezvous == Rendezvous.FIRST && !stepDone && sinceRound > timings.rendezvous1LimitNanos()) {
+            return RuleBranch.RENDEZVOUS_1_LIMIT;
         }
+        boolean second = rendezvous == Rendezvous.FIRST || (rendezvous == Rendezvous.SECOND && !stepDone);
+        if (second && sinceRound > timings.rendezvous2LimitNanos()) {
+            return RuleBranch.RENDEZVOUS_2_LIMIT;
+        }
+        return nowNanos > capNanos ? RuleBranch.ROUND_CAP : null;
     }
 }

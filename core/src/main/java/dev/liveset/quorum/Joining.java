@@ -46,15 +46,16 @@ final class Joining {
         for (long rest = outside; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             if (HostSet.contains(seen.heardCurrent[host], host)) {
-                meetStranger(nowNanos, host);
+                act(nowNanos, host, judgeStranger(host));
             } else {
                 strangers = HostSet.without(strangers, host);
                 state.removed = HostSet.without(state.removed, host); // it has begun anew
-                meetJoiner(nowNanos, host, inRound);
+                act(nowNanos, host, judgeJoiner(nowNanos, host, inRound));
             }
         }
         for (long rest = state.sfdomain & ~state.current & ~state.hbdomain; rest != 0; rest &= rest - 1) {
-            meetUnheard(nowNanos, HostSet.lowest(rest));
+            int host = HostSet.lowest(rest);
+            act(nowNanos, host, judgeUnheard(nowNanos, host));
         }
         long gone = state.proposed & ~state.current & ~state.hbdomain;
         state.proposed &= ~gone;
@@ -84,40 +85,61 @@ final class Joining {
             boolean shown = HostSet.contains(seen.readCurrent[host] & ~seen.starting, host)
                     && nowNanos - seen.movedNanos[host] < state.timings.statefileTimeoutNanos();
             if ((heard || shown) && state.isOtherThanRemoved(host)) {
-                state.rules.hit(heard ? RuleBranch.JOIN_THIRD_RULE_VOUCHED : RuleBranch.JOIN_THIRD_RULE_ON_DISK);
-                strangers = HostSet.without(strangers, host);
-                state.acked = HostSet.with(state.acked, host);
-                state.add(host, nowNanos);
+                act(nowNanos, host, heard ? RuleBranch.JOIN_THIRD_RULE_VOUCHED : RuleBranch.JOIN_THIRD_RULE_ON_DISK);
             }
         }
     }
 
-    private void meetJoiner(long nowNanos, int host, boolean inRound) {
-        boolean asks = HostSet.contains(seen.heardProposed[host], host);
-        boolean acked = HostSet.contains(state.proposed, host);
-        if (!asks) {
-            if (acked) {
-                state.rules.hit(RuleBranch.JOIN_WITHDRAWN);
-            }
-            state.proposed = HostSet.without(state.proposed, host);
-            state.acked = HostSet.without(state.acked, host);
-        } else if (!acked) {
-            boolean onStatefile = HostSet.contains(state.sfdomain & ~seen.unwritten, host) || state.sr2;
-            boolean mayAck = !inRound && allHeard(nowNanos);
-            if (inRound) {
-                state.rules.hit(RuleBranch.JOIN_ACK_WAITS_FOR_ROUND);
-            }
-            if (mayAck && onStatefile && mayEnterNow()) {
-                state.rules.hit(state.sr2 ? RuleBranch.JOIN_ACKED_UNDER_RULE_2 : RuleBranch.JOIN_ACKED);
+    /** Does what was decided about a host outside the liveset. */
+    private void act(long nowNanos, int host, RuleBranch decision) {
+        if (decision == null) {
+            return;
+        }
+        state.rules.hit(decision);
+        switch (decision) {
+            case JOIN_ACK_WAITS_FOR_ROUND -> {}
+            case JOIN_ACKED, JOIN_ACKED_UNDER_RULE_2 -> {
                 state.proposed = HostSet.with(state.proposed, host);
                 state.acked = HostSet.with(state.acked, host);
                 state.mayHaveEntered = HostSet.with(state.mayHaveEntered, host);
                 state.bursts++;
             }
-        } else if (ackedByAll(host)) {
-            state.rules.hit(inRound ? RuleBranch.JOIN_ADDED_DURING_ROUND : RuleBranch.JOIN_ADDED);
-            state.add(host, nowNanos);
+            case JOIN_WITHDRAWN -> {
+                state.proposed = HostSet.without(state.proposed, host);
+                state.acked = HostSet.without(state.acked, host);
+            }
+            case JOIN_ADDED, JOIN_ADDED_DURING_ROUND -> state.add(host, nowNanos);
+            case JOIN_THIRD_RULE_AFTER_ACK,
+                    JOIN_THIRD_RULE_UNDER_RULE_2,
+                    JOIN_THIRD_RULE_VOUCHED,
+                    JOIN_THIRD_RULE_ON_DISK -> {
+                strangers = HostSet.without(strangers, host);
+                state.acked = HostSet.with(state.acked, host);
+                state.add(host, nowNanos);
+            }
+            case JOIN_STRANGER_REFUSED -> {
+                strangers = HostSet.with(strangers, host);
+                strangerSinceNanos[host] = nowNanos;
+            }
+            default -> throw new IllegalArgumentException(decision + " is no decision about a join");
         }
+    }
+
+    /** Judges a host that is heard and does not count itself a member. */
+    private RuleBranch judgeJoiner(long nowNanos, int host, boolean inRound) {
+        if (!HostSet.contains(seen.heardProposed[host], host)) {
+            return HostSet.contains(state.proposed | state.acked, host) ? RuleBranch.JOIN_WITHDRAWN : null;
+        }
+        if (HostSet.contains(state.proposed, host)) {
+            RuleBranch added = inRound ? RuleBranch.JOIN_ADDED_DURING_ROUND : RuleBranch.JOIN_ADDED;
+            return ackedByAll(host) ? added : null;
+        }
+        boolean onStatefile = HostSet.contains(state.sfdomain & ~seen.unwritten, host) || state.sr2;
+        boolean mayAck = !inRound && allHeard(nowNanos);
+        if (mayAck && onStatefile && mayEnterNow()) {
+            return state.sr2 ? RuleBranch.JOIN_ACKED_UNDER_RULE_2 : RuleBranch.JOIN_ACKED;
+        }
+        return inRound ? RuleBranch.JOIN_ACK_WAITS_FOR_ROUND : null;
     }
 
     /**
@@ -155,34 +177,25 @@ final class Joining {
         return true;
     }
 
-    private void meetStranger(long nowNanos, int host) {
-        boolean believed = HostSet.contains(state.acked, host)
-                || state.sr2 && !isRemovedBoot(host)
-                || isVouchedFor(host, seen.heardCurrent);
-        if (believed) {
-            hit(host);
-            strangers = HostSet.without(strangers, host);
-            state.acked = HostSet.with(state.acked, host);
-            state.add(host, nowNanos);
-        } else if (!HostSet.contains(strangers, host)) {
-            strangers = HostSet.with(strangers, host);
-            strangerSinceNanos[host] = nowNanos;
-            state.rules.hit(RuleBranch.JOIN_STRANGER_REFUSED);
+    /** Judges a host that is heard and counts itself a member. A stranger is refused once. */
+    private RuleBranch judgeStranger(int host) {
+        if (HostSet.contains(state.acked, host)) {
+            return RuleBranch.JOIN_THIRD_RULE_AFTER_ACK;
         }
+        if (state.sr2 && !isRemovedBoot(host) || isVouchedFor(host, seen.heardCurrent)) {
+            return state.sr2 ? RuleBranch.JOIN_THIRD_RULE_UNDER_RULE_2 : RuleBranch.JOIN_THIRD_RULE_VOUCHED;
+        }
+        return HostSet.contains(strangers, host) ? null : RuleBranch.JOIN_STRANGER_REFUSED;
     }
 
     /**
-     * Ours: adds a host that cannot be heard when its section and another member count it, and this host did not remove that
+     * Ours: a host that cannot be heard is added when its section and another member count it, and this host did not remove that
      * boot. That member must not be about to remove it.
      */
-    private void meetUnheard(long nowNanos, int host) {
+    private RuleBranch judgeUnheard(long nowNanos, int host) {
         boolean unheard = nowNanos - seen.heardNanos[host] >= state.timings.heartbeatTimeoutNanos();
         boolean runs = HostSet.contains(seen.readCurrent[host] & ~seen.starting, host);
-        if (unheard && runs && isVouchedFor(host, seen.heardProposed)) {
-            state.rules.hit(RuleBranch.JOIN_THIRD_RULE_ON_DISK);
-            state.acked = HostSet.with(state.acked, host);
-            state.add(host, nowNanos);
-        }
+        return unheard && runs && isVouchedFor(host, seen.heardProposed) ? RuleBranch.JOIN_THIRD_RULE_ON_DISK : null;
     }
 
     /**
@@ -191,14 +204,6 @@ final class Joining {
     private boolean isRemovedBoot(int host) {
         long removed = state.removedIncarnation[host];
         return removed != 0 && seen.incarnation(host) <= removed;
-    }
-
-    private void hit(int host) {
-        if (HostSet.contains(state.acked, host)) {
-            state.rules.hit(RuleBranch.JOIN_THIRD_RULE_AFTER_ACK);
-        } else {
-            state.rules.hit(state.sr2 ? RuleBranch.JOIN_THIRD_RULE_UNDER_RULE_2 : RuleBranch.JOIN_THIRD_RULE_VOUCHED);
-        }
     }
 
     /** Whether another member counts the host, in {@code heardToo} as well, and this host did not remove that boot. */

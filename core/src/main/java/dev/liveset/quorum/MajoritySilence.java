@@ -8,7 +8,7 @@ import java.util.Arrays;
 /**
  * The further proof that a removal needs in a pool that lives by a majority, besides the {@link SilenceRule}. At least half
  * of the configured hosts, this one included, must not have heard the host for long enough, as each of them has lately said,
- * or must themselves have been outside every liveset for as long. PROTOCOL.md §5, <i>Majority</i>, and
+ * or must themselves have been outside every liveset for as long. MAJORITY.md and
  * {@code MajorityPolicy} tell why that proves the host's death.
  */
 final class MajoritySilence {

@@ -146,29 +146,28 @@ final class MasterLock {
         for (int host = 0; host < seen.hostCount; host++) {
             if (!HostSet.contains(state.current, host) || !requests(host)) {
                 grants = HostSet.without(grants, host);
-            } else if (!request || host <= state.self) {
-                if (!HostSet.contains(grants, host)) {
-                    state.rules.hit(RuleBranch.LOCK_GRANTED);
-                }
-                grants = HostSet.with(grants, host);
             } else if (!HostSet.contains(grants, host)) {
-                state.rules.hit(RuleBranch.LOCK_GRANT_KEPT_BACK);
+                boolean yields = !request || host <= state.self;
+                act(host, yields ? RuleBranch.LOCK_GRANTED : RuleBranch.LOCK_GRANT_KEPT_BACK);
             }
         }
-        int holder = holder();
-        if (!wanted || (holder != NOBODY && holder != state.self)) {
-            if (request) {
-                state.rules.hit(wanted ? RuleBranch.LOCK_CANCELLED_BY_LOSER : RuleBranch.LOCK_GIVEN_UP);
-                late.onRequestTakenBack();
-            }
-            request = false;
-        } else if (!request && mayRequest() && !late.mayCome()) {
-            state.rules.hit(RuleBranch.LOCK_REQUESTED);
-            request = true;
-        }
+        act(state.self, judgeOwnRequest());
         settled = grants == grantsBefore && request == requestBefore && !late.mayCome();
         settledNews = seen.lockNews;
         settledCurrent = state.current;
+    }
+
+    /** Does what was decided about the request of this host or of another one. */
+    private void act(int host, RuleBranch decision) {
+        state.rules.hit(decision);
+        if (decision == RuleBranch.LOCK_GRANTED) {
+            grants = HostSet.with(grants, host);
+        } else if (decision == RuleBranch.LOCK_REQUESTED) {
+            request = true;
+        } else if (decision == RuleBranch.LOCK_CANCELLED_BY_LOSER || decision == RuleBranch.LOCK_GIVEN_UP) {
+            request = false;
+            late.onRequestTakenBack();
+        }
     }
 
     private boolean isSettled() {
@@ -179,23 +178,31 @@ final class MasterLock {
         return host == state.self ? request : HostSet.contains(seen.lockRequest, host);
     }
 
-    private boolean mayRequest() {
+    /** Whether this host makes a request, takes it back, or waits. */
+    private RuleBranch judgeOwnRequest() {
+        int master = holder();
+        if (!wanted) {
+            return request ? RuleBranch.LOCK_GIVEN_UP : null;
+        }
+        if (master != NOBODY && master != state.self) {
+            return request ? RuleBranch.LOCK_CANCELLED_BY_LOSER : null;
+        }
+        if (request) {
+            return null;
+        }
         for (long rest = HostSet.without(state.current, state.self); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            boolean stillGranted = HostSet.contains(seen.lockGrant[host], state.self);
-            boolean higherGranted = host > state.self && HostSet.contains(grants, host);
             if (isOfFormerLife(host)) {
-                return false;
+                return null;
             }
-            if (stillGranted || higherGranted) {
-                state.rules.hit(
-                        stillGranted
-                                ? RuleBranch.LOCK_REQUEST_WAITS_FOR_OLD_GRANTS
-                                : RuleBranch.LOCK_REQUEST_WAITS_FOR_HIGHER);
-                return false;
+            if (HostSet.contains(seen.lockGrant[host], state.self)) {
+                return RuleBranch.LOCK_REQUEST_WAITS_FOR_OLD_GRANTS;
+            }
+            if (host > state.self && HostSet.contains(grants, host)) {
+                return RuleBranch.LOCK_REQUEST_WAITS_FOR_HIGHER;
             }
         }
-        return true;
+        return late.mayCome() ? null : RuleBranch.LOCK_REQUESTED;
     }
 
     /**

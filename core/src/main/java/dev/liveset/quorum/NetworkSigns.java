@@ -1,6 +1,6 @@
 package dev.liveset.quorum;
 
-/** What a host tells of its side of the network in its section, as bits (PROTOCOL.md §5, <i>Survival rule 3</i>). */
+/** What a host tells of its side of the network in its section, as bits (NETWORK.md, survival rule 3). */
 public final class NetworkSigns {
     /**
      * The host lives by survival rule 3 when that holds. After a start it forms no liveset before hosts that live by

@@ -1,9 +1,11 @@
 package dev.liveset.quorum;
 
+import dev.liveset.HostSet;
 import dev.liveset.RuleBranch;
 import dev.liveset.RuleTally;
+import dev.liveset.quorum.SurvivalRules.Rule1;
 
-/** Where the quorum and the agent say which branches of their rules they take. Only a simulation counts them. */
+/** Takes the reasons that the rules of the quorum and of the agent return. Only a simulation counts them. */
 public final class QuorumRules {
     /** Nobody counts. */
     public static final QuorumRules OURS = new QuorumRules(null);
@@ -38,6 +40,25 @@ public final class QuorumRules {
     public void hit(RuleBranch branch) {
         if (tally != null && branch != null) {
             tally.hit(branch);
+        }
+    }
+
+    void hitRule1(SurvivalView view, Rule1 found) {
+        hit(found.branch);
+        if (tally != null && found != Rule1.HEARS_ALL && found != Rule1.NOT_IN_OWN_RESULT) {
+            hit(Margins.ofBestPartition(view));
+        }
+    }
+
+    void hitMergeWithout(long lostStatefile) {
+        for (int i = HostSet.size(lostStatefile); i > 0; i--) {
+            hit(RuleBranch.MERGE_DROPS_LOST_STATEFILE);
+        }
+    }
+
+    void hitMergedAway(SurvivalView view, long hosts, int lowest) {
+        if (tally != null) {
+            hit(Margins.ofLowestScore(view, hosts, lowest));
         }
     }
 }

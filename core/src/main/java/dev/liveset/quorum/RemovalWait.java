@@ -36,15 +36,17 @@ final class RemovalWait {
         System.arraycopy(state.seen.heardCurrent, 0, counted, 0, state.seen.hostCount);
     }
 
-    void begin(long nowNanos) {
+    /** Asks the hosts that lost to fence themselves, if there are any. */
+    RuleBranch begin(long nowNanos) {
         beganNanos = nowNanos;
         Arrays.fill(firstSignNanos, Sightings.NEVER);
         original.begin(nowNanos);
         state.fenceRequests = state.current & ~state.proposed;
-        if (state.fenceRequests != 0) {
-            state.rules.hit(RuleBranch.FENCE_REQUESTS_SENT);
-            state.bursts++;
+        if (state.fenceRequests == 0) {
+            return null;
         }
+        state.bursts++;
+        return RuleBranch.FENCE_REQUESTS_SENT;
     }
 
     /** Removes the hosts whose silence is over. Returns whether no host is waited for any more. */
@@ -54,14 +56,16 @@ final class RemovalWait {
         boolean mayRemove = !beside || original.isOver(nowNanos);
         for (long rest = leaving; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            boolean silent = silence.isSilent(host);
-            if (silent && mayRemove || isToldDead(host)) {
-                noteProof(host);
-                state.remove(host, nowNanos);
-            } else if (!silent && livesOn(host)) {
-                state.rules.hit(RuleBranch.SILENCE_BROKEN_BY_A_SIGN);
+            RuleBranch decision = judge(host, mayRemove);
+            state.rules.hit(decision);
+            if (decision == RuleBranch.SILENCE_BROKEN_BY_A_SIGN) {
                 state.proposed = HostSet.with(state.proposed, host);
                 state.fenceRequests = HostSet.without(state.fenceRequests, host);
+            } else if (decision != null) {
+                state.poweredOff = decision == RuleBranch.SILENCE_ENDED_BY_POWER_OFF
+                        ? HostSet.with(state.poweredOff, host)
+                        : HostSet.without(state.poweredOff, host);
+                state.remove(host, nowNanos);
             }
         }
         return (state.current & ~state.proposed) == 0;
@@ -95,14 +99,16 @@ final class RemovalWait {
         return state.fenceRequests & state.current & ~state.proposed;
     }
 
-    private void noteProof(int host) {
-        RuleBranch proof = silence.otherProof(host);
-        boolean rule2 = silence.mayLiveByOurWord(state.seen.signNanos[host]);
-        RuleBranch bySilence = rule2 ? RuleBranch.SILENCE_OVER_UNDER_RULE_2 : RuleBranch.SILENCE_OVER;
-        state.rules.hit(proof == null ? bySilence : proof);
-        state.poweredOff = proof == RuleBranch.SILENCE_ENDED_BY_POWER_OFF
-                ? HostSet.with(state.poweredOff, host)
-                : HostSet.without(state.poweredOff, host);
+    /** The proof by which the host is removed, or that it has broken its silence; null while the wait goes on. */
+    private RuleBranch judge(int host, boolean mayRemove) {
+        boolean silent = silence.isSilent(host);
+        if (silent && mayRemove || isToldDead(host)) {
+            RuleBranch proof = silence.otherProof(host);
+            boolean rule2 = silence.mayLiveByOurWord(state.seen.signNanos[host]);
+            RuleBranch bySilence = rule2 ? RuleBranch.SILENCE_OVER_UNDER_RULE_2 : RuleBranch.SILENCE_OVER;
+            return proof == null ? bySilence : proof;
+        }
+        return !silent && livesOn(host) ? RuleBranch.SILENCE_BROKEN_BY_A_SIGN : null;
     }
 
     /**

@@ -18,6 +18,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
     private final StartCriteria start;
     private final Joining joining;
     private final FaultHandler faults;
+    private final StorageLoss rule2;
     private final MasterLock lock;
     private boolean begun;
     private boolean readCompleted;
@@ -37,6 +38,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
         start = new StartCriteria(state, silence);
         joining = new Joining(state);
         faults = new FaultHandler(state, silence, judge);
+        rule2 = new StorageLoss(state);
         lock = new MasterLock(state, asksForMaster);
     }
 
@@ -70,7 +72,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
             return;
         }
         int host = beat.hostIndex;
-        domains.dropOneWay(host);
+        state.rules.hit(domains.dropOneWay(host));
         boolean ofLiveset = HostSet.contains(state.current, host) && HostSet.contains(beat.currentLiveset, host);
         if (ofLiveset) {
             state.noteInvited(host);
@@ -78,11 +80,8 @@ public final class RendezvousQuorum implements LivesetQuorum {
         if (beat.phase >= Phase.FHREADY.ordinal() && beat.phase <= Phase.FH2DONE.ordinal()) {
             faults.onRoundHeard(host);
         }
-        if (beat.sr2 && ofLiveset && state.online()) {
-            if (!state.sr2) {
-                state.rules.hit(RuleBranch.RULE_2_SPREADS);
-            }
-            state.sr2 = true;
+        if (beat.sr2 && ofLiveset) {
+            state.rules.hit(rule2.onHeardOfMember());
         }
     }
 
@@ -205,7 +204,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
             state.statefileAccess = nowNanos - seen.movedNanos[state.self] < state.timings.statefileTimeoutNanos();
         }
         if (state.starting) {
-            start.advance(nowNanos);
+            state.rules.hit(start.advance(nowNanos));
         }
         joining.meetInvited(nowNanos);
         faults.advance(nowNanos);
@@ -213,31 +212,8 @@ public final class RendezvousQuorum implements LivesetQuorum {
         if (state.current != state.all) {
             silence.proveOutside(nowNanos);
         }
-        endRule2();
-        state.ruledNanos = state.sr2 ? nowNanos : state.ruledNanos;
+        state.rules.hit(rule2.advance(nowNanos));
         lock.advance();
-    }
-
-    /**
-     * Rule 2 ends when this host and everybody it hears have the statefile again, and all others are out. Ours: this
-     * host must also see their sections change. Otherwise a host that is only slower to come back would be lost as soon as
-     * rule 2 ends.
-     */
-    private void endRule2() {
-        if (!state.sr2 || !state.statefileAccess || !HostSet.contains(state.sfdomain, state.self)) {
-            return;
-        }
-        for (long rest = HostSet.without(state.hbdomain, state.self); rest != 0; rest &= rest - 1) {
-            int host = HostSet.lowest(rest);
-            if (!HostSet.contains(seen.heardSfdomain[host] & state.sfdomain, host)) {
-                state.rules.hit(RuleBranch.RULE_2_WAITS_FOR_OTHERS);
-                return;
-            }
-        }
-        if (HostSet.isSubset(state.all, state.hbdomain | seen.excluded | state.leftBehind())) {
-            state.rules.hit(RuleBranch.RULE_2_ENDS);
-            state.sr2 = false;
-        }
     }
 
     @Override
@@ -383,15 +359,20 @@ public final class RendezvousQuorum implements LivesetQuorum {
         if (!state.statefileAccess) {
             return false;
         }
+        RuleBranch reason = whyHurry();
+        state.rules.hit(reason);
+        return reason != null || lock.hurries();
+    }
+
+    private RuleBranch whyHurry() {
         if (faults.inRound()) {
-            state.rules.hit(RuleBranch.ACCELERATED_IN_ROUND);
-            return true;
+            return RuleBranch.ACCELERATED_IN_ROUND;
+        }
+        if (state.joining) {
+            return RuleBranch.ACCELERATED_TO_JOIN;
         }
         boolean asked = (seen.heardAccelerate & state.hbdomain & state.current) != 0;
-        if (state.joining || asked) {
-            state.rules.hit(state.joining ? RuleBranch.ACCELERATED_TO_JOIN : RuleBranch.ACCELERATED_FOR_ANOTHER);
-        }
-        return state.joining || asked || lock.hurries();
+        return asked ? RuleBranch.ACCELERATED_FOR_ANOTHER : null;
     }
 
     @Override
@@ -442,7 +423,9 @@ public final class RendezvousQuorum implements LivesetQuorum {
 
     @Override
     public long toOverwrite(long nowNanos) {
-        return faults.toOverwrite(nowNanos);
+        long due = faults.toOverwrite(nowNanos);
+        state.rules.hit(due == 0 ? null : RuleBranch.BAD_BLOCK_OVERWRITTEN);
+        return due;
     }
 
     @Override

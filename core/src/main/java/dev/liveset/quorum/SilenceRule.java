@@ -7,21 +7,9 @@ import dev.liveset.Timings;
 
 /**
  * Our rule of removal: a host is removed only after a completed read of the statefile that began at least W + margin after
- * the host's last sign of life. See PROTOCOL.md §3, <i>Silence rule</i>, for its proof and the tests that attack each step.
- *
- * <p>Three other proofs end the wait earlier: a newer boot of the host outside its own liveset, because a boot begins with a
- * reset; a host that was seen without power ({@link PowerProof}); and a host that told how long it lives at most
- * ({@link LastFeeds}).
- *
- * <p><b>Under rule 2</b> a host lives Ws from when it sent what its peers last heard, so the rule holds however long their
- * packets were on their way. An xhad tells an age instead, and the age does not include the time that its packet takes. So
- * the silence is T1 longer when the host's last sign came at most T1 after rule 2 last held here
- * ({@link #mayLiveByOurWord}). Without an xhad this is a reserve. While a host is outside the liveset, rule 2 feeds only
- * within the limits of {@code Lease.heardByAllNanos}. Tests: {@code HeardByPeersTest}, and the scenarios whose
- * names begin with rule-2.
- *
- * <p><b>A section that the disk does not return</b> (an I/O error) shows nothing. The wait goes on until the section can be
- * read, even if damaged, or until the host's next boot is heard. {@link BadBlockRule} makes the section readable again.
+ * the host's last sign of life. PROTOCOL.md §3, <i>Silence rule</i>, has the proof, also under rule 2. A newer boot, a power
+ * fencer ({@link PowerProof}) and the host's own last feed ({@link LastFeeds}) end the wait earlier. A section that the disk
+ * does not return proves nothing, until {@link BadBlockRule} has made it readable again.
  */
 final class SilenceRule {
     private final LivesetState state;

@@ -74,9 +74,10 @@ final class StartCriteria {
         return failure;
     }
 
-    void advance(long nowNanos) {
+    /** Goes on with the start. Returns why the host enters, waits or fails; null while it only waits for time or news. */
+    RuleBranch advance(long nowNanos) {
         if (stage == Stage.NOT_BEGUN || stage == Stage.DONE || stage == Stage.FAILED) {
-            return;
+            return null;
         }
         lastNanos = nowNanos;
         seenStarting |= seen.starting & state.sfdomain;
@@ -85,21 +86,24 @@ final class StartCriteria {
         if (state.statefileAccess) {
             hadStatefile = true;
         } else if (elapsed > timings.statefileTimeoutNanos() && !HostSet.contains(state.sfdomain, state.self)) {
-            fail(
+            return fail(
                     hadStatefile ? RuleBranch.START_FAILED_STATEFILE_LOST : RuleBranch.START_FAILED_NO_STATEFILE,
                     Code.CANNOT_ACCESS_STATEFILE);
-            return;
         } else if (hadStatefile) {
-            return; // Ours: an I/O that failed is repeated until T2 has passed; until one succeeds nothing is decided.
+            return null; // Ours: an I/O that failed is repeated until T2 has passed; until one succeeds nothing is
+            // decided.
         }
-        switch (stage) {
-            case LOOKING -> look(elapsed);
+        return switch (stage) {
+            case LOOKING -> {
+                look(elapsed);
+                yield null;
+            }
             case FORGOTTEN -> waitToBeForgotten(elapsed);
             case CHOOSING -> choose(elapsed);
             case FORMING -> form(elapsed);
             case JOINING -> join(elapsed);
-            default -> {}
-        }
+            default -> null;
+        };
     }
 
     private void look(long elapsed) {
@@ -110,23 +114,26 @@ final class StartCriteria {
         }
     }
 
-    private void waitToBeForgotten(long elapsed) {
+    private RuleBranch waitToBeForgotten(long elapsed) {
         if (elapsed > limit(state.poolState)) {
-            fail(RuleBranch.START_FAILED_COUNTED_BY_OTHERS, Code.BOOTJOIN_TIMEOUT);
-        } else if (!countedBy(state.all)) {
-            state.joining = true;
-            state.bursts++;
-            sampled = state.poolState;
-            if (sampled == PoolState.NONE || sampled == PoolState.INVALID) {
-                fail(RuleBranch.START_FAILED_POOL_STATE, Code.INVALID_POOL_STATE);
-            } else {
-                stage = Stage.CHOOSING;
-            }
+            return fail(RuleBranch.START_FAILED_COUNTED_BY_OTHERS, Code.BOOTJOIN_TIMEOUT);
         }
+        RuleBranch counted = countedBy(state.all);
+        if (counted != null) {
+            return counted;
+        }
+        state.joining = true;
+        state.bursts++;
+        sampled = state.poolState;
+        if (sampled == PoolState.NONE || sampled == PoolState.INVALID) {
+            return fail(RuleBranch.START_FAILED_POOL_STATE, Code.INVALID_POOL_STATE);
+        }
+        stage = Stage.CHOOSING;
+        return null;
     }
 
-    /** Whether a host of the set is seen to count us in its liveset. */
-    private boolean countedBy(long others) {
+    /** Where a host of the set is seen to count this one in its liveset; null when none does. */
+    private RuleBranch countedBy(long others) {
         for (long rest = HostSet.without(others, state.self); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             boolean onWire =
@@ -135,11 +142,10 @@ final class StartCriteria {
                     && !HostSet.contains(seen.starting, host)
                     && HostSet.contains(seen.readCurrent[host], state.self);
             if (onWire || onDisk) {
-                state.rules.hit(onWire ? RuleBranch.START_COUNTED_ON_WIRE : RuleBranch.START_COUNTED_ON_DISK);
-                return true;
+                return onWire ? RuleBranch.START_COUNTED_ON_WIRE : RuleBranch.START_COUNTED_ON_DISK;
             }
         }
-        return false;
+        return null;
     }
 
     /** Hosts that write and are in a liveset. */
@@ -147,7 +153,7 @@ final class StartCriteria {
         return state.sfdomain & ~seen.starting & ~HostSet.of(state.self);
     }
 
-    private void choose(long elapsed) {
+    private RuleBranch choose(long elapsed) {
         long running = running();
         boolean timeout = elapsed > limit(sampled);
         if (running == 0 && !livesetUnderRule2()) {
@@ -155,34 +161,31 @@ final class StartCriteria {
                 state.proposed = state.awaited;
                 state.bursts++;
                 stage = Stage.FORMING;
-            } else if (timeout) {
-                formWithout();
+                return null;
             }
-            return;
+            return timeout ? formWithout() : null;
         }
         if (sampled == PoolState.INIT && state.poolState == PoolState.INIT) {
-            if (timeout) {
-                fail(RuleBranch.START_FAILED_INIT_WITH_LIVESET, Code.INVALID_POOL_STATE);
-            }
-            return; // the host that forms a liveset writes ACTIVE a moment later
+            // The host that forms a liveset writes ACTIVE a moment later.
+            return timeout ? fail(RuleBranch.START_FAILED_INIT_WITH_LIVESET, Code.INVALID_POOL_STATE) : null;
         }
-        if (countedBy(state.all & ~seenStarting)) {
+        RuleBranch counted = countedBy(state.all & ~seenStarting);
+        if (counted != null) {
             // Ours: that host stood still while this one looked. It counts this host's former life, and will remove it.
-            if (timeout) {
-                fail(RuleBranch.START_FAILED_COUNTED_BY_OTHERS, Code.CANNOT_JOIN_EXISTING_LIVESET);
-            }
-            return;
+            return timeout
+                    ? fail(RuleBranch.START_FAILED_COUNTED_BY_OTHERS, Code.CANNOT_JOIN_EXISTING_LIVESET)
+                    : counted;
         }
         if (takenByLowest(running)) {
-            state.rules.hit(RuleBranch.START_TAKEN_BY_LOWEST);
-            return;
+            return RuleBranch.START_TAKEN_BY_LOWEST;
         }
         if (HostSet.isSubset(state.sfdomain, state.hbdomain) && running != 0) {
             stage = Stage.JOINING;
             propose(running);
         } else if (timeout) {
-            fail(RuleBranch.START_FAILED_NOT_HEARD_BY_LIVESET, Code.CANNOT_JOIN_EXISTING_LIVESET);
+            return fail(RuleBranch.START_FAILED_NOT_HEARD_BY_LIVESET, Code.CANNOT_JOIN_EXISTING_LIVESET);
         }
+        return running == 0 ? RuleBranch.START_LIVESET_UNDER_RULE_2 : null;
     }
 
     /**
@@ -217,18 +220,13 @@ final class StartCriteria {
 
     /** Whether there is a liveset that lives by rule 2, so that no section on the statefile shows it. */
     private boolean livesetUnderRule2() {
-        boolean rule2 = (seen.heardSr2 & state.hbdomain) != 0
-                && HostSet.isSubset(state.awaited, state.hbdomain | seen.excluded);
-        if (rule2) {
-            state.rules.hit(RuleBranch.START_LIVESET_UNDER_RULE_2);
-        }
-        return rule2;
+        return (seen.heardSr2 & state.hbdomain) != 0 && HostSet.isSubset(state.awaited, state.hbdomain | seen.excluded);
     }
 
-    private void form(long elapsed) {
+    private RuleBranch form(long elapsed) {
         if (besideXhad && !HostSet.isSubset(state.proposed, state.hbdomain)) {
             stage = Stage.CHOOSING; // a host that hears nobody has no consent, and an xhad may have gone on
-            return;
+            return null;
         }
         boolean all = true;
         for (long rest = HostSet.without(state.hbdomain, state.self); rest != 0; rest &= rest - 1) {
@@ -237,35 +235,33 @@ final class StartCriteria {
         long patience = 3 * Math.max(timings.heartbeatIntervalNanos(), timings.statefileIntervalNanos());
         // Ours: the others may have formed already. They do not wait for a host that has lost one of them since.
         if (proposedByAll(running()) && takenByLowest(running())) {
-            state.rules.hit(RuleBranch.START_FORMED_AFTER_OTHERS);
-            return;
+            return RuleBranch.START_FORMED_AFTER_OTHERS;
         }
         if (all) {
-            state.rules.hit(RuleBranch.START_FORMED_TOGETHER);
             enterLiveset(state.proposed);
-        } else if (elapsed > limit(sampled) + patience) {
-            fail(
-                    RuleBranch.START_FAILED_FORMING,
-                    sampled == PoolState.INIT ? Code.BOOTJOIN_TIMEOUT : Code.CANNOT_JOIN_EXISTING_LIVESET);
+            return RuleBranch.START_FORMED_TOGETHER;
         }
+        Code code = sampled == PoolState.INIT ? Code.BOOTJOIN_TIMEOUT : Code.CANNOT_JOIN_EXISTING_LIVESET;
+        return elapsed > limit(sampled) + patience ? fail(RuleBranch.START_FAILED_FORMING, code) : null;
     }
 
     /** Some hosts did not come. The largest partition forms the liveset without them, once their silence is proven. */
-    private void formWithout() {
+    private RuleBranch formWithout() {
         if (sampled == PoolState.INIT) {
-            fail(RuleBranch.START_FAILED_INIT_WITH_HOST_MISSING, Code.BOOTJOIN_TIMEOUT);
-            return;
+            return fail(RuleBranch.START_FAILED_INIT_WITH_HOST_MISSING, Code.BOOTJOIN_TIMEOUT);
         }
         long present = state.hbdomain & (seen.heardJoining | HostSet.of(state.self));
         if (wasExcluded && (state.all & ~seen.excluded) != 0 || isKeptOutBy(state.all & ~present)) {
-            fail(RuleBranch.START_FAILED_EXCLUDED, Code.BOOT_BLOCKED_BY_EXCLUDED);
-        } else if (!word.inLargestPartition()) {
-            fail(RuleBranch.START_FAILED_SMALLER_PARTITION, Code.CANNOT_JOIN_EXISTING_LIVESET);
-        } else if (silence.mayFormWithout(state.all & ~present) && word.mayForm(present)) {
-            state.rules.hit(RuleBranch.START_FORMED_WITHOUT_MISSING);
-            state.proposed = present;
-            enterLiveset(present);
+            return fail(RuleBranch.START_FAILED_EXCLUDED, Code.BOOT_BLOCKED_BY_EXCLUDED);
         }
+        if (!word.inLargestPartition()) {
+            return fail(RuleBranch.START_FAILED_SMALLER_PARTITION, Code.CANNOT_JOIN_EXISTING_LIVESET);
+        }
+        if (!silence.mayFormWithout(state.all & ~present) || !word.mayForm(present)) {
+            return null;
+        }
+        enterLiveset(present);
+        return RuleBranch.START_FORMED_WITHOUT_MISSING;
     }
 
     /**
@@ -292,23 +288,20 @@ final class StartCriteria {
         return asked > 0 && unusable == asked;
     }
 
-    private void join(long elapsed) {
+    private RuleBranch join(long elapsed) {
         long running = running();
         if (elapsed > limit(sampled)) {
-            // Ours: the lowest may count us while another member is about to remove us.
-            if (!proposedByAll(running) || !takenByLowest(running)) {
-                fail(RuleBranch.START_FAILED_JOIN_NOT_ACKED, Code.CANNOT_JOIN_EXISTING_LIVESET);
-            } else {
-                state.rules.hit(RuleBranch.START_TAKEN_AT_LAST);
-            }
-            return;
+            // Ours: the lowest may count this host while another member is about to remove it.
+            return proposedByAll(running) && takenByLowest(running)
+                    ? RuleBranch.START_TAKEN_AT_LAST
+                    : fail(RuleBranch.START_FAILED_JOIN_NOT_ACKED, Code.CANNOT_JOIN_EXISTING_LIVESET);
         }
         if (running == 0 || !HostSet.isSubset(running, state.hbdomain)) {
-            return;
+            return null;
         }
         propose(running);
         if (!proposedByAll(running)) {
-            return;
+            return null;
         }
         long counted = 0;
         for (long rest = running; rest != 0; rest &= rest - 1) {
@@ -317,9 +310,10 @@ final class StartCriteria {
         // A host that falls silent during the join stays in the liveset until its silence is proven. So the join waits.
         long liveset = HostSet.with(running | counted & enteringToo(), state.self);
         if (HostSet.isSubset(counted, liveset) && leavesOutOnlySilent(liveset)) {
-            state.rules.hit(RuleBranch.START_JOINED);
             enterLiveset(liveset);
+            return RuleBranch.START_JOINED;
         }
+        return null;
     }
 
     private boolean proposedByAll(long running) {
@@ -372,11 +366,11 @@ final class StartCriteria {
         state.enter(Phase.STARTED);
     }
 
-    private void fail(RuleBranch branch, Code code) {
-        state.rules.hit(branch);
+    private RuleBranch fail(RuleBranch reason, Code code) {
         failure = code;
         stage = Stage.FAILED;
         state.phase = Phase.ABORTED;
+        return reason;
     }
 
     private long limit(PoolState poolState) {

@@ -61,7 +61,7 @@ public final class SurvivalRules {
     /** Whether the host survives by rule 1; the reason is counted in the rules. */
     public static boolean rule1(SurvivalView view, QuorumRules rules) {
         Rule1 found = rule1(view);
-        rules.hit(found.branch);
+        rules.hitRule1(view, found);
         return found.survives;
     }
 
@@ -107,33 +107,11 @@ public final class SurvivalRules {
         return best;
     }
 
-    /** By what the best partition is better than the next one; null when there is no other. */
-    static RuleBranch wonBy(SurvivalView view) {
-        int best = bestPartition(view);
-        long winners = best < 0 ? 0 : sees(view, best);
-        int next = -1;
-        for (long rest = view.sfd(); rest != 0; rest &= rest - 1) {
-            int host = HostSet.lowest(rest);
-            boolean other = sees(view, host) != winners;
-            if (other && (next < 0 || partitionScore(view, host) > partitionScore(view, next))) {
-                next = host;
-            }
-        }
-        if (best < 0 || next < 0) {
-            return null;
-        }
-        if (partitionScore(view, best) == partitionScore(view, next)) {
-            return RuleBranch.RULE_1_TIE_BY_INDEX;
-        }
-        boolean isLarger = HostSet.size(winners) > HostSet.size(sees(view, next));
-        return isLarger ? RuleBranch.RULE_1_BY_SIZE : RuleBranch.RULE_1_BY_WEIGHT;
-    }
-
-    private static long sees(SurvivalView view, int host) {
+    static long sees(SurvivalView view, int host) {
         return host == view.self ? view.sfdomain & view.hbdomain : view.readSfdomain[host] & view.readHbdomain[host];
     }
 
-    private static int partitionScore(SurvivalView view, int host) {
+    static int partitionScore(SurvivalView view, int host) {
         int score = 0;
         for (long rest = sees(view, host); rest != 0; rest &= rest - 1) {
             score += 1 + 256 * view.weight[HostSet.lowest(rest)];

@@ -1,7 +1,6 @@
 package dev.liveset.quorum;
 
 import dev.liveset.HostSet;
-import dev.liveset.RuleBranch;
 
 /**
  * Makes one view out of views that did not become equal in time (PROTOCOL.md §5, step 2). Hosts that lost the statefile
@@ -18,10 +17,9 @@ public final class ViewMerge {
             int host = HostSet.lowest(rest);
             if (host == view.self || hasStatefile(view, host)) {
                 graph = HostSet.with(graph, host);
-            } else {
-                rules.hit(RuleBranch.MERGE_DROPS_LOST_STATEFILE);
             }
         }
+        rules.hitMergeWithout(view.sfdomain & ~graph);
         view.sfdomain = graph;
         long left = graph & view.liveset;
         while (left != 0) {
@@ -29,7 +27,7 @@ public final class ViewMerge {
             if (HostSet.isSubset(left, hears(view, lowest))) {
                 break;
             }
-            hit(view, left, lowest, rules);
+            rules.hitMergedAway(view, left, lowest);
             left = HostSet.without(left, lowest);
         }
         view.hbdomain = HostSet.contains(left, view.self) ? view.hbdomain & left : 0;
@@ -64,7 +62,7 @@ public final class ViewMerge {
         long lowestScore = Long.MAX_VALUE;
         for (long rest = hosts; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            long score = score(view, hears(view, host));
+            long score = score(view, host);
             if (score <= lowestScore) { // on equal scores the highest index goes
                 lowest = host;
                 lowestScore = score;
@@ -73,26 +71,9 @@ public final class ViewMerge {
         return lowest;
     }
 
-    /** Counts what decided that this host goes: the first part of the score in which it differs from the next host. */
-    private static void hit(SurvivalView view, long left, int lowest, QuorumRules rules) {
-        long score = score(view, hears(view, lowest));
-        long next = Long.MAX_VALUE;
-        for (long rest = HostSet.without(left, lowest); rest != 0; rest &= rest - 1) {
-            next = Math.min(next, score(view, hears(view, HostSet.lowest(rest))));
-        }
-        if (score == next) {
-            rules.hit(RuleBranch.MERGE_REMOVES_BY_INDEX);
-        } else if (score / 256 == next / 256) {
-            rules.hit(RuleBranch.MERGE_REMOVES_BY_LOWEST_INDEX_HEARD);
-        } else {
-            rules.hit(
-                    score / 65_536 == next / 65_536
-                            ? RuleBranch.MERGE_REMOVES_BY_SIZE
-                            : RuleBranch.MERGE_REMOVES_BY_WEIGHT);
-        }
-    }
-
-    private static long score(SurvivalView view, long sees) {
+    /** The weights that the host hears, then their number, then the lowest index among them, in one number. */
+    static long score(SurvivalView view, int host) {
+        long sees = hears(view, host);
         long weights = 0;
         for (long rest = sees; rest != 0; rest &= rest - 1) {
             weights += view.weight[HostSet.lowest(rest)];

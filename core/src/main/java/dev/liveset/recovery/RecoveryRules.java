@@ -3,7 +3,7 @@ package dev.liveset.recovery;
 import dev.liveset.RuleBranch;
 import dev.liveset.RuleTally;
 
-/** Where recovery says which branches of its rules it takes. Only a simulation counts them. Every rule is always kept. */
+/** Takes the reasons that the rules of recovery return. Only a simulation counts them. Every rule is always kept. */
 public final class RecoveryRules {
     /** Nobody counts. */
     public static final RecoveryRules ALL = new RecoveryRules(null);
@@ -27,9 +27,9 @@ public final class RecoveryRules {
         return new RecoveryRules(branches);
     }
 
-    /** Notes that a branch is taken; it decides nothing. */
+    /** Notes that a branch is taken, null for none; it decides nothing. */
     public void hit(RuleBranch branch) {
-        if (tally != null) {
+        if (tally != null && branch != null) {
             tally.hit(branch);
         }
     }

@@ -26,6 +26,7 @@ import java.util.Set;
  */
 public final class TableRecovery implements VmRecovery {
     private final RecoverySettings settings;
+    private final RecoveryRules rules;
     private final WakeTime wake = new WakeTime();
     private final ViewMemory memory = new ViewMemory();
     private final OwnManifest own;
@@ -58,16 +59,17 @@ public final class TableRecovery implements VmRecovery {
      */
     public TableRecovery(RecoverySettings settings, FailoverPlanner planner, RecoveryRules rules) {
         this.settings = settings;
+        this.rules = rules;
         RegionSequence sequence = new RegionSequence(settings.formerRegion());
-        own = new OwnManifest(settings, rules, sequence, wake);
-        book = new RegionBook(rules, wake);
+        own = new OwnManifest(settings, sequence, wake);
+        book = new RegionBook(wake);
         list = new RunningList(settings, own, wake);
-        calls = new VmCalls(settings, rules, own, list, wake);
-        ledger = new ClaimLedger(settings, rules, own, calls, list, new Whereabouts(settings, rules, book, wake), wake);
+        calls = new VmCalls(settings, own, list, wake);
+        ledger = new ClaimLedger(settings, rules, own, calls, list, new Whereabouts(settings, book, wake), wake);
         masterTable = new MasterTable(sequence, own, wake);
-        start = new AgentStart(settings, rules, own, book, masterTable, wake);
-        check = new RegionCheck(settings, rules, own, masterTable, wake);
-        follower = new MasterFollower(settings, rules, book, own, ledger, masterTable);
+        start = new AgentStart(settings, own, book, masterTable, wake);
+        check = new RegionCheck(settings, own, masterTable, wake);
+        follower = new MasterFollower(settings, book, own, ledger, masterTable);
         master = new MasterSide(settings, rules, planner, book, own, ledger, masterTable, wake);
     }
 
@@ -87,18 +89,18 @@ public final class TableRecovery implements VmRecovery {
         touched = false;
         wake.clear();
         if (start.isDone()) {
-            own.arm(view.watchdogTimeoutMillis);
+            rules.hit(own.arm(view.watchdogTimeoutMillis));
             leaves = view.leaves;
             if (leaves) {
                 own.leave();
             }
             own.published(view.incarnation[settings.self()], view.regionSequence[settings.self()]);
             check.advance(view, actions);
-            follower.advance(view, actions);
-            master.advance(view, actions);
+            rules.hit(follower.advance(view, actions));
+            rules.hit(master.advance(view, actions));
             ledger.converge(view, check.isVerified(), actions);
         } else {
-            start.advance(view, actions);
+            rules.hit(start.advance(view, actions));
         }
         masterTable.pump(view.nowNanos, actions);
         if (start.isTaken()) {
@@ -110,11 +112,11 @@ public final class TableRecovery implements VmRecovery {
     public void onManifest(int host, long beganNanos, RegionStatus status, Manifest manifest) {
         touched = true;
         if (host != settings.self()) {
-            book.onManifest(host, beganNanos, status, manifest);
+            rules.hit(book.onManifest(host, beganNanos, status, manifest));
         } else if (start.isTaken()) {
-            check.onManifest(status, manifest);
+            rules.hit(check.onManifest(status, manifest));
         } else {
-            start.onManifest(status, manifest);
+            rules.hit(start.onManifest(status, manifest));
         }
     }
 
@@ -124,9 +126,9 @@ public final class TableRecovery implements VmRecovery {
         if (host == settings.self() && !start.isTaken()) {
             start.onTable(status, table);
         } else {
-            book.onTable(host, beganNanos, status, table);
+            rules.hit(book.onTable(host, beganNanos, status, table));
             if (host == settings.self()) {
-                check.onTable(status, table);
+                rules.hit(check.onTable(status, table));
             }
         }
     }
@@ -140,7 +142,7 @@ public final class TableRecovery implements VmRecovery {
     @Override
     public void onTableWritten(long sequence, boolean ok) {
         touched = true;
-        master.onTableWritten(sequence, ok);
+        rules.hit(master.onTableWritten(sequence, ok));
     }
 
     @Override
@@ -166,14 +168,14 @@ public final class TableRecovery implements VmRecovery {
     @Override
     public void onVmStarted(VmId vm, long callId, CallOutcome outcome, String why) {
         touched = true;
-        calls.onVmStarted(vm, callId, outcome, why);
+        rules.hit(calls.onVmStarted(vm, callId, outcome, why));
     }
 
     @Override
     public void onVmStopped(VmId vm, long callId, CallOutcome outcome, String why) {
         touched = true;
         if (start.isTaken()) {
-            calls.onVmStopped(vm, callId, outcome, why);
+            rules.hit(calls.onVmStopped(vm, callId, outcome, why));
         } else {
             start.onVmStopped(vm, callId, outcome);
         }
@@ -185,7 +187,7 @@ public final class TableRecovery implements VmRecovery {
         if (start.takesWord(command)) {
             actions.answer(commandId, CommandResult.OK);
         } else {
-            master.onCommand(commandId, command, view, actions);
+            rules.hit(master.onCommand(commandId, command, view, actions));
         }
     }
 

@@ -101,7 +101,7 @@ public enum PlantedBug {
             edit("quorum/Joining", "isVouchedFor(host, seen.heardProposed)", "false")),
     /** A host that asks for the master lock grants it to others. */
     GRANT_GIVEN_TWICE(
-            edit("quorum/MasterLock", "} else if (!request || host <= state.self) {", "} else if (true) {"),
+            edit("quorum/MasterLock", "yields = !request || host <= state.self;", "yields = true;"),
             edit(
                     "quorum/MasterLock",
                     "if (isCountedWithoutUs(holder == state.self)) {",
@@ -120,21 +120,18 @@ public enum PlantedBug {
                     "recovery/disk/OwnManifest",
                     "claimed.add(claim.claim());",
                     "if (claim.state.ordinal() > 0) { claimed.add(claim.claim()); }"),
-            edit(
-                    "recovery/host/ClaimLedger",
-                    "} else if (!own.isDurable(claim.claimedStamp)) {",
-                    "} else if (false) {")),
+            edit("recovery/host/ClaimLedger", "if (!own.isDurable(claim.claimedStamp)) {", "if (false) {")),
     /** A late write counts as the newest one: of an earlier boot, or one that was overtaken. */
     LATE_WRITE_BELIEVED(
             edit("quorum/Sightings", "if (!first && older) {", "if (false) {"),
             edit("recovery/disk/RegionBook", "known == null || isOlderThanTrailer(known, host)", "known == null"),
-            edit("recovery/disk/RegionBook", "believed = !isOlderThanTrailer(known, host);", "believed = true;"),
-            edit("recovery/disk/RegionBook", "(former == null", "(true"),
+            edit("recovery/disk/RegionBook", "return isOlderThanTrailer(read, host) ?", "return false ?"),
+            edit("recovery/disk/RegionBook", "former != null && read.isBefore(", "false && read.isBefore("),
             edit("recovery/master/Clearance", "known.manifest().incarnation() == view.incarnation[host]", "true")),
     /** A manifest older than its section names is believed. */
     STALE_READ_BELIEVED(
             edit("recovery/disk/RegionBook", "known == null || isOlderThanTrailer(known, host)", "known == null"),
-            edit("recovery/disk/RegionBook", "believed = !isOlderThanTrailer(known, host);", "believed = true;")),
+            edit("recovery/disk/RegionBook", "return isOlderThanTrailer(read, host) ?", "return false ?")),
     /** A manifest of an old boot is believed. */
     OLD_MANIFEST_BELIEVED(
             edit("recovery/disk/KnownManifest", "? manifest.incarnation() < incarnation", "? false"),
@@ -161,7 +158,7 @@ public enum PlantedBug {
     TIMED_OUT_START_GIVEN_AWAY(edit(
             "recovery/host/VmCalls",
             "claim.doubtful = true;",
-            "if (true) { end(claim, Answer.Kind.FAILED); return; }")),
+            "if (true) { end(claim, Answer.Kind.FAILED); yield null; }")),
     /** An unreadable region is taken as empty: everything as it was, but no claims. */
     UNREADABLE_TAKEN_AS_EMPTY(edit(
             "recovery/disk/RegionBook",
@@ -191,7 +188,8 @@ public enum PlantedBug {
     MOVED_BEFORE_THE_SOURCE_LETS_GO(
             edit("recovery/master/MoveDriver", "table.put(record.withAssignment(move));", "assign(record, view);")),
     /** An agent that starts again on the same boot takes over nothing. */
-    CLAIMS_NOT_TAKEN_OVER(edit("recovery/host/AgentStart", "if (sameBoot) {", "if (true) { return; } if (sameBoot) {")),
+    CLAIMS_NOT_TAKEN_OVER(
+            edit("recovery/host/AgentStart", "if (sameBoot) {", "if (true) { return null; } if (sameBoot) {")),
     /** One master region is shared by all masters. */
     ONE_MASTER_REGION(
             edit("codec/Geometry", "host * hostBytes()", "(kind == RegionKind.MASTER ? 0 : host) * hostBytes()"),

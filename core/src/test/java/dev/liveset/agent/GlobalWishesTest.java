@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** PROTOCOL.md §1, <i>Global writes</i>: read, change one field, write, and repeat until a read shows it; on host 1. */
+/** FORMATS.md, <i>Global writes</i>: read, change one field, write, and repeat until a read shows it; on host 1. */
 class GlobalWishesTest {
     private final StatefileLoop loop = new StatefileLoop(AgentRooms.pool(2, PoolConfig.Mode.STRICT), 1, 7);
     private final GlobalWishes wishes = new GlobalWishes(loop);

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.fencing.Evidence;
-import dev.liveset.quorum.QuorumRules;
 import dev.liveset.recovery.PoolNews;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,13 +25,14 @@ class HealthCheckTest {
         HealthSettings settings =
                 new HealthSettings(Duration.ofSeconds(60), Duration.ofSeconds(10), 0, Duration.ofSeconds(30));
         PoolConfig pool = AgentRooms.pool(2, PoolConfig.Mode.STRICT);
-        return new HealthCheck(new AgentConfig(pool, 0, 7, true, settings, 0, 0, 0, resets), effects, QuorumRules.OURS);
+        return new HealthCheck(new AgentConfig(pool, 0, 7, true, settings, 0, 0, 0, resets), effects);
     }
 
     /** Goes on for so long, and answers every question that the agent is not well; the evidence of a fence, or null. */
     private Evidence pass(HealthCheck check, long seconds, long othersWell, long othersIll) {
         for (long end = millis + seconds * 1_000; millis < end; millis += 100) {
-            Evidence evidence = check.advance(millis * MILLI, othersWell, othersIll);
+            check.advance(millis * MILLI, othersIll);
+            Evidence evidence = check.toFence(millis * MILLI, othersWell);
             if (evidence != null) {
                 return evidence;
             }
@@ -80,10 +80,10 @@ class HealthCheckTest {
     @Test
     void shouldCheckAtOnceWhenAnotherAgentIsIll() {
         HealthCheck check = check(0);
-        check.advance(0, WELL, 0);
-        check.advance(9_900 * MILLI, 0, ILL);
+        check.advance(0, 0);
+        check.advance(9_900 * MILLI, ILL);
         assertEquals(List.of(), effects, "not again and again");
-        check.advance(10_000 * MILLI, 0, ILL);
+        check.advance(10_000 * MILLI, ILL);
         assertEquals(1, effects.size());
     }
 }

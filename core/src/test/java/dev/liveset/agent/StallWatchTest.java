@@ -30,7 +30,7 @@ class StallWatchTest {
         Reporter reporter = new Reporter(config, desk.quorum, null, null, null); // nobody asks it for a report
         EvictionNotice eviction = new EvictionNotice(config, desk.quorum, QuorumRules.OURS);
         Outages outages = new Outages(config, desk.quorum);
-        lease = new Lease(config, new Arming(desk.pool.timings()), desk.quorum, outages, QuorumRules.OURS);
+        lease = new Lease(config, new Arming(desk.pool.timings()), desk.quorum, outages);
         packets = new PacketIntake(
                 config, desk.quorum, lease, reporter, eviction, null, new RecoveryView(), new SameMachine(desk.pool));
         stalls = new StallWatch(desk.pool.timings(), desk.quorum, link, lease, outages);

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
-import dev.liveset.quorum.QuorumRules;
 import dev.liveset.sim.SimPools;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.SectionStatus;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** What makes an online host leave without a command (HOSTS.md, <i>Leaving</i>). */
 class StandingOrdersTest {
     private final List<Effect> effects = new ArrayList<>();
-    private final StandingOrders orders = new StandingOrders(link(), QuorumRules.OURS);
+    private final StandingOrders orders = new StandingOrders(link());
 
     private RecoveryLink link() {
         PoolConfig pool = SimPools.fast(2);
@@ -40,7 +39,7 @@ class StandingOrdersTest {
         assertNull(orders.toLeave(PoolState.INVALID, false, false));
         assertNull(orders.toLeave(PoolState.INVALID, false, false));
         assertEquals(1, effects.size());
-        assertEquals(Code.INVALID_POOL_STATE, orders.toLeave(PoolState.INVALID, true, false));
+        assertEquals(Code.INVALID_POOL_STATE, orders.toLeave(PoolState.INVALID, true, false).code);
     }
 
     @Test
@@ -48,15 +47,15 @@ class StandingOrdersTest {
         orders.onExcludedByAnother();
         assertNull(orders.toLeave(PoolState.ACTIVE, false, false));
         assertEquals(1, effects.size());
-        assertEquals(Code.EXCLUDED_SET_WHILE_RUNNING, orders.toLeave(PoolState.ACTIVE, true, false));
-        assertTrue(StandingOrders.sentence(Code.EXCLUDED_SET_WHILE_RUNNING).contains("excluded"));
+        assertEquals(Code.EXCLUDED_SET_WHILE_RUNNING, orders.toLeave(PoolState.ACTIVE, true, false).code);
+        assertTrue(StandingOrders.Order.EXCLUDED.whenLeft.contains("excluded"));
     }
 
     @Test
     void shouldFinishARoundOfFaultHandlingBeforeItLeaves() {
         assertNull(orders.toLeave(PoolState.INVALID, true, true));
         assertEquals(List.of(), effects, "there is nothing to warn of");
-        assertEquals(Code.INVALID_POOL_STATE, orders.toLeave(PoolState.INVALID, true, false));
+        assertEquals(Code.INVALID_POOL_STATE, orders.toLeave(PoolState.INVALID, true, false).code);
     }
 
     @Test

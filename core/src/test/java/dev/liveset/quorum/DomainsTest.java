@@ -38,7 +38,7 @@ class DomainsTest {
                 millis * MILLI,
                 QuorumPools.beat(host, 0, 0, hbdomain, 0, phase.ordinal(), false, false, false, 1),
                 state.current);
-        domains.dropOneWay(host);
+        state.rules.hit(domains.dropOneWay(host));
     }
 
     /** A read in which the sections of these hosts have moved, and the others were looked at. */

@@ -12,7 +12,7 @@ import dev.liveset.Phase;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** PROTOCOL.md §5, <i>Survival rule 3</i>: what proves that the network is lost as a whole, and what ends that. */
+/** NETWORK.md, survival rule 3: what proves that the network is lost as a whole, and what ends that. */
 class NetworkLossTest {
     private static final long SECOND = 1_000_000_000L;
 

@@ -10,7 +10,7 @@ import dev.liveset.statefile.HostSection;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** PROTOCOL.md §6, <i>The wait before a removal</i>, as xhad has it; and ours beside it in interop pools. */
+/** INTEROP.md, as xhad has it; and ours beside it in interop pools. */
 class OriginalWaitTest {
     private static final long SECOND = 1_000_000_000L;
 

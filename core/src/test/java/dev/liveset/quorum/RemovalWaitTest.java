@@ -25,7 +25,7 @@ class RemovalWaitTest {
         state.hbdomain &= ~lost;
         state.sfdomain &= ~lost;
         removal.judged(BEGAN, false);
-        removal.begin(BEGAN);
+        state.rules.hit(removal.begin(BEGAN));
     }
 
     private void read(long beganNanos) {

@@ -7,7 +7,6 @@ import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.VmRecord;
 import java.util.ArrayList;
@@ -25,7 +24,6 @@ public final class OwnManifest {
     public static final long RETRY_NANOS = 200_000_000L;
 
     private final RecoverySettings settings;
-    private final RecoveryRules rules;
     private final RegionSequence sequence;
     private final WakeTime wake;
     private final Map<VmId, LocalClaim> claims = new TreeMap<>();
@@ -55,9 +53,8 @@ public final class OwnManifest {
     private Manifest inMemory;
     private long inMemoryVersion;
 
-    public OwnManifest(RecoverySettings settings, RecoveryRules rules, RegionSequence sequence, WakeTime wake) {
+    public OwnManifest(RecoverySettings settings, RegionSequence sequence, WakeTime wake) {
         this.settings = settings;
-        this.rules = rules;
         this.sequence = sequence;
         this.wake = wake;
     }
@@ -134,12 +131,13 @@ public final class OwnManifest {
     }
 
     /** Notes the watchdog as it runs (E7). */
-    public void arm(int timeoutMillis) {
-        if (watchdogTimeoutMillis != timeoutMillis) {
-            watchdogTimeoutMillis = timeoutMillis;
-            rules.hit(timeoutMillis > 0 ? RuleBranch.E7_ARMED_IS_SAID : RuleBranch.E7_DISARMED_IS_SAID);
-            armStamp = touch();
+    public RuleBranch arm(int timeoutMillis) {
+        if (watchdogTimeoutMillis == timeoutMillis) {
+            return null;
         }
+        watchdogTimeoutMillis = timeoutMillis;
+        armStamp = touch();
+        return timeoutMillis > 0 ? RuleBranch.E7_ARMED_IS_SAID : RuleBranch.E7_DISARMED_IS_SAID;
     }
 
     /** This host leaves, and claims nothing any more. The watchdog is disarmed only when the disk says so too. */

@@ -5,7 +5,6 @@ import dev.liveset.RuleBranch;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.RegionStatus;
@@ -18,7 +17,6 @@ import dev.liveset.recovery.RegionStatus;
 public final class RegionBook {
     public static final long RETRY_NANOS = 200_000_000L;
 
-    private final RecoveryRules rules;
     private final WakeTime wake;
     private final KnownManifest[] manifests = new KnownManifest[HostSet.MAX_HOSTS];
     private final PoolTable[] tables = new PoolTable[HostSet.MAX_HOSTS];
@@ -36,8 +34,7 @@ public final class RegionBook {
     private long news;
     private long stamp;
 
-    public RegionBook(RecoveryRules rules, WakeTime wake) {
-        this.rules = rules;
+    public RegionBook(WakeTime wake) {
         this.wake = wake;
         for (int host = 0; host < HostSet.MAX_HOSTS; host++) {
             manifestReads[host] = new RegionRead();
@@ -190,49 +187,50 @@ public final class RegionBook {
         return manifestReads[host].isBehind || manifest(host) == null;
     }
 
-    public void onManifest(int host, long beganNanos, RegionStatus status, Manifest manifest) {
+    /** Takes the answer to a read. Returns whether the manifest is believed, or why not. */
+    public RuleBranch onManifest(int host, long beganNanos, RegionStatus status, Manifest manifest) {
         RegionRead read = manifestReads[host];
         if (!read.isUnderWay) {
-            return;
+            return null;
         }
         KnownManifest known = manifest == null || manifest.host() != host ? null : new KnownManifest(manifest);
-        KnownManifest former = manifests[host];
-        boolean believed = known != null
-                && (former == null
-                        || !known.isBefore(
-                                former.manifest().incarnation(),
-                                former.manifest().sequence()));
+        RuleBranch decision = manifest == null ? whyUnknown(status) : judge(host, known);
+        boolean believed = decision == RuleBranch.MANIFEST_BELIEVED;
         if (believed) {
-            believed = !isOlderThanTrailer(known, host);
-            rules.hit(believed ? RuleBranch.MANIFEST_BELIEVED : RuleBranch.MANIFEST_OLDER_THAN_TRAILER);
-            if (believed) {
-                manifests[host] = known;
-                news++;
-            }
-        }
-        if (manifest == null) {
-            rules.hit(
-                    status == RegionStatus.UNREADABLE
-                            ? RuleBranch.MANIFEST_UNREADABLE
-                            : RuleBranch.MANIFEST_WITHOUT_VALID_SLOT);
+            manifests[host] = known;
+            news++;
         }
         stamp++;
         read.answer(beganNanos, believed);
+        return decision;
     }
 
-    public void onTable(int host, long beganNanos, RegionStatus status, PoolTable table) {
+    private static RuleBranch whyUnknown(RegionStatus status) {
+        return status == RegionStatus.UNREADABLE
+                ? RuleBranch.MANIFEST_UNREADABLE
+                : RuleBranch.MANIFEST_WITHOUT_VALID_SLOT;
+    }
+
+    /** Null for the manifest of another host, and for one that is older than what was believed before. */
+    private RuleBranch judge(int host, KnownManifest read) {
+        Manifest former = manifests[host] == null ? null : manifests[host].manifest();
+        if (read == null || former != null && read.isBefore(former.incarnation(), former.sequence())) {
+            return null;
+        }
+        return isOlderThanTrailer(read, host) ? RuleBranch.MANIFEST_OLDER_THAN_TRAILER : RuleBranch.MANIFEST_BELIEVED;
+    }
+
+    public RuleBranch onTable(int host, long beganNanos, RegionStatus status, PoolTable table) {
         RegionRead read = tableReads[host];
         if (!read.isUnderWay) {
-            return;
+            return null;
         }
         boolean valid = status.isValid();
         // A late write can hide the newest slot. The table that was read before is then still the newest.
-        if (!valid) {
-            rules.hit(RuleBranch.TABLE_UNKNOWN);
-        }
         if (valid && (tables[host] == null || table.newerThan(tables[host]))) {
             tables[host] = table;
         }
         read.answer(beganNanos, valid);
+        return valid ? null : RuleBranch.TABLE_UNKNOWN;
     }
 }

@@ -4,7 +4,6 @@ import dev.liveset.RuleBranch;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.RegionKind;
@@ -20,7 +19,6 @@ public final class RegionCheck {
     static final long RESTING_EVERY_NANOS = 600_000_000_000L;
 
     private final RecoverySettings settings;
-    private final RecoveryRules rules;
     private final OwnManifest own;
     private final MasterTable masterTable;
     private final WakeTime wake;
@@ -36,10 +34,8 @@ public final class RegionCheck {
     private String damaged;
     private long repairedBy;
 
-    public RegionCheck(
-            RecoverySettings settings, RecoveryRules rules, OwnManifest own, MasterTable masterTable, WakeTime wake) {
+    public RegionCheck(RecoverySettings settings, OwnManifest own, MasterTable masterTable, WakeTime wake) {
         this.settings = settings;
-        this.rules = rules;
         this.own = own;
         this.masterTable = masterTable;
         this.wake = wake;
@@ -96,46 +92,52 @@ public final class RegionCheck {
         return due && masterTable.durable() != null && !masterTable.isWriteUnderWay();
     }
 
-    public void onManifest(RegionStatus status, Manifest manifest) {
+    /** Returns why the manifest is written again, null when it is not. */
+    public RuleBranch onManifest(RegionStatus status, Manifest manifest) {
         if (!underWay) {
-            return;
+            return null;
         }
         underWay = false;
         if (status == RegionStatus.UNREADABLE || own.isWriteUnderWay() || sequenceWhenAsked != own.durableSequence()) {
-            return;
+            return null;
         }
-        if (status == RegionStatus.VALID_IN_ONE_SLOT && own.durable().manifest().equals(manifest)) {
-            noteDamaged("manifest");
-            own.touch();
-        } else if (!status.isValid() || !own.durable().manifest().equals(manifest)) {
-            rules.hit(RuleBranch.OWN_MANIFEST_WRITTEN_AGAIN);
+        if (!status.isValid() || !own.durable().manifest().equals(manifest)) {
             differs = true;
             different = "manifest";
             repairedBy = own.touch();
+            return RuleBranch.OWN_MANIFEST_WRITTEN_AGAIN;
         }
+        if (status == RegionStatus.VALID_IN_ONE_SLOT) {
+            own.touch();
+            return noteDamaged("manifest");
+        }
+        return null;
     }
 
-    public void onTable(RegionStatus status, PoolTable table) {
+    /** Returns why the table is written again, null when it is not. */
+    public RuleBranch onTable(RegionStatus status, PoolTable table) {
         if (!tableUnderWay) {
-            return;
+            return null;
         }
         tableUnderWay = false;
         boolean unchanged = !masterTable.isWriteUnderWay() && tableWhenAsked.equals(masterTable.durable());
         if (!unchanged || status == RegionStatus.UNREADABLE) {
-            return;
+            return null;
         }
         boolean another = !tableWhenAsked.equals(table);
         if (another && masterTable.repair(table)) {
-            rules.hit(RuleBranch.OWN_TABLE_WRITTEN_AGAIN);
             different = "pool table";
-        } else if (!another && status == RegionStatus.VALID_IN_ONE_SLOT) {
-            noteDamaged("pool table");
-            masterTable.writeAgain();
+            return RuleBranch.OWN_TABLE_WRITTEN_AGAIN;
         }
+        if (!another && status == RegionStatus.VALID_IN_ONE_SLOT) {
+            masterTable.writeAgain();
+            return noteDamaged("pool table");
+        }
+        return null;
     }
 
-    private void noteDamaged(String region) {
-        rules.hit(RuleBranch.OWN_SLOT_WRITTEN_AGAIN);
+    private RuleBranch noteDamaged(String region) {
         damaged = damaged == null ? region : damaged + " and " + region;
+        return RuleBranch.OWN_SLOT_WRITTEN_AGAIN;
     }
 }

@@ -11,7 +11,6 @@ import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.RegionKind;
@@ -39,7 +38,6 @@ public final class AgentStart {
     static final int MOST_STALE_READS = 3;
 
     private final RecoverySettings settings;
-    private final RecoveryRules rules;
     private final OwnManifest own;
     private final RegionBook book;
     private final MasterTable masterTable;
@@ -73,19 +71,13 @@ public final class AgentStart {
     private boolean told;
 
     public AgentStart(
-            RecoverySettings settings,
-            RecoveryRules rules,
-            OwnManifest own,
-            RegionBook book,
-            MasterTable masterTable,
-            WakeTime wake) {
+            RecoverySettings settings, OwnManifest own, RegionBook book, MasterTable masterTable, WakeTime wake) {
         this.settings = settings;
-        this.rules = rules;
         this.own = own;
         this.book = book;
         this.masterTable = masterTable;
         this.wake = wake;
-        this.strangers = new Strangers(settings, rules, book, wake);
+        this.strangers = new Strangers(settings, book, wake);
         this.formerMachine = new FormerMachine(settings, book);
     }
 
@@ -111,27 +103,41 @@ public final class AgentStart {
         return !taken && former != null && formerMachine.takesWord(former.manifest(), command);
     }
 
-    public void advance(RecoveryView view, RecoveryActions actions) {
+    public RuleBranch advance(RecoveryView view, RecoveryActions actions) {
         room = view.room(settings);
         if (taken) {
-            return;
+            return null;
         }
         if (listFailed && !listUnderWay && tableKnown && settings.goesOn() && hasFoundOwnLife()) {
             running = claimedAsRunning(); // Without this host's promise no VM of the pool would be assigned.
         }
-        boolean allRead = former != null && tableKnown && running != null && isNewest();
-        allRead = allRead && formerMachine.isOver(former.manifest(), formerIsLost, view, actions);
-        // What came here while a life goes on is found as ever, and judged then.
-        if (refusal == null && allRead && (settings.goesOn() || strangers.areHarmless(unclaimed(), view, actions))) {
-            take(view);
-        }
+        RuleBranch reason = former != null && tableKnown && running != null ? takeIfSafe(view, actions) : null;
         if (refusal != null && !told) {
             told = true;
             actions.warn(refusal);
         }
-        if (taken || refusal != null) {
-            return;
+        if (!taken && refusal == null) {
+            askIfDue(view, actions);
         }
+        return reason;
+    }
+
+    /** All is read. Returns what became of the former claims, or what the start waits for. */
+    private RuleBranch takeIfSafe(RecoveryView view, RecoveryActions actions) {
+        if (!isNewest()) {
+            return RuleBranch.E8_STALE_MANIFEST_READ_AGAIN;
+        }
+        if (!formerMachine.isOver(former.manifest(), formerIsLost, view, actions) || refusal != null) {
+            return null;
+        }
+        // What came here while a life goes on is found as ever, and judged then.
+        if (settings.goesOn() || strangers.areHarmless(unclaimed(), view, actions)) {
+            return take(view);
+        }
+        return strangers.areBeingStopped() ? RuleBranch.SECOND_COPY_STOPPED_AT_START : null;
+    }
+
+    private void askIfDue(RecoveryView view, RecoveryActions actions) {
         if (asked && view.nowNanos - askedNanos < RETRY_NANOS) {
             wake.at(askedNanos + RETRY_NANOS);
             return;
@@ -167,23 +173,23 @@ public final class AgentStart {
         }
     }
 
-    public void onManifest(RegionStatus status, Manifest manifest) {
+    public RuleBranch onManifest(RegionStatus status, Manifest manifest) {
         formerUnderWay = false;
         if (status.isValid()) {
             former = new KnownManifest(manifest);
-        } else if (status == RegionStatus.NO_VALID_SLOT) {
-            if (settings.firstOfBoot()) { // ours: what ran before the boot is gone, so there is nothing to know
-                rules.hit(RuleBranch.E8_LOST_MANIFEST_OF_AN_OLD_BOOT);
-                formerIsLost = true;
-                former = new KnownManifest(Manifest.initial(settings.self()));
-            } else {
-                rules.hit(RuleBranch.E8_REFUSED_MANIFEST_LOST);
-                refusal =
-                        "The manifest of this host on the heartbeat disk has no valid slot, so it is unknown which VMs"
-                                + " may run here; check the disk, and reboot this machine: then nothing of before runs,"
-                                + " and a new manifest is written.";
-            }
         }
+        if (status != RegionStatus.NO_VALID_SLOT) {
+            return null;
+        }
+        if (settings.firstOfBoot()) { // Ours: what ran before the boot is gone, so there is nothing to know.
+            formerIsLost = true;
+            former = new KnownManifest(Manifest.initial(settings.self()));
+            return RuleBranch.E8_LOST_MANIFEST_OF_AN_OLD_BOOT;
+        }
+        refusal = "The manifest of this host on the heartbeat disk has no valid slot, so it is unknown which VMs"
+                + " may run here; check the disk, and reboot this machine: then nothing of before runs,"
+                + " and a new manifest is written.";
+        return RuleBranch.E8_REFUSED_MANIFEST_LOST;
     }
 
     public void onTable(RegionStatus status, PoolTable table) {
@@ -247,39 +253,37 @@ public final class AgentStart {
             return true;
         }
         staleReads++;
-        rules.hit(RuleBranch.E8_STALE_MANIFEST_READ_AGAIN);
         // Late writes may hide the newest manifest for ever. After a reboot its claims are void anyway.
         formerIsLost = settings.firstOfBoot() && staleReads >= MOST_STALE_READS;
         former = formerIsLost ? former : null;
         return formerIsLost;
     }
 
-    private void take(RecoveryView view) {
+    private RuleBranch take(RecoveryView view) {
         Manifest last = former.manifest();
         if (settings.goesOn() && last.incarnation() != settings.incarnation()) {
             refusal =
                     "The manifest of this host on the heartbeat disk is not that of the agent with whose life this one"
                             + " was to go on; the watchdog resets the machine.";
-            return;
+            return null;
         }
         if (!settings.goesOn() && last.incarnation() >= settings.incarnation()) {
             refusal = "The heartbeat disk knows incarnation " + last.incarnation()
                     + " of this host, and this agent has " + settings.incarnation()
                     + "; an incarnation is never used again, check the agent's state folder.";
-            return;
+            return null;
         }
         if (formerIsLost && tableMissing) {
             refusal =
                     "Both the manifest and the pool table of this host on the heartbeat disk have no valid slot, so no"
                             + " epoch is known that it has not used; check the disk, and format it anew.";
-            return;
+            return null;
         }
         boolean sameBoot = last.incarnation() > 0 && last.sameBoot(settings.bootIdHigh(), settings.bootIdLow());
         if (sameBoot && last.armed() && !settings.goesOn()) {
-            rules.hit(RuleBranch.E8_REFUSED_DIED_ARMED);
             refusal = "The former agent of this host ended with the watchdog armed and the machine has not been reset"
                     + " since; nobody may feed that watchdog now, so let it reset the machine, or reboot it.";
-            return;
+            return RuleBranch.E8_REFUSED_DIED_ARMED;
         }
         long promised = promised(last);
         if (promised > 0) {
@@ -296,12 +300,6 @@ public final class AgentStart {
         // HA may have been turned on meanwhile, so only a table lets a running watchdog rest.
         own.noteHa(last.haOff() && !settings.goesOn());
         taken = true;
-        rules.hit(
-                sameBoot
-                        ? RuleBranch.E8_CLAIMS_OF_THIS_BOOT_TAKEN_OVER
-                        : last.claims().isEmpty()
-                                ? RuleBranch.E8_NOTHING_CLAIMED
-                                : RuleBranch.E8_CLAIMS_OF_AN_OLD_BOOT_VOID);
         if (sameBoot) {
             takeOver(last, view);
         }
@@ -312,6 +310,9 @@ public final class AgentStart {
                 own.add(found);
             }
         }
+        RuleBranch ofOldBoot =
+                last.claims().isEmpty() ? RuleBranch.E8_NOTHING_CLAIMED : RuleBranch.E8_CLAIMS_OF_AN_OLD_BOOT_VOID;
+        return sameBoot ? RuleBranch.E8_CLAIMS_OF_THIS_BOOT_TAKEN_OVER : ofOldBoot;
     }
 
     /**

@@ -94,7 +94,7 @@ public final class ClaimLedger {
         boolean mayClaim = !own.evacuates() && isArmedOrNeedNotBe(own.isArmed());
         for (LocalClaim claim : own.claimArray()) {
             if (claim.callId == 0) {
-                advance(claim, view, usable, mayClaim, actions);
+                rules.hit(advance(claim, view, usable, mayClaim, actions));
             }
         }
         if (usable) {
@@ -126,63 +126,54 @@ public final class ClaimLedger {
                 : new PoolNews.MoveFailed(vm, settings.self(), trouble.to(), sentence);
     }
 
-    private void advance(
+    /** Does the next thing that this claim needs. Returns why, null when nothing was decided. */
+    private RuleBranch advance(
             LocalClaim claim, RecoveryView view, boolean usable, boolean mayClaim, RecoveryActions actions) {
         VmRecord record = table.find(claim.vm);
         if (claim.moved) {
             claim.movedNanos = claim.movedNanos == 0 ? view.nowNanos : claim.movedNanos;
-            if (usable) {
-                leave(claim, record, view, actions);
-            }
-            return;
+            return usable ? leave(claim, record, view, actions) : null;
         }
         note(claim, record, view, actions);
         if (usable && record != null && isSecondCopy(claim, record, view, actions)) {
             calls.stop(claim, VmStop.Reason.SECOND_COPY, -1, view, actions);
-            return;
+            return RuleBranch.SECOND_COPY_STOPPED;
         }
-        switch (wish(claim, record, view, usable, mayClaim)) {
-            case RUN -> {
-                run(claim, record, view, usable, mayClaim, actions);
-            }
-            case MOVE -> {
-                if (usable) {
-                    calls.move(claim, record, view, actions);
-                }
-            }
-            case STOP -> {
-                if (usable) {
-                    stop(claim, record, view, actions);
-                }
-            }
-            case DROP -> {
-                if (usable) {
-                    drop(claim, record, view, actions);
-                }
-            }
-            case STAY -> {
-                if (claim.isFound() && claim.missing && usable && whereabouts.isLookedFor(claim, view)) {
-                    wandered.put(claim.vm, view.nowNanos);
-                    calls.end(claim, Answer.Kind.STOPPED);
-                }
-            }
+        Wish wish = wish(claim, record, view, usable, mayClaim);
+        if (wish == Wish.RUN) {
+            return run(claim, record, view, usable, mayClaim, actions);
         }
+        if (!usable) {
+            return null;
+        }
+        if (wish == Wish.MOVE) {
+            return calls.move(claim, record, view, actions);
+        }
+        if (wish == Wish.STOP) {
+            stop(claim, record, view, actions);
+        } else if (wish == Wish.DROP) {
+            drop(claim, record, view, actions);
+        } else if (claim.isFound() && claim.missing && whereabouts.isLookedFor(claim, view)) {
+            wandered.put(claim.vm, view.nowNanos);
+            calls.end(claim, Answer.Kind.STOPPED);
+        }
+        return null;
     }
 
     /** Lets go of a VM that was moved away, once it is certain where it went (E6). */
-    private void leave(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
+    private RuleBranch leave(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
         if (claim.listed && claim.shown) {
-            calls.refuseMove(claim); // another tool has brought it back
-            return;
+            return calls.refuseMove(claim); // another tool has brought it back
         }
         boolean isGivenUp = record == null || !record.desiredRunning();
         if (isGivenUp || whereabouts.isAccountedFor(claim, view, table.table())) {
             calls.end(claim, Answer.Kind.STOPPED);
-            return;
+            return null;
         }
         calls.awaitDestination(claim);
         claim.missingNanos = claim.movedNanos;
         tellMissing(claim, record, view, actions);
+        return RuleBranch.E6_DESTINATION_AWAITED;
     }
 
     /** Notes since when the VM is missing, or was found here. Tells when it was paused, and when it goes on. */
@@ -221,7 +212,6 @@ public final class ClaimLedger {
         if (other < 0) {
             return false;
         }
-        rules.hit(RuleBranch.SECOND_COPY_STOPPED);
         actions.tell(new PoolNews.TwoCopies(
                 claim.vm,
                 settings.self(),
@@ -302,7 +292,7 @@ public final class ClaimLedger {
         boolean flipped = isFlipped(record);
         Permit given = flipped ? null : record.assignment();
         if (given != null && given.host() == settings.self() && usable) {
-            adopt(claim, given, record.desiredRunning(), mayClaim);
+            rules.hit(adopt(claim, given, record.desiredRunning(), mayClaim));
         }
         if (claim.state == ClaimState.INCOMING) {
             boolean moving = record.desiredRunning() && claim.permit.equals(record.move());
@@ -349,31 +339,31 @@ public final class ClaimLedger {
     }
 
     /** A newer permit for a VM that is claimed here already: the claim goes on under it. */
-    private void adopt(LocalClaim claim, Permit given, boolean wanted, boolean mayClaim) {
+    private RuleBranch adopt(LocalClaim claim, Permit given, boolean wanted, boolean mayClaim) {
         if (given.equals(claim.permit) || claim.permit.notOlderThan(given)) {
-            return;
+            return null;
         }
         Answer answer = own.answer(claim.vm);
         if (answer != null && answer.permit().equals(given)) {
-            return;
+            return null;
         }
         if (!accepts(given, answer, mayClaim) || !wanted && claim.state == ClaimState.INCOMING) {
             own.answer(claim.vm, given, Answer.Kind.REFUSED);
-            return;
+            return null;
         }
-        rules.hit(RuleBranch.PERMIT_RENEWED);
         claim.permit = given;
         if (claim.missing) {
             claim.ending = VmState.GONE;
             claim.missingNanos = 0;
             claim.startOrdered = true;
         }
-        if (claim.state == ClaimState.INCOMING) {
-            rules.hit(RuleBranch.E6_DESTINATION_GOES_ON);
+        boolean arrives = claim.state == ClaimState.INCOMING;
+        if (arrives) {
             arrive(claim);
         }
         claim.stamp = own.touch();
         claim.claimedStamp = claim.stamp;
+        return arrives ? RuleBranch.E6_DESTINATION_GOES_ON : RuleBranch.PERMIT_RENEWED;
     }
 
     /**
@@ -395,7 +385,7 @@ public final class ClaimLedger {
         }
     }
 
-    private void run(
+    private RuleBranch run(
             LocalClaim claim,
             VmRecord record,
             RecoveryView view,
@@ -403,14 +393,24 @@ public final class ClaimLedger {
             boolean mayClaim,
             RecoveryActions actions) {
         if (claim.isHere && claim.seen == VmState.ARRIVING && !claim.missing) {
-            return;
+            return null;
         }
         boolean crashed = claim.seen == VmState.CRASHED && record.protection() == VmRecord.Protection.RESTART;
         if (claim.state == ClaimState.RUNNING && !claim.missing && !crashed) {
-            return;
+            return null;
         }
-        if (claim.missing && !isToStartAgain(claim, record, view, usable, actions)) {
-            return;
+        if (claim.missing) {
+            boolean ended = claim.ending == VmState.HALTED || claim.ending == VmState.STOPPED;
+            if (claim.ending == VmState.SAVED || ended && record.haltedStaysDown()) {
+                return usable ? letStayDown(claim, record, actions) : null;
+            }
+            if (claim.unseen || claim.isHere && claim.seen == VmState.ARRIVING) {
+                return null;
+            }
+            int there = whereabouts.ofMissing(claim, view, usable, table.table(), actions);
+            if (there != Whereabouts.NOWHERE) {
+                return letBe(claim, record, there, view, actions);
+            }
         }
         boolean restart = claim.held
                 && record.protection() == VmRecord.Protection.RESTART
@@ -421,56 +421,51 @@ public final class ClaimLedger {
                 && claim.permit.epoch() == own.promisedEpoch();
         if (!restart && !first) {
             if (usable) {
-                rules.hit(RuleBranch.E3_CLAIM_NOT_STARTED);
                 calls.stop(claim, VmStop.Reason.UNDO, -1, view, actions);
             }
-        } else if (!own.isDurable(claim.claimedStamp)) {
-            rules.hit(RuleBranch.E3_START_WAITS_FOR_CLAIM);
-        } else if (restart || usable) {
-            rules.hit(
-                    restart
-                            ? usable ? RuleBranch.RESTARTED_IN_PLACE : RuleBranch.E9_RESTARTED_IN_PLACE
-                            : RuleBranch.E3_STARTS_UNDER_DURABLE_CLAIM);
-            calls.start(claim, record, view, actions);
+            return usable ? RuleBranch.E3_CLAIM_NOT_STARTED : null;
         }
+        if (!own.isDurable(claim.claimedStamp)) {
+            return RuleBranch.E3_START_WAITS_FOR_CLAIM;
+        }
+        if (!restart && !usable) {
+            return null;
+        }
+        calls.start(claim, record, view, actions);
+        if (claim.shortLives >= VmCalls.TOLD_SHORT_LIVES) {
+            return RuleBranch.KEEPS_ENDING;
+        }
+        RuleBranch inPlace = usable ? RuleBranch.RESTARTED_IN_PLACE : RuleBranch.E9_RESTARTED_IN_PLACE;
+        return restart ? inPlace : RuleBranch.E3_STARTS_UNDER_DURABLE_CLAIM;
     }
 
-    /** Whether a VM that has ended here, or is gone, is to start here again. */
-    private boolean isToStartAgain(
-            LocalClaim claim, VmRecord record, RecoveryView view, boolean usable, RecoveryActions actions) {
-        boolean ended = claim.ending == VmState.HALTED || claim.ending == VmState.STOPPED;
-        if (claim.ending == VmState.SAVED || ended && record.haltedStaysDown()) {
-            if (usable) {
-                rules.hit(RuleBranch.STAYS_DOWN_AS_ITS_OWNER_WANTS);
-                actions.tell(new PoolNews.StaysDown(
-                        claim.vm,
-                        settings.self(),
-                        claim.ending,
-                        "VM " + record.name() + " on host " + settings.name(settings.self()) + " was "
-                                + (claim.ending == VmState.SAVED
-                                        ? "suspended to disk"
-                                        : claim.ending == VmState.HALTED ? "switched off inside" : "stopped by hand")
-                                + " and stays down; start it through the pool."));
-                calls.end(claim, Answer.Kind.HALTED);
-            }
-            return false;
-        }
-        if (claim.unseen || claim.isHere && claim.seen == VmState.ARRIVING) {
-            return false;
-        }
-        int there = whereabouts.ofMissing(claim, view, usable, table.table(), actions);
-        if (there >= 0) {
-            rules.hit(RuleBranch.MOVED_BY_OTHERS);
-            actions.tell(new PoolNews.MovedByOthers(
-                    claim.vm,
-                    there,
-                    "VM " + record.name() + " was moved to " + settings.name(there)
-                            + " by another tool; the pool leaves it there."));
-            calls.end(claim, Answer.Kind.STOPPED);
-        } else if (there == Whereabouts.UNKNOWN) {
+    private RuleBranch letStayDown(LocalClaim claim, VmRecord record, RecoveryActions actions) {
+        String how = claim.ending == VmState.SAVED
+                ? "suspended to disk"
+                : claim.ending == VmState.HALTED ? "switched off inside" : "stopped by hand";
+        actions.tell(new PoolNews.StaysDown(
+                claim.vm,
+                settings.self(),
+                claim.ending,
+                "VM " + record.name() + " on host " + settings.name(settings.self()) + " was " + how
+                        + " and stays down; start it through the pool."));
+        calls.end(claim, Answer.Kind.HALTED);
+        return RuleBranch.STAYS_DOWN_AS_ITS_OWNER_WANTS;
+    }
+
+    /** Does not start a VM that has gone, because it runs on that host or may run somewhere. */
+    private RuleBranch letBe(LocalClaim claim, VmRecord record, int there, RecoveryView view, RecoveryActions actions) {
+        if (there < 0) {
             tellMissing(claim, record, view, actions);
+            return there == Whereabouts.OUTSIDE ? RuleBranch.MOVED_BY_OTHERS_TO_NOBODY : null;
         }
-        return there == Whereabouts.NOWHERE;
+        actions.tell(new PoolNews.MovedByOthers(
+                claim.vm,
+                there,
+                "VM " + record.name() + " was moved to " + settings.name(there)
+                        + " by another tool; the pool leaves it there."));
+        calls.end(claim, Answer.Kind.STOPPED);
+        return RuleBranch.MOVED_BY_OTHERS;
     }
 
     private void tellMissing(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
@@ -493,27 +488,26 @@ public final class ClaimLedger {
     private void takeUp(VmRecord record, boolean mayClaim, RecoveryView view) {
         Permit given = isFlipped(record) ? null : record.assignment();
         if (given != null && given.host() == settings.self()) {
-            takeUp(record, given, ClaimState.CLAIMED, mayClaim, view);
+            rules.hit(takeUp(record, given, ClaimState.CLAIMED, mayClaim, view));
         }
         Permit move = record.move();
         if (move != null && move.host() == settings.self()) {
-            takeUp(record, move, ClaimState.INCOMING, mayClaim, view);
+            rules.hit(takeUp(record, move, ClaimState.INCOMING, mayClaim, view));
         }
     }
 
-    private void takeUp(VmRecord record, Permit permit, ClaimState state, boolean mayClaim, RecoveryView view) {
+    private RuleBranch takeUp(VmRecord record, Permit permit, ClaimState state, boolean mayClaim, RecoveryView view) {
         LocalClaim claim = own.claim(record.vm());
         Answer answer = own.answer(record.vm());
         if (claim != null || answer != null && answer.permit().equals(permit)) {
-            return;
+            return null;
         }
         if (!record.desiredRunning()
                 || own.claims().size() >= view.room(settings)
                 || !accepts(permit, answer, mayClaim)) {
             own.answer(record.vm(), permit, Answer.Kind.REFUSED);
-            return;
+            return null;
         }
-        rules.hit(state == ClaimState.INCOMING ? RuleBranch.E6_INCOMING_CLAIMED : RuleBranch.E3_CLAIMED);
         LocalClaim taken = new LocalClaim(record.vm(), permit, state);
         Long left = wandered.remove(record.vm());
         if (left != null && view.nowNanos - left < WANDERED_NANOS) {
@@ -521,6 +515,7 @@ public final class ClaimLedger {
             list.doubt(taken);
         }
         own.add(taken);
+        return state == ClaimState.INCOMING ? RuleBranch.E6_INCOMING_CLAIMED : RuleBranch.E3_CLAIMED;
     }
 
     private boolean accepts(Permit permit, Answer answer, boolean mayClaim) {

@@ -4,7 +4,6 @@ import dev.liveset.RuleBranch;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.disk.MasterTable;
@@ -14,7 +13,6 @@ import dev.liveset.recovery.disk.RegionBook;
 /** Rule E2, the member's side: reads the lock holder's master region, promises its epoch and follows its table. */
 public final class MasterFollower {
     private final RecoverySettings settings;
-    private final RecoveryRules rules;
     private final RegionBook book;
     private final OwnManifest own;
     private final ClaimLedger ledger;
@@ -22,25 +20,19 @@ public final class MasterFollower {
     private int followed = -1;
 
     public MasterFollower(
-            RecoverySettings settings,
-            RecoveryRules rules,
-            RegionBook book,
-            OwnManifest own,
-            ClaimLedger ledger,
-            MasterTable masterTable) {
+            RecoverySettings settings, RegionBook book, OwnManifest own, ClaimLedger ledger, MasterTable masterTable) {
         this.settings = settings;
-        this.rules = rules;
         this.book = book;
         this.own = own;
         this.ledger = ledger;
         this.masterTable = masterTable;
     }
 
-    public void advance(RecoveryView view, RecoveryActions actions) {
+    public RuleBranch advance(RecoveryView view, RecoveryActions actions) {
         int master = view.lockHolder;
         if (!view.online || !view.statefileUsable || master < 0 || master == settings.self()) {
             followed = -1;
-            return;
+            return null;
         }
         if (master != followed) {
             followed = master;
@@ -49,10 +41,10 @@ public final class MasterFollower {
         book.followTable(master, view, actions);
         PoolTable table = book.table(master);
         if (table == null) {
-            return;
+            return null;
         }
-        if (table.epoch() > own.promisedEpoch() && Permit.epochMaster(table.epoch()) == master) {
-            rules.hit(RuleBranch.E2_PROMISED);
+        boolean promises = table.epoch() > own.promisedEpoch() && Permit.epochMaster(table.epoch()) == master;
+        if (promises) {
             own.promise(table.epoch());
             masterTable.outlived();
         }
@@ -60,5 +52,6 @@ public final class MasterFollower {
         if (table.epoch() == own.promisedEpoch() && table.newerThan(last)) {
             ledger.follow(table);
         }
+        return promises ? RuleBranch.E2_PROMISED : null;
     }
 }

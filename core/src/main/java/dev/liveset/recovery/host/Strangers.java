@@ -1,7 +1,6 @@
 package dev.liveset.recovery.host;
 
 import dev.liveset.HostSet;
-import dev.liveset.RuleBranch;
 import dev.liveset.VmId;
 import dev.liveset.recovery.CallOutcome;
 import dev.liveset.recovery.Claim;
@@ -9,7 +8,6 @@ import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmStop;
@@ -28,7 +26,6 @@ final class Strangers {
     static final long LOOK_NANOS = 3_000_000_000L;
 
     private final RecoverySettings settings;
-    private final RecoveryRules rules;
     private final RegionBook book;
     private final WakeTime wake;
     /** Stops under way. */
@@ -38,9 +35,8 @@ final class Strangers {
     private long sinceNanos;
     private long calls;
 
-    Strangers(RecoverySettings settings, RecoveryRules rules, RegionBook book, WakeTime wake) {
+    Strangers(RecoverySettings settings, RegionBook book, WakeTime wake) {
         this.settings = settings;
-        this.rules = rules;
         this.book = book;
         this.wake = wake;
     }
@@ -79,8 +75,11 @@ final class Strangers {
         return harmless;
     }
 
+    boolean areBeingStopped() {
+        return !stops.isEmpty();
+    }
+
     private void stop(VmId vm, int other, RecoveryActions actions) {
-        rules.hit(RuleBranch.SECOND_COPY_STOPPED_AT_START);
         if (told.put(vm, other) == null) {
             actions.tell(new PoolNews.TwoCopies(
                     vm,

@@ -7,7 +7,6 @@ import dev.liveset.recovery.CallOutcome;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
@@ -33,7 +32,6 @@ public final class VmCalls {
     static final long LONGEST_PAUSE_NANOS = 300_000_000_000L;
 
     private final RecoverySettings settings;
-    private final RecoveryRules rules;
     private final OwnManifest own;
     private final RunningList list;
     private final WakeTime wake;
@@ -48,9 +46,8 @@ public final class VmCalls {
     /** The last failed call of each VM, until it is told. */
     private final Map<VmId, Trouble> troubles = new LinkedHashMap<>();
 
-    public VmCalls(RecoverySettings settings, RecoveryRules rules, OwnManifest own, RunningList list, WakeTime wake) {
+    public VmCalls(RecoverySettings settings, OwnManifest own, RunningList list, WakeTime wake) {
         this.settings = settings;
-        this.rules = rules;
         this.own = own;
         this.list = list;
         this.wake = wake;
@@ -79,7 +76,6 @@ public final class VmCalls {
             boolean isShort = claim.missingNanos - claim.startedNanos < SHORT_LIFE_NANOS;
             claim.shortLives = isShort ? claim.shortLives + 1 : 0;
             if (claim.shortLives == TOLD_SHORT_LIVES) {
-                rules.hit(RuleBranch.KEEPS_ENDING);
                 actions.tell(new PoolNews.KeepsEnding(
                         claim.vm,
                         settings.self(),
@@ -105,34 +101,33 @@ public final class VmCalls {
      * Moves the running VM to the host that the table gives it. If the move fails, this host refuses it, and the VM
      * stays. If the outcome is unknown, the first list after the call has returned decides.
      */
-    public void move(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
+    public RuleBranch move(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
         if (claim.movedTo == null) {
-            rules.hit(RuleBranch.E6_MOVED_WHILE_IT_RUNS);
             claim.movedTo = record.assignment();
             claim.callId = ++calls;
             actions.moveVm(
                     record, claim.permit, claim.callId, record.assignment().host());
-        } else if (claim.listed) {
+            return RuleBranch.E6_MOVED_WHILE_IT_RUNS;
+        }
+        if (claim.listed) {
             claim.listed = false;
             if (claim.shown) {
-                refuseMove(claim);
-            } else {
-                claim.moved = true;
-                wake.at(view.nowNanos);
+                return refuseMove(claim);
             }
+            claim.moved = true;
+            wake.at(view.nowNanos);
         }
+        return null;
     }
 
     /** Keeps the claim of a VM that has gone until its destination was heard since. */
     void awaitDestination(LocalClaim claim) {
         if (claim.state != ClaimState.UNKNOWN) {
-            rules.hit(RuleBranch.E6_DESTINATION_AWAITED);
             become(claim, ClaimState.UNKNOWN);
         }
     }
 
-    void refuseMove(LocalClaim claim) {
-        rules.hit(RuleBranch.E6_MOVE_FAILED_AND_STAYS);
+    RuleBranch refuseMove(LocalClaim claim) {
         claim.refusedMove = claim.movedTo;
         claim.movedTo = null;
         claim.moved = false;
@@ -140,27 +135,22 @@ public final class VmCalls {
         claim.missingNanos = 0;
         own.answer(claim.vm, claim.refusedMove, Answer.Kind.REFUSED);
         become(claim, ClaimState.RUNNING);
+        return RuleBranch.E6_MOVE_FAILED_AND_STAYS;
     }
 
-    private void onMoved(LocalClaim claim, CallOutcome outcome) {
-        switch (outcome) {
-            case DONE -> {
-                claim.callId = 0;
-                claim.moved = true;
-                claim.listed = false;
-                claim.listFloor = list.lists();
-            }
-            case FAILED -> {
-                claim.callId = 0;
-                refuseMove(claim);
-            }
-            case TIMED_OUT -> become(claim, ClaimState.UNKNOWN);
-            case RETURNED_LATE -> {
-                claim.callId = 0;
-                claim.listed = false;
-                claim.listFloor = list.lists();
-            }
+    private RuleBranch onMoved(LocalClaim claim, CallOutcome outcome) {
+        if (outcome == CallOutcome.TIMED_OUT) {
+            become(claim, ClaimState.UNKNOWN);
+            return null;
         }
+        claim.callId = 0;
+        if (outcome == CallOutcome.FAILED) {
+            return refuseMove(claim);
+        }
+        claim.moved |= outcome == CallOutcome.DONE; // After a late return the next list decides.
+        claim.listed = false;
+        claim.listFloor = list.lists();
+        return null;
     }
 
     /** Ends a claim: at once when nothing was ever started under it, else by a stop once STOPPING is durable. */
@@ -227,14 +217,14 @@ public final class VmCalls {
         }
     }
 
-    public void onVmStarted(VmId vm, long callId, CallOutcome outcome, String why) {
+    public RuleBranch onVmStarted(VmId vm, long callId, CallOutcome outcome, String why) {
         LocalClaim claim = own.claim(vm);
         if (claim == null || claim.callId != callId) {
-            return;
+            return null;
         }
         keepWords(vm, outcome, -1, "could not be started: ", why);
         claim.words = why.isBlank() ? claim.words : why;
-        switch (outcome) {
+        return switch (outcome) {
             case DONE -> {
                 claim.callId = 0;
                 claim.failures = 0;
@@ -243,49 +233,45 @@ public final class VmCalls {
                 claim.missing = false;
                 claim.listFloor = list.lists();
                 become(claim, ClaimState.RUNNING);
+                yield null;
             }
             case FAILED, RETURNED_LATE -> failed(claim);
             case TIMED_OUT -> {
-                rules.hit(RuleBranch.E5_START_TIMED_OUT);
                 claim.doubtful = true;
                 become(claim, ClaimState.UNKNOWN);
+                yield RuleBranch.E5_START_TIMED_OUT;
             }
-        }
+        };
     }
 
-    private void failed(LocalClaim claim) {
+    private RuleBranch failed(LocalClaim claim) {
         tryAgain(claim);
         claim.missing = claim.state == ClaimState.RUNNING || claim.doubtful;
         if (claim.doubtful) { // it may have run after all, and have gone on to another host since
             list.doubt(claim);
         }
         if (claim.failures < MAX_FAILURES) {
-            return;
+            return null;
         }
         if (claim.doubtful || claim.held) { // what ran here may still be here, paused or unseen
-            rules.hit(RuleBranch.E5_DOUBT_ENDED_BY_A_STOP);
             claim.lettingGo = true;
             claim.answer = Answer.Kind.FAILED;
-        } else {
-            end(claim, Answer.Kind.FAILED);
+            return RuleBranch.E5_DOUBT_ENDED_BY_A_STOP;
         }
+        end(claim, Answer.Kind.FAILED);
+        return null;
     }
 
-    public void onVmStopped(VmId vm, long callId, CallOutcome outcome, String why) {
+    public RuleBranch onVmStopped(VmId vm, long callId, CallOutcome outcome, String why) {
         LocalClaim claim = own.claim(vm);
         if (claim == null || claim.callId != callId) {
-            return;
+            return null;
         }
-        boolean moved = claim.movedTo != null && !claim.lettingGo;
-        if (moved) {
+        if (claim.movedTo != null && !claim.lettingGo) {
             keepWords(vm, outcome, claim.movedTo.host(), "could not be moved and runs on: ", why);
-        } else {
-            keepWords(vm, outcome, -1, "could not be stopped: ", why);
+            return onMoved(claim, outcome);
         }
-        if (moved) {
-            onMoved(claim, outcome);
-            return;
-        }
+        keepWords(vm, outcome, -1, "could not be stopped: ", why);
         switch (outcome) {
             case DONE -> {
                 claim.callId = 0;
@@ -297,12 +283,10 @@ public final class VmCalls {
                     end(claim, claim.answer);
                 }
             }
-            case TIMED_OUT -> {
-                rules.hit(RuleBranch.STOP_TIMED_OUT);
-                become(claim, ClaimState.UNKNOWN);
-            }
+            case TIMED_OUT -> become(claim, ClaimState.UNKNOWN);
             case FAILED, RETURNED_LATE -> tryAgain(claim);
         }
+        return outcome == CallOutcome.TIMED_OUT ? RuleBranch.STOP_TIMED_OUT : null;
     }
 
     private static void tryAgain(LocalClaim claim) {

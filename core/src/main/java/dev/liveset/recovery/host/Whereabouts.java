@@ -1,13 +1,11 @@
 package dev.liveset.recovery.host;
 
 import dev.liveset.HostSet;
-import dev.liveset.RuleBranch;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmState;
@@ -35,20 +33,20 @@ public final class Whereabouts {
     static final int NOWHERE = -1;
 
     public static final int UNKNOWN = -2;
+    /** Stands for a host too: the hypervisor has moved the VM, and no host of the pool has it. */
+    static final int OUTSIDE = -3;
 
     private final RecoverySettings settings;
-    private final RecoveryRules rules;
     private final RegionBook book;
     private final WakeTime wake;
 
-    public Whereabouts(RecoverySettings settings, RecoveryRules rules, RegionBook book, WakeTime wake) {
+    public Whereabouts(RecoverySettings settings, RegionBook book, WakeTime wake) {
         this.settings = settings;
-        this.rules = rules;
         this.book = book;
         this.wake = wake;
     }
 
-    /** The host to which a missing VM went, {@link #NOWHERE} when it may start here again, or {@link #UNKNOWN}. */
+    /** The host to which a missing VM went, {@link #NOWHERE} when it may start here again, {@link #OUTSIDE} or {@link #UNKNOWN}. */
     int ofMissing(LocalClaim claim, RecoveryView view, boolean usable, PoolTable table, RecoveryActions actions) {
         boolean endedHere = claim.hasEndedHere();
         if (!usable) {
@@ -62,8 +60,7 @@ public final class Whereabouts {
         long sinceNanos = Math.max(claim.missingNanos, claim.unaskedNanos);
         int there = claimer(claim, sinceNanos, !endedHere, view, actions);
         if (there == NOWHERE && claim.ending == VmState.MIGRATED && !hasLostAHost(claim.missingNanos, view)) {
-            rules.hit(RuleBranch.MOVED_BY_OTHERS_TO_NOBODY);
-            return UNKNOWN;
+            return OUTSIDE;
         }
         return there;
     }

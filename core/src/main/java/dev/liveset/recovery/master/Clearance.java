@@ -62,15 +62,20 @@ final class Clearance {
         if (permit == null) {
             return true;
         }
+        RuleBranch decision = judgePermit(vm, permit, view);
+        rules.hit(decision);
+        return decision != RuleBranch.E4_PERMIT_NOT_ANSWERED;
+    }
+
+    private RuleBranch judgePermit(VmId vm, Permit permit, RecoveryView view) {
         boolean answered = answer(vm, permit) != null;
         Judgement host = judge(permit.host(), vm, view);
         boolean ended = AssignmentRule.ended(true, answered, host, settings.acceptsUnarmed())
                 || host == Judgement.MAY_STILL_CLAIM && isOfFormerAgent(permit);
-        rules.hit(
-                answered
-                        ? RuleBranch.E4_PERMIT_ANSWERED
-                        : ended ? RuleBranch.E4_PERMIT_OF_A_HOST_THAT_IS_OUT : RuleBranch.E4_PERMIT_NOT_ANSWERED);
-        return ended;
+        if (!ended) {
+            return RuleBranch.E4_PERMIT_NOT_ANSWERED;
+        }
+        return answered ? RuleBranch.E4_PERMIT_ANSWERED : RuleBranch.E4_PERMIT_OF_A_HOST_THAT_IS_OUT;
     }
 
     /** Whether a later agent of the host wrote the newest manifest. It takes over all claims, and no earlier permit (E8). */

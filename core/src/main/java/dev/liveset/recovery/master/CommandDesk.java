@@ -4,7 +4,6 @@ import dev.liveset.RuleBranch;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.disk.MasterTable;
@@ -26,36 +25,35 @@ public final class CommandDesk {
     private record Applied(long id, long edits) {}
 
     private final RecoverySettings settings;
-    private final RecoveryRules rules;
     private final MasterTable table;
     private final TableEditor editor;
     private final WakeTime wake;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final Deque<Applied> applied = new ArrayDeque<>();
 
-    CommandDesk(RecoverySettings settings, RecoveryRules rules, MasterTable table, TableEditor editor, WakeTime wake) {
+    CommandDesk(RecoverySettings settings, MasterTable table, TableEditor editor, WakeTime wake) {
         this.settings = settings;
-        this.rules = rules;
         this.table = table;
         this.editor = editor;
         this.wake = wake;
     }
 
-    void take(long id, PoolCommand command, RecoveryView view, RecoveryActions actions) {
+    RuleBranch take(long id, PoolCommand command, RecoveryView view, RecoveryActions actions) {
         if (!view.holdsLock() || !view.online) {
             actions.passOn(id, command, notMaster(view));
         } else if (!view.statefileUsable) {
-            rules.hit(RuleBranch.E9_COMMAND_REFUSED);
             actions.answer(
                     id,
                     CommandResult.refused(
                             "Nothing is commanded while the heartbeat disk is away or the hosts settle who is in"
                                     + " the liveset; try again in a moment."));
+            return RuleBranch.E9_COMMAND_REFUSED;
         } else if (waiting.size() + applied.size() >= CAPACITY) {
             actions.answer(id, CommandResult.refused("Too many commands are under way; wait for their answers first."));
         } else {
             waiting.add(new Waiting(id, command, view.nowNanos + PATIENCE_NANOS, said(command, view)));
         }
+        return null;
     }
 
     /** Whether a host that is confirmed to be off has not started since that was said. */

@@ -6,7 +6,6 @@ import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.disk.KnownManifest;
@@ -35,7 +34,6 @@ final class EpochTaker {
     private static final long TELL_AFTER_NANOS = 10_000_000_000L;
 
     private final RecoverySettings settings;
-    private final RecoveryRules rules;
     private final RegionBook book;
     private final OwnManifest own;
     private final MasterTable table;
@@ -49,15 +47,8 @@ final class EpochTaker {
     /** The highest epoch number seen so far. It is kept, because a region that showed it may show an older one later. */
     private long highestNumber;
 
-    EpochTaker(
-            RecoverySettings settings,
-            RecoveryRules rules,
-            RegionBook book,
-            OwnManifest own,
-            MasterTable table,
-            WakeTime wake) {
+    EpochTaker(RecoverySettings settings, RegionBook book, OwnManifest own, MasterTable table, WakeTime wake) {
         this.settings = settings;
-        this.rules = rules;
         this.book = book;
         this.own = own;
         this.table = table;
@@ -83,19 +74,17 @@ final class EpochTaker {
         excused = HostSet.with(excused, host);
     }
 
-    void advance(RecoveryView view, RecoveryActions actions) {
+    RuleBranch advance(RecoveryView view, RecoveryActions actions) {
         if (state == State.IDLE && !table.isWriteUnderWay()) {
             state = State.READING;
             beganNanos = view.nowNanos;
             told = false;
             book.beginTenure();
         }
-        if (state == State.READING) {
-            read(view, actions);
-        }
+        return state == State.READING ? read(view, actions) : null;
     }
 
-    private void read(RecoveryView view, RecoveryActions actions) {
+    private RuleBranch read(RecoveryView view, RecoveryActions actions) {
         int missing = -1;
         goesWithout = false;
         for (int host = 0; host < settings.hostCount(); host++) {
@@ -104,8 +93,9 @@ final class EpochTaker {
             }
         }
         if (missing < 0) {
-            take();
-        } else if (view.nowNanos - beganNanos < TELL_AFTER_NANOS) {
+            return take();
+        }
+        if (view.nowNanos - beganNanos < TELL_AFTER_NANOS) {
             wake.at(beganNanos + TELL_AFTER_NANOS);
         } else if (!told) {
             told = true;
@@ -113,6 +103,7 @@ final class EpochTaker {
                     + " wrote on the heartbeat disk cannot be read; repair the disk, or switch that host off and confirm"
                     + " that it is off.");
         }
+        return null;
     }
 
     private boolean isRead(int host, RecoveryView view, RecoveryActions actions) {
@@ -153,7 +144,7 @@ final class EpochTaker {
                 : book.anyManifest(host).manifest().promisedEpoch();
     }
 
-    private void take() {
+    private RuleBranch take() {
         PoolTable newest = PoolTable.EMPTY;
         for (int host = 0; host < settings.hostCount(); host++) {
             see(promised(host));
@@ -167,14 +158,14 @@ final class EpochTaker {
         }
         newest = later(table.durable(), newest); // a late write may hide this host's own table on the disk
         see(table.epoch());
-        boolean own = newest.epoch() == 0 || Permit.epochMaster(newest.epoch()) == settings.self();
-        rules.hit(own ? RuleBranch.E1_OWN_TABLE_GOES_ON : RuleBranch.E1_TABLE_OF_ANOTHER_COPIED);
-        if (goesWithout) {
-            rules.hit(RuleBranch.E1_A_TABLE_GIVEN_UP_BY_WORD);
-        }
         highestNumber++;
         table.begin(Permit.epoch(highestNumber, settings.self()), newest, goesWithout);
         state = State.WRITING;
+        if (goesWithout) {
+            return RuleBranch.E1_A_TABLE_GIVEN_UP_BY_WORD;
+        }
+        boolean isOwn = newest.epoch() == 0 || Permit.epochMaster(newest.epoch()) == settings.self();
+        return isOwn ? RuleBranch.E1_OWN_TABLE_GOES_ON : RuleBranch.E1_TABLE_OF_ANOTHER_COPIED;
     }
 
     private PoolTable later(PoolTable candidate, PoolTable newest) {
@@ -192,10 +183,11 @@ final class EpochTaker {
     }
 
     /** The table was written under the epoch that was taken. */
-    void onTableDurable() {
-        if (state == State.WRITING) {
-            rules.hit(RuleBranch.E1_EPOCH_TAKEN);
-            state = State.TAKEN;
+    RuleBranch onTableDurable() {
+        if (state != State.WRITING) {
+            return null;
         }
+        state = State.TAKEN;
+        return RuleBranch.E1_EPOCH_TAKEN;
     }
 }

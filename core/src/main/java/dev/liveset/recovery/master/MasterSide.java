@@ -1,6 +1,7 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
+import dev.liveset.RuleBranch;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.recovery.ConfirmedDead;
 import dev.liveset.recovery.PoolCommand;
@@ -44,8 +45,8 @@ public final class MasterSide {
         Clearance clearance = new Clearance(settings, rules, book, own, table);
         StartNeeds needs = new StartNeeds(settings, table, clearance, wake);
         PoolModel model = new PoolModel(settings, table, book, clearance, needs);
-        taker = new EpochTaker(settings, rules, book, own, table, wake);
-        promises = new PromiseWatch(settings, rules, book, own, table, clearance, wake);
+        taker = new EpochTaker(settings, book, own, table, wake);
+        promises = new PromiseWatch(settings, book, own, table, clearance, wake);
         remains = new RemainsWatch(settings, clearance);
         moves = new MoveDriver(rules, table, clearance);
         restarts = new RestartPlanner(
@@ -60,14 +61,14 @@ public final class MasterSide {
         overcommit = new OvercommitWatch(planner, table, model, book, own, wake);
         rearming = new Rearming(table, clearance, wake);
         TableEditor editor = new TableEditor(settings, table, clearance, restarts);
-        desk = new CommandDesk(settings, rules, table, editor, wake);
+        desk = new CommandDesk(settings, table, editor, wake);
     }
 
     public int planExistsFor() {
         return overcommit.planExistsFor();
     }
 
-    public void onCommand(long id, PoolCommand command, RecoveryView view, RecoveryActions actions) {
+    public RuleBranch onCommand(long id, PoolCommand command, RecoveryView view, RecoveryActions actions) {
         boolean acts = view.holdsLock() && view.online && view.statefileUsable;
         if (acts
                 && !taker.isTaken()
@@ -76,44 +77,45 @@ public final class MasterSide {
                 && !HostSet.contains(view.writing, confirm.host())) {
             taker.excuse(confirm.host());
         }
-        desk.take(id, command, view, actions);
+        return desk.take(id, command, view, actions);
     }
 
-    public void advance(RecoveryView view, RecoveryActions actions) {
+    public RuleBranch advance(RecoveryView view, RecoveryActions actions) {
         if (!view.holdsLock() || !view.online) {
             taker.reset();
             desk.lose(view, actions);
             restarts.clear();
             overcommit.clear();
-            return;
+            return null;
         }
         if (!view.statefileUsable) {
             desk.answer(view, actions);
-            return;
+            return null;
         }
-        if (taker.isTaken() && promises.isOvertaken()) {
+        boolean isOvertaken = taker.isTaken() && promises.isOvertaken();
+        if (isOvertaken) {
             taker.reset();
             desk.giveUp(actions);
         }
-        taker.advance(view, actions);
-        if (taker.isTaken()) {
-            act(view, actions);
-        }
+        RuleBranch reason = taker.isTaken() ? act(view, actions) : taker.advance(view, actions);
         desk.answer(view, actions);
+        return isOvertaken ? RuleBranch.E1_EPOCH_OVERTAKEN : reason;
     }
 
-    private void act(RecoveryView view, RecoveryActions actions) {
+    private RuleBranch act(RecoveryView view, RecoveryActions actions) {
         promises.read(view, actions);
         withdrawConfirmations(view);
         remains.advance(view, actions);
-        if (promises.haveAllPromised(view, actions)) {
-            desk.apply(view, actions);
-            moves.advance(view);
-            if (!rearming.isUnderWay(view)) {
-                restarts.advance(view, actions);
-                overcommit.advance(view, actions);
-            }
+        if (!promises.haveAllPromised(view, actions)) {
+            return RuleBranch.E2_WAITS_FOR_A_PROMISE;
         }
+        desk.apply(view, actions);
+        moves.advance(view);
+        if (!rearming.isUnderWay(view)) {
+            restarts.advance(view, actions);
+            overcommit.advance(view, actions);
+        }
+        return null;
     }
 
     /** A confirmation that a host is off is void as soon as the host shows a newer incarnation, or is in the liveset. */
@@ -126,19 +128,20 @@ public final class MasterSide {
         }
     }
 
-    public void onTableWritten(long sequence, boolean ok) {
+    public RuleBranch onTableWritten(long sequence, boolean ok) {
         if (!table.onWritten(sequence, ok)) {
-            return;
+            return null;
         }
         PoolTable durable = table.durable();
-        if (durable.epoch() == table.epoch() && durable.epoch() > 0) {
-            taker.onTableDurable();
-            if (durable.epoch() > own.promisedEpoch()) {
-                own.promise(durable.epoch());
-            }
-            if (durable.epoch() == own.promisedEpoch()) {
-                ledger.follow(durable);
-            }
+        if (durable.epoch() != table.epoch() || durable.epoch() <= 0) {
+            return null;
         }
+        if (durable.epoch() > own.promisedEpoch()) {
+            own.promise(durable.epoch());
+        }
+        if (durable.epoch() == own.promisedEpoch()) {
+            ledger.follow(durable);
+        }
+        return taker.onTableDurable();
     }
 }

@@ -28,47 +28,44 @@ final class MoveDriver {
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
             if (record.move() != null) {
-                if (StartNeeds.isFlipped(record)) {
-                    finish(record, view);
-                } else {
-                    begin(record, view);
-                }
+                rules.hit(StartNeeds.isFlipped(record) ? finish(record, view) : begin(record, view));
             }
         }
     }
 
-    private void begin(VmRecord record, RecoveryView view) {
+    private RuleBranch begin(VmRecord record, RecoveryView view) {
         Permit move = record.move();
         boolean refused = clearance.answer(record.vm(), move) != null;
         if (refused || !HostSet.contains(view.liveset, move.host())) {
-            rules.hit(refused ? RuleBranch.E6_MOVE_REFUSED : RuleBranch.E6_MOVE_CALLED_OFF);
             boolean again = refused && isStillWanted(record, view);
             table.put(record.withMove(again ? table.permit(move.host(), view.incarnation[move.host()]) : null));
-            return;
+            return refused ? RuleBranch.E6_MOVE_REFUSED : RuleBranch.E6_MOVE_CALLED_OFF;
         }
         if (!record.desiredRunning()) {
-            return; // The destination must answer first: it may be about to claim the VM (E4).
+            return null; // The destination must answer first: it may be about to claim the VM (E4).
         }
         Claim destination = clearance.claim(move.host(), record.vm(), view);
         if (clearance.finder(record.vm(), move.host(), view) >= 0) {
-            if (destination != null) { // before that, it may be about to claim the VM (E4)
-                rules.hit(RuleBranch.E6_MOVED_BY_OTHERS_MEANWHILE);
-                table.put(record.withMove(null)); // it is taken over where it was found
-            }
-            return;
+            return destination == null ? null : leaveWhereFound(record); // Here too the destination answers first.
         }
         if (clearance.isEnded(record.vm(), record.assignment(), view)) {
-            rules.hit(RuleBranch.E6_SOURCE_IS_OUT);
             go(record, view);
-            return;
+            return RuleBranch.E6_SOURCE_IS_OUT;
         }
         Claim source = clearance.claim(record.assignment().host(), record.vm(), view);
         // The permit may still be on its way to the source: then it must not be replaced before it is answered (E4).
         boolean taken = source != null && source.permit().equals(record.assignment());
         if (taken && destination != null && destination.permit().equals(move)) {
-            rules.hit(RuleBranch.E6_SOURCE_TOLD_TO_LET_GO);
             table.put(record.withAssignment(move));
+            return RuleBranch.E6_SOURCE_TOLD_TO_LET_GO;
         }
+        return null;
+    }
+
+    /** Another tool has moved the VM to a third host. The destination refuses it, and that host takes it over. */
+    private RuleBranch leaveWhereFound(VmRecord record) {
+        table.put(record.withMove(null));
+        return RuleBranch.E6_MOVED_BY_OTHERS_MEANWHILE;
     }
 
     /**
@@ -85,36 +82,36 @@ final class MoveDriver {
                 && !clearance.isEnded(record.vm(), record.assignment(), view);
     }
 
-    private void finish(VmRecord record, RecoveryView view) {
-        if (!record.desiredRunning()) {
-            if (clearance.isEnded(record.vm(), record.move(), view)) {
-                table.put(record.withMove(null));
-            }
-        } else if (!clearance.isEnded(record.vm(), record.move(), view)) {
-            int stayed = clearance.refuser(record, view);
-            if (stayed >= 0) {
-                Permit before = clearance.claim(stayed, record.vm(), view).permit();
-                table.put(record.withAssignment(before).withMove(null));
-            } else if (clearance.finder(record.vm(), record.move().host(), view) >= 0) {
-                rules.hit(RuleBranch.E6_MOVED_BY_OTHERS_MEANWHILE);
-                table.put(record.withMove(null)); // the destination refuses, and the VM is left where it went
-            } else {
-                go(record, view);
-            }
+    private RuleBranch finish(VmRecord record, RecoveryView view) {
+        boolean isEnded = clearance.isEnded(record.vm(), record.move(), view);
+        if (isEnded && !record.desiredRunning()) {
+            table.put(record.withMove(null));
         }
+        if (isEnded || !record.desiredRunning()) {
+            return null;
+        }
+        int stayed = clearance.refuser(record, view);
+        if (stayed >= 0) {
+            Permit before = clearance.claim(stayed, record.vm(), view).permit();
+            table.put(record.withAssignment(before).withMove(null));
+            return null;
+        }
+        boolean isElsewhere = clearance.finder(record.vm(), record.move().host(), view) >= 0;
+        return isElsewhere ? leaveWhereFound(record) : go(record, view);
     }
 
     /** The destination starts, if no other host may run the VM. */
-    private void go(VmRecord record, RecoveryView view) {
+    private RuleBranch go(VmRecord record, RecoveryView view) {
         int destination = record.move().host();
-        if (clearance.isReceiving(destination, view) && clearance.isClear(record.vm(), destination, view)) {
-            assign(record, view);
+        if (!clearance.isReceiving(destination, view) || !clearance.isClear(record.vm(), destination, view)) {
+            return null;
         }
+        assign(record, view);
+        return RuleBranch.E6_DESTINATION_MAY_START;
     }
 
     private void assign(VmRecord record, RecoveryView view) {
         int destination = record.move().host();
-        rules.hit(RuleBranch.E6_DESTINATION_MAY_START);
         Permit permit = table.permit(destination, view.incarnation[destination]);
         table.put(record.withAssignment(permit).withMove(null));
     }

@@ -1,9 +1,7 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
-import dev.liveset.RuleBranch;
 import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.disk.KnownManifest;
@@ -17,7 +15,6 @@ final class PromiseWatch {
     private static final long TELL_AFTER_NANOS = 10_000_000_000L;
 
     private final RecoverySettings settings;
-    private final RecoveryRules rules;
     private final RegionBook book;
     private final OwnManifest own;
     private final MasterTable table;
@@ -34,14 +31,12 @@ final class PromiseWatch {
 
     PromiseWatch(
             RecoverySettings settings,
-            RecoveryRules rules,
             RegionBook book,
             OwnManifest own,
             MasterTable table,
             Clearance clearance,
             WakeTime wake) {
         this.settings = settings;
-        this.rules = rules;
         this.book = book;
         this.own = own;
         this.table = table;
@@ -78,7 +73,6 @@ final class PromiseWatch {
         for (int host = 0; host < settings.hostCount(); host++) {
             KnownManifest known = book.anyManifest(host);
             if (host != settings.self() && known != null && known.manifest().promisedEpoch() > table.epoch()) {
-                rules.hit(RuleBranch.E1_EPOCH_OVERTAKEN);
                 return true;
             }
         }
@@ -106,7 +100,6 @@ final class PromiseWatch {
             told = false;
             return true;
         }
-        rules.hit(RuleBranch.E2_WAITS_FOR_A_PROMISE);
         tell(missing, view, actions);
         return false;
     }

@@ -9,7 +9,7 @@ import dev.liveset.sim.world.SimEditions;
 
 /** Which hosts a fault may cost when it meets a pool at rest, and how many of them. */
 final class ResetPrices {
-    /** Lost packets cost nobody up to this share of them (PROTOCOL.md §2). */
+    /** Lost packets cost nobody up to this share of them (NETWORK.md, <i>Lost packets</i>). */
     private static final int MOST_LOSS = 60;
 
     private final PoolConfig config;

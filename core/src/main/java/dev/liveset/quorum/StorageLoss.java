@@ -1,0 +1,54 @@
+package dev.liveset.quorum;
+
+import dev.liveset.HostSet;
+import dev.liveset.RuleBranch;
+
+/**
+ * How survival rule 2 spreads and ends between rounds (PROTOCOL.md, <i>Survival rule 2</i>). A round begins it, by {@link
+ * SurvivalRules#rule2}.
+ */
+final class StorageLoss {
+    private final LivesetState state;
+
+    StorageLoss(LivesetState state) {
+        this.state = state;
+    }
+
+    /** A member says that it lives by rule 2. */
+    RuleBranch onHeardOfMember() {
+        if (state.sr2 || !state.online()) {
+            return null;
+        }
+        state.sr2 = true;
+        return RuleBranch.RULE_2_SPREADS;
+    }
+
+    RuleBranch advance(long nowNanos) {
+        if (!state.sr2) {
+            return null;
+        }
+        RuleBranch decision = judgeEnd();
+        state.sr2 = decision != RuleBranch.RULE_2_ENDS;
+        state.ruledNanos = state.sr2 ? nowNanos : state.ruledNanos;
+        return decision;
+    }
+
+    /**
+     * Rule 2 ends when this host and everybody it hears have the statefile again, and all others are out. Ours: this
+     * host must also see their sections change. Otherwise a host that is only slower to come back would be lost as soon as
+     * rule 2 ends.
+     */
+    private RuleBranch judgeEnd() {
+        if (!state.statefileAccess || !HostSet.contains(state.sfdomain, state.self)) {
+            return null;
+        }
+        for (long rest = HostSet.without(state.hbdomain, state.self); rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if (!HostSet.contains(state.seen.heardSfdomain[host] & state.sfdomain, host)) {
+                return RuleBranch.RULE_2_WAITS_FOR_OTHERS;
+            }
+        }
+        long accounted = state.hbdomain | state.seen.excluded | state.leftBehind();
+        return HostSet.isSubset(state.all, accounted) ? RuleBranch.RULE_2_ENDS : null;
+    }
+}
