@@ -20,7 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where etcd is, and who asks. Immutable; the password is never shown by {@link #toString()}.
+ * The endpoints of etcd and the credentials for it. Immutable; the password is never shown by {@link #toString()}.
  *
  * <p>As text it is what {@code etcdctl --endpoints} takes, then options by the names that {@code etcdctl} has for them:
  * {@code https://10.0.0.1:2379,https://10.0.0.2:2379 cacert=/etc/etcd/ca.pem user=liveset password-file=/etc/liveset.etcd}.
@@ -164,12 +164,12 @@ public final class EtcdAccess {
         return new EtcdAccess(endpoints, prefix, name, newPassword, cacert, cert, key, timeout);
     }
 
-    /** The certificates, as PEM, of which one must have signed those of the members; otherwise Java's own count. */
+    /** The CA certificates, as PEM; one must have signed each member's. Without them Java's trust store is used. */
     public EtcdAccess withTrust(Path certificates) {
         return new EtcdAccess(endpoints, prefix, user, password, certificates, cert, key, timeout);
     }
 
-    /** What this host shows to an etcd that asks for a client certificate, both as PEM. */
+    /** The client certificate and its private key, both as PEM, for an etcd that asks for one. */
     public EtcdAccess withIdentity(Path certificate, Path privateKey) {
         return new EtcdAccess(endpoints, prefix, user, password, cacert, certificate, privateKey, timeout);
     }

@@ -19,7 +19,9 @@ final class EtcdAnswer {
         this.members = members;
     }
 
-    /** Throws when the text is no JSON object. What stands behind the object is passed over, as a stream's answers do. */
+    /**
+     * Throws when the text is no JSON object. Text after the object is ignored, such as further answers of a stream.
+     */
     static EtcdAnswer parse(String text) throws IOException {
         if (new Reader(text).value(0) instanceof Map<?, ?> members) {
             return new EtcdAnswer(members);

@@ -22,7 +22,7 @@ import javax.net.ssl.SSLSocketFactory;
  * machine delays a heartbeat in three places instead of one.
  */
 final class EtcdGateway {
-    /** A machine that is there takes a connection at once; one without power never does. */
+    /** A running machine accepts a connection at once; one without power never does. */
     private static final int CONNECT_MILLIS = 500;
 
     private static final int OK = 200;
@@ -45,8 +45,8 @@ final class EtcdGateway {
     }
 
     /**
-     * Asks one member after the other until one answers. Throws {@link EtcdRefusal} when etcd refuses for good, and an
-     * exception that says of each member why it does not answer.
+     * Asks one member after the other until one answers. Throws {@link EtcdRefusal} when etcd refuses for good. When no
+     * member answers, throws an {@link IOException} with the reason for each.
      *
      * @param method its path, such as {@code kv/range}
      * @param body JSON
@@ -97,7 +97,7 @@ final class EtcdGateway {
             String who = "{\"name\":" + quoted(access.user) + ",\"password\":" + quoted(access.password) + "}";
             token = post("auth/authenticate", who).text("token");
         } catch (EtcdRefusal e) {
-            if (e.code() != EtcdRefusal.FAILED_PRECONDITION) { // That one says that etcd has no users.
+            if (e.code() != EtcdRefusal.FAILED_PRECONDITION) { // That code means that etcd has no users.
                 token = null;
                 throw e;
             }

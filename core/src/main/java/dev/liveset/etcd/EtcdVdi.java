@@ -12,16 +12,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The statefile in etcd, for a pool without shared storage. Every block of 4096 bytes is a key; blocks that were never written
- * are zeros. Reads are linearizable: they show every write that had returned before. A read shows one moment, and up to
- * {@value #BLOCKS_AT_ONCE} blocks are written all or none.
+ * The statefile in etcd, for a pool without shared storage. Every block of 4096 bytes is a key; blocks that were never
+ * written are zeros. Reads are linearizable: they show every write that had returned before. A read shows one moment,
+ * and up to {@value #BLOCKS_AT_ONCE} blocks are written all or none.
  *
- * <p>A write that was given up never lands behind a later one of the same host, and none of a host that is gone lands
- * after half a minute: every write needs the newest version of a key that this object alone writes, and that key lives by
- * a lease.
+ * <p>An abandoned write never lands after a later write of the same host. A write of a host that is gone lands within
+ * half a minute or never. Both hold because every write needs the newest version of the writer's key. Only this object
+ * writes that key, and the key expires with a lease.
  *
- * <p>etcd keeps what was overwritten until somebody removes it. This object does so every five minutes, for all keys of the
- * cluster, as Kubernetes does.
+ * <p>etcd keeps overwritten values until a client compacts its history. This object compacts every five minutes, for
+ * all keys of the cluster, as Kubernetes does.
  */
 public final class EtcdVdi implements StatefileVdi, FormatGuard {
     /** Fewer than the 128 operations that etcd takes at once. */
@@ -46,7 +46,7 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
     private long leaseSeenNanos;
     /** How often this writer's key was written, as far as is known. */
     private long version;
-    /** Counts writes; the key's value, which tells whether a write has landed whose answer did not come. */
+    /** Counts writes. Stored in the writer's key, it shows whether a write without an answer has landed. */
     private long number;
 
     private long revision;
@@ -170,7 +170,7 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
                 if (e.code() != EtcdRefusal.NOT_FOUND) {
                     throw e;
                 }
-                lease = 0; // It has run out, as after a while without network.
+                lease = 0; // The lease has expired, for example after a network outage.
                 continue;
             }
             seen(answer);
@@ -217,7 +217,7 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
                 }
             }
         } catch (IOException e) {
-            // The next write finds out whether the lease lives. Another host may have removed the same already.
+            // The next write finds out whether the lease lives. Another host may have compacted already.
         }
     }
 

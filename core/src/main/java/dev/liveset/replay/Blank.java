@@ -9,7 +9,7 @@ final class Blank {
         @Override
         protected Constructor<?> computeValue(Class<?> type) {
             try {
-                // By name, because the compiler warns of it. It is there for libraries that make objects from data.
+                // Loaded by name, because the compiler warns about this class. It is meant for serialization libraries.
                 Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
                 Object instance = factory.getMethod("getReflectionFactory").invoke(null);
                 Method maker = factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class);

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One number for everything that a step decided. Two steps with the same number have decided the same. Words do
- * not count, for they may have a VM's name in them; of a list its length does.
+ * A digest of everything that a step decided; steps with equal digests count as the same. Strings are left out, because
+ * they may contain a VM's name. Of a collection only the size counts.
  */
 final class Decisions implements Numbers {
     /** Effects hold at most a table of VMs, which is a list. */
     private static final int DEEPEST = 4;
 
-    /** The number of a step that decided nothing. */
+    /** The digest of a step that decided nothing. */
     static final int NOTHING = 0;
 
     private final int hosts;

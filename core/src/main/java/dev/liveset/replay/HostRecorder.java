@@ -16,27 +16,27 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Records what the agent of a host takes in: events with their times, and every few minutes the whole state of the agent, so
- * that a {@link Recording} can begin there. A thread of its own writes that into the state directory, so a local disk that
- * hangs holds up nobody else. What was written is forced to the disk every two seconds, and when the host fences itself. So
- * a machine that is reset from outside loses the last two seconds and a half at most.
+ * Records what the agent of a host takes in: events with their times, and every few minutes the whole state of the
+ * agent, so that a {@link Recording} can begin there. A thread of its own writes that into the state directory, so a
+ * local disk that hangs blocks no other thread. What was written is forced to the disk every two seconds, and when the
+ * host fences itself. So a machine that is reset from outside loses the last two seconds and a half at most.
  */
 public final class HostRecorder implements AutoCloseable {
     /** What a host writes down of what it takes in. */
     public enum Mode {
         /** Nothing. */
         NOTHING,
-        /** Everything, with marks in the place of what operators call their VMs and of what is said about them. */
+        /** Everything, with pseudonyms in place of the names of VMs and of texts about them. */
         WITHOUT_NAMES,
         /** Everything as it is. */
         EVERYTHING
     }
 
     /**
-     * The agent that is recorded, as it is born.
+     * The agent that is recorded, as it was created.
      *
-     * @param config what the agent is born with
-     * @param settings what its recovery is born with
+     * @param config the agent's configuration
+     * @param settings the settings of its recovery
      * @param keepsVms whether its recovery is a {@link dev.liveset.recovery.TableRecovery}; else it is a
      *     {@link dev.liveset.recovery.LivesetOnlyRecovery}
      * @param planner the class that places the VMs
@@ -113,7 +113,7 @@ public final class HostRecorder implements AutoCloseable {
         long failedNanos = 0;
         try {
             while (true) {
-                Sheet rest = last; // Looked at before the other sheet, which was given away before it.
+                Sheet rest = last; // Read first: a sheet that was handed over before the last one is then seen too.
                 Sheet sheet = waiting;
                 long now = System.nanoTime();
                 if (sheet != null) {

@@ -24,9 +24,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Makes the objects of an image again. It fills those that are there already, and so keeps the code in them: a new agent
- * becomes the one of the image. Only data can come out of an image: it names no classes but ours and a few of the
- * collections, and calls no method of ours but the constructors of records. A damaged image ends in a
+ * Rebuilds the objects of an image. It fills existing objects in place, which keeps their lambdas and other code. So a
+ * new agent takes on the recorded state. Only data can come out of an image: it names no classes but ours and a few of
+ * the collections, and calls no method of ours but the constructors of records. A damaged image ends in a
  * {@link RuntimeException}.
  */
 final class ImageReader {
@@ -52,7 +52,7 @@ final class ImageReader {
         this.in = in.order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** @param there what stands in this place now, and may be filled; null for nothing */
+    /** @param there the object now in this place, which may be filled; null for none */
     Object read(Object there) {
         Mark mark = Mark.of(in.get());
         switch (mark) {
@@ -297,7 +297,7 @@ final class ImageReader {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** A length that what is left can hold. */
+    /** Reads a length; throws when the remaining bytes cannot hold that many elements. */
     private int length(int elementBytes) {
         int length = in.getInt();
         if (length < 0 || length > in.remaining() / elementBytes) {

@@ -206,7 +206,7 @@ final class ImageWriter {
         room(1).put((byte) mark.ordinal());
     }
 
-    /** A class has a number in each image; its name and its fields' print stand where it comes first. */
+    /** Writes a class as its number in this image. The first use adds its name and the fingerprint of its fields. */
     private void type(Class<?> type) {
         Integer before = types.putIfAbsent(type, types.size());
         room(Integer.BYTES).putInt(before == null ? types.size() - 1 : before);

@@ -8,7 +8,10 @@ import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
 
-/** What comes with every beat, number by number. Of arrays by host index only the pool's hosts count. */
+/**
+ * Lists the fields of heartbeats, sections and statefile reads, for writing, reading and digests alike. Arrays by host
+ * index are cut to the pool's hosts.
+ */
 final class Inputs {
     private static final SectionStatus[] STATUS = SectionStatus.values();
     private static final PoolState[] STATES = PoolState.values();

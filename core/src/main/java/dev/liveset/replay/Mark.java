@@ -7,7 +7,7 @@ enum Mark {
     AGAIN,
     /** An object of ours: its class, then its fields. */
     OBJECT,
-    /** One that there is once: its class and its number there. */
+    /** A static constant: its class and its index among the constants of that class. */
     CONSTANT,
     /** A value of an enum: the class and the ordinal. */
     CHOICE,
@@ -23,17 +23,17 @@ enum Mark {
     ARRAY,
     /** A list, a set or a queue of a class that has a public constructor: the class, the size, the elements. */
     COLLECTION,
-    /** A list that nobody can change. */
+    /** An unmodifiable list. */
     LIST,
-    /** A set that nobody can change, in its order. */
+    /** An unmodifiable set, in iteration order. */
     SET,
     /** A map of a class that has a public constructor. */
     MAP,
-    /** A map that nobody can change, in its order. */
+    /** An unmodifiable map, in iteration order. */
     FIXED_MAP,
     OPTIONAL,
     BITS,
-    /** Code, or an object of somebody else; whoever reads the image has his own there. */
+    /** Code, or an object of a foreign class. Nothing is stored; the reader keeps its own object in that place. */
     FOREIGN;
 
     private static final Mark[] ALL = values();

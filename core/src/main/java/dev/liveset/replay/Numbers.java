@@ -1,8 +1,8 @@
 package dev.liveset.replay;
 
 /**
- * Where the numbers of an object go to, or come from. Each call gets what the object holds and returns what it is to hold
- * from now on, so one description of an object serves both ways.
+ * Writes or reads the fields of an object. Each call gets a field's value and returns the value to store in it, so one
+ * list of fields serves both directions.
  */
 interface Numbers {
     int next(int now);

@@ -9,8 +9,8 @@ import dev.liveset.recovery.RecoverySettings;
  * @param release which release has written it; empty when it does not know
  * @param wallMillis milliseconds since 1970 when the file began, by a clock that may be wrong
  * @param nowNanos the same moment by the host's clock
- * @param config what the agent was born with
- * @param settings what its recovery was born with
+ * @param config the agent's configuration
+ * @param settings the settings of its recovery
  * @param keepsVms whether it keeps VMs by the pool's table
  * @param planner the class that places the VMs
  */

@@ -23,13 +23,13 @@ import java.util.List;
 public final class Recording {
     private static final long MOST_BYTES = 256L << 20;
 
-    /** Looks on while the agent decides again. */
+    /** Observes each step of a replay. */
     @FunctionalInterface
     public interface Watcher {
         /**
          * The agent has taken a step.
          *
-         * @param at when that was, by the clock that the machine had for people
+         * @param at when the step was taken, by the machine's wall clock
          * @param effects what the step decided; valid until the next one
          */
         void onStep(Instant at, Event event, List<Effect> effects);
@@ -110,14 +110,14 @@ public final class Recording {
         return opening.config().incarnation();
     }
 
-    /** When it began, by the clock that the machine had for people. */
+    /** When the recording began, by the machine's wall clock. */
     public Instant began() {
         return Instant.ofEpochMilli(opening.wallMillis());
     }
 
     /**
-     * The class by which the embedder placed VMs, when that was one of its own; else empty. What the host decided about
-     * places is then decided by {@link SearchingPlanner} here, and may differ.
+     * The class name of the embedder's own planner; empty when there was none. A replay always uses
+     * {@link SearchingPlanner}, so its placements may differ from the host's.
      */
     public String foreignPlanner() {
         boolean isOurs = !opening.keepsVms() || opening.planner().equals(SearchingPlanner.class.getName());
@@ -125,8 +125,8 @@ public final class Recording {
     }
 
     /**
-     * Gives an agent the same as the host's got, and compares what it decides. Ends at the first difference, because the two
-     * have different states from there on.
+     * Gives the recorded events to a new agent, and compares its decisions with the recorded ones. Ends at the first
+     * difference, because the two have different states from there on.
      */
     public Outcome replay(Watcher watcher) {
         HostAgent agent = agent();

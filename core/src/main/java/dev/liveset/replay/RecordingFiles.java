@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files of a recording in the host's state directory. A host keeps the last three of its present life and of the two
- * lives before: after a reset, those that led to it.
+ * The files of a recording in the host's state directory. A host keeps the last three files of its present life and of
+ * each of the two lives before. So the files that led to a reset survive it.
  */
 final class RecordingFiles implements AutoCloseable {
     /** {@code lvrecord}, and the version of the format. */

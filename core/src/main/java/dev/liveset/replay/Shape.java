@@ -23,7 +23,7 @@ final class Shape {
 
     private final Class<?> type;
     private final Field[] fields;
-    /** Objects that there are once, such as an empty table; they are recognized by identity. */
+    /** The static constants of the class, such as an empty table; they are recognized by identity. */
     private final Object[] constants;
 
     private final int print;
@@ -83,7 +83,7 @@ final class Shape {
         return value(fields[field], of);
     }
 
-    /** The index of an object among those that there are once, -1 when it is none of them. */
+    /** The index of an object among the constants of the class, -1 when it is none of them. */
     int constant(Object object) {
         for (int i = 0; i < constants.length; i++) {
             if (constants[i] == object) {
@@ -97,7 +97,7 @@ final class Shape {
         return constants[index];
     }
 
-    /** Differs when the class has other fields. */
+    /** A fingerprint of the names and types of the fields. */
     int print() {
         return print;
     }

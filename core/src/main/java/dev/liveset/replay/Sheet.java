@@ -10,7 +10,7 @@ import java.util.Set;
 
 /** A piece of a recording in memory: what the agent took in for a while, one step after the other (FORMATS.md, "Recordings"). */
 final class Sheet implements Numbers {
-    /** Kinds of events. Those that come with every beat have numbers of their own, all others are pictures of objects. */
+    /** Kinds of events. Frequent events have a kind of their own; all others are stored as images of objects. */
     static final int TICK = 0;
 
     static final int BEAT = 1;
@@ -44,7 +44,7 @@ final class Sheet implements Numbers {
         opening = fileOpening;
     }
 
-    /** What the file begins with that begins with this sheet; null for none. */
+    /** The opening of the new file that this sheet starts; null when it continues a file. */
     byte[] opening() {
         return opening;
     }
@@ -65,7 +65,7 @@ final class Sheet implements Numbers {
     /**
      * Writes what the next step gets. Returns false when there is no room for it.
      *
-     * @param images pictures of events that come seldom
+     * @param images writes the images of rare events
      */
     boolean add(long nowNanos, Event event, ImageWriter images) {
         if (bytes.position() == 0) {

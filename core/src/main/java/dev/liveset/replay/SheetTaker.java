@@ -1,8 +1,8 @@
 package dev.liveset.replay;
 
-/** Where full sheets go; never keeps the one who brings them waiting. */
+/** Takes full sheets; never blocks the caller. */
 interface SheetTaker {
-    /** Whether a sheet may come. The one before it is then free again. */
+    /** Whether the next sheet may be handed over. The previous sheet may then be reused. */
     boolean isReady();
 
     void take(Sheet sheet);

@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Writes down what an agent takes in, on the agent's thread and into memory only. It allocates nothing for what comes with
- * every beat, and it never waits: what nobody takes from it in time is lost, and a new file begins after the gap. Whatever
- * goes wrong here ends the recording and never the host.
+ * Records an agent's events, on the agent's thread and into memory only. It allocates nothing for frequent events and
+ * never waits. When the {@link SheetTaker} falls behind, events are lost, and a new file begins after the gap. A
+ * failure here ends the recording, never the host.
  */
 final class SheetWriter {
     private static final long SHEET_NANOS = 200_000_000L;
@@ -76,7 +76,7 @@ final class SheetWriter {
         return effects;
     }
 
-    /** The last sheet, which nobody has taken yet; nothing is recorded after it. */
+    /** The last sheet, which has not been handed over yet; nothing is recorded after it. */
     Sheet end() {
         isOff = true;
         return sheet;
@@ -123,7 +123,7 @@ final class SheetWriter {
             hasGap |= isFull;
             return;
         }
-        boolean isWanted = taker.wantsFile() && sheet.opening() == null; // Else the taker has yet to see that one.
+        boolean isWanted = taker.wantsFile() && sheet.opening() == null; // Else a new file is on its way.
         boolean begins = hasGap || isWanted || nowNanos - fileBeganNanos >= fileNanos;
         Sheet full = sheet;
         sheet = other;

@@ -10,9 +10,9 @@ import java.util.HexFormat;
 import java.util.Map;
 
 /**
- * Puts marks in the place of what operators call their VMs and of what is said about them. The same text always gets the
- * same mark in one life of a host, so equal texts stay equal. Nobody can guess a text from its mark, because what it is
- * made with is kept nowhere.
+ * Replaces the names of VMs, and texts about them, by marks (pseudonyms). The same text gets the same mark while one
+ * agent runs, so equal texts stay equal. A text cannot be guessed from its mark, because the secret in the hash is
+ * never stored.
  */
 final class Veil {
     private static final int SECRET_BYTES = 16;

@@ -69,7 +69,7 @@ final class AgentDuty {
         return !effects.ended();
     }
 
-    /** Goes on in the middle of a step, where the process stood still. */
+    /** Carries out the rest of a step that the simulator has paused. */
     void resume() {
         try {
             effects.resume();

@@ -11,8 +11,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A {@link Hypervisor} whose calls return at once and end later. {@code end} then hears null, or what the call of the same
- * name would have thrown.
+ * A {@link Hypervisor} whose calls return at once and complete later. The callback {@code end} gets null on success, or
+ * the exception that the blocking call would have thrown.
  */
 public interface AsyncHypervisor {
     void start(VmRecord vm, Permit permit, Consumer<Throwable> end);
@@ -21,6 +21,6 @@ public interface AsyncHypervisor {
 
     void move(VmMove order, Consumer<Throwable> end);
 
-    /** @param end hears what was seen, or null and what would have been thrown */
+    /** @param end gets the VMs found, or null and the exception that the blocking call would have thrown */
     void look(BiConsumer<Collection<VmSight>, Throwable> end);
 }

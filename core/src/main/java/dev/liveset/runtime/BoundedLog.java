@@ -17,7 +17,7 @@ import org.slf4j.event.Level;
 final class BoundedLog implements AutoCloseable {
     private static final int CAPACITY = 1024;
     private static final long IDLE_MILLIS = 2_000;
-    /** While it closes, lines may still be on their way. */
+    /** How long a closing log waits for lines that are still on their way. */
     private static final long LAST_MILLIS = 100;
 
     private static final long CLOSE_MILLIS = 500;
@@ -53,12 +53,12 @@ final class BoundedLog implements AutoCloseable {
         thread = null;
     }
 
-    /** A log that nobody reads. */
+    /** A log that discards every line. */
     static BoundedLog unread() {
         return new BoundedLog();
     }
 
-    /** Whether it is worth while to word something long. */
+    /** False when lines are discarded, so that a caller need not build a long one. */
     boolean isRead() {
         return thread != null;
     }
@@ -79,7 +79,7 @@ final class BoundedLog implements AutoCloseable {
         offer(new Line(Level.ERROR, text, trouble));
     }
 
-    /** Opens once everything that was logged so far is written; only one may wait at a time. */
+    /** Opens once everything that was logged so far is written; only one caller may wait at a time. */
     CountDownLatch written() {
         CountDownLatch latch = new CountDownLatch(1);
         written = latch;
@@ -117,7 +117,7 @@ final class BoundedLog implements AutoCloseable {
             try {
                 line = lines.poll(closing ? LAST_MILLIS : IDLE_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
-                continue; // Nobody of ours interrupts this thread, and lines must go on flowing.
+                continue; // Liveset never interrupts this thread; keep logging.
             }
             if (line != null && line.level != Level.TRACE) {
                 write(logger, line);

@@ -51,7 +51,7 @@ final class CablesBelow {
                 collect(link.getFileName().toString().substring("lower_".length()), lowest, seen);
             }
         } catch (IOException e) {
-            // It is gone, or this system tells nothing of it.
+            // The interface is gone, or this system has no such directory.
         }
         if (below == 0) {
             lowest.add(name);
@@ -74,7 +74,7 @@ final class CablesBelow {
         return Files.exists(interfaces.resolve(name).resolve("device"));
     }
 
-    /** An interface that is switched off cannot be asked, and has none. */
+    /** The carrier of an interface that is switched off cannot be read, and counts as absent. */
     private boolean hasCarrier(String name) {
         try {
             return Files.readString(interfaces.resolve(name).resolve("carrier"))

@@ -12,15 +12,16 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * Tells a host that a copy of its machine was started. The copy mostly has the same address, so only the disk leads there: the
- * copy leaves its name in place of the host's last words, on which no decision rests. Runs on the statefile's thread.
+ * Warns a host that a copy of its machine was started. The copy usually has the same address, so it can reach the
+ * original only through the statefile. It writes its name into the host's last-words region, on which no decision
+ * rests. Runs on the statefile's thread.
  */
 final class CopyNotice implements Consumer<Event> {
     private static final int READS_BETWEEN_LOOKS = 30;
 
     private static final String CODE = "SECOND_MACHINE";
 
-    /** As for the agent, which gives up at the same read: one new write may be a late one of a former life. */
+    /** The agent gives up after the same count. A single new write may be a late one of a former life. */
     private static final int SECTIONS_OF_ANOTHER = 3;
 
     private final int self;
@@ -33,7 +34,7 @@ final class CopyNotice implements Consumer<Event> {
     private long ownReads;
     private String told = "";
 
-    /** @param machine what people know this machine by */
+    /** @param machine the name of this machine for operators */
     CopyNotice(
             HostConfig host, int self, long incarnation, String machine, StatefileStore store, Consumer<String> warn) {
         this.self = self;

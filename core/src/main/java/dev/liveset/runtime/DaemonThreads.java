@@ -13,7 +13,7 @@ final class DaemonThreads {
 
     private DaemonThreads() {}
 
-    /** Up to so many threads, which are there only while there is something to do; so many tasks may wait for them. */
+    /** A pool of up to {@code most} threads, which end when idle. Up to {@code waiting} tasks may queue. */
     static ExecutorService pool(String name, int most, int waiting) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 most, most, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(waiting), named(name));
@@ -28,7 +28,7 @@ final class DaemonThreads {
         return thread;
     }
 
-    /** Waits for its end, so long at most; an interruption ends the wait and stays. */
+    /** Waits at most {@code millis} for the thread to end. An interrupt ends the wait and stays set. */
     static void awaitEnd(Thread thread, long millis) {
         try {
             thread.join(millis);
@@ -37,7 +37,7 @@ final class DaemonThreads {
         }
     }
 
-    /** Takes no further tasks, and waits for those that it has so long at most; an interruption ends the wait and stays. */
+    /** Shuts the pool down and waits at most {@code millis} for its tasks. An interrupt ends the wait and stays set. */
     static void awaitEnd(ExecutorService threads, long millis) {
         threads.shutdown();
         try {

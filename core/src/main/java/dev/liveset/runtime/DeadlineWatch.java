@@ -17,14 +17,14 @@ final class DeadlineWatch implements Watchdog {
     private final Watchdog watchdog;
     private final LongSupplier machineClock;
     private final LongSupplier nanoClock;
-    /** The most that the machine's clock was ahead of the watchdog's, as far as that still matters. */
+    /** The largest lead of the machine's clock over the watchdog's that still matters for a deadline. */
     private long aheadNanos;
 
-    /** The most since the machine's clock last stood still while the watchdog's went on, and when that was seen. */
+    /** The largest lead since {@link #stoodStillNanos}, when the machine's clock was last seen to fall behind. */
     private long aheadSinceNanos;
 
     private long stoodStillNanos;
-    /** Before it is armed, nothing is known of how old a deadline's reason may be. */
+    /** How long before a deadline its evidence of life may lie. Unlimited until the watchdog is armed. */
     private long timeoutNanos = Long.MAX_VALUE / 2;
 
     private volatile long deadlineNanos = NONE;
@@ -50,8 +50,8 @@ final class DeadlineWatch implements Watchdog {
     }
 
     /**
-     * That a clock stood still before does not matter any more: the host says that it is armed only after a sign of life that is
-     * younger than this call.
+     * Forgets that a clock stood still earlier. That is safe, because the host reports itself as armed only after a
+     * sign of life that is newer than this call.
      */
     @Override
     public synchronized long arm(long timeoutNanos) {
@@ -66,7 +66,7 @@ final class DeadlineWatch implements Watchdog {
         return readBack;
     }
 
-    /** The watchdog was taken up, and counts to this deadline. */
+    /** Continues with the watchdog of a former process, which counts down to this deadline. */
     void goOn(long deadlineInForceNanos, long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;
         deadlineNanos = deadlineInForceNanos;
@@ -94,17 +94,18 @@ final class DeadlineWatch implements Watchdog {
         return end == Long.MAX_VALUE ? endNanos() : Math.min(endNanos(), end + ahead);
     }
 
-    /** When the watchdog fires at the latest if nobody feeds it any more; {@link Long#MAX_VALUE} while it is not armed. */
+    /** When the watchdog fires at the latest if it is not fed again; {@link Long#MAX_VALUE} while it is not armed. */
     long endNanos() {
         return deadlineNanos == NONE ? Long.MAX_VALUE : latestNanos + watchdog.granularityNanos();
     }
 
     /**
-     * How far the machine's clock is ahead, for this deadline. A pause between the two readings makes the result larger,
-     * and so this one deadline earlier. The value that is kept is free of such a pause.
+     * How far the machine's clock is ahead, for this deadline. A pause between the two readings makes the result
+     * larger, and so this one deadline earlier. The value that is kept is free of such a pause.
      *
-     * <p>The reason for a deadline lies at most a timeout before it. What was there before the machine's clock stood still
-     * is longer ago than it shows; for what came later that makes no difference.
+     * <p>A deadline rests on evidence of life that lies at most one timeout before it. Evidence from before the
+     * machine's clock stood still is older than that clock shows, so the earlier lead still applies. Later evidence is
+     * not affected.
      */
     private synchronized long aheadNanos(long deadline) {
         long before = nanoClock.getAsLong();

@@ -15,7 +15,7 @@ final class EffectRunner implements Effect.Taker {
     private static final String SUSPENDED =
             "it stood still past its watchdog's deadline while it was about to start a VM, which may run elsewhere by now";
 
-    /** Shorter ones say nothing about a machine. */
+    /** Shorter pauses say nothing about a machine, and get no flight recorder event. */
     private static final long PAUSE_NANOS = 1_000_000;
 
     private final HostTools tools;
@@ -32,7 +32,7 @@ final class EffectRunner implements Effect.Taker {
     private final FlightEvents.AgentPause flight = FlightEvents.ARE_KEPT ? new FlightEvents.AgentPause() : null;
     private final ArrayDeque<Event> ownEvents = new ArrayDeque<>();
     private final ConcurrentLinkedQueue<Runnable> wishes = new ConcurrentLinkedQueue<>();
-    /** What the process has stood still before. */
+    /** The effects left over from a step that the simulator has paused. */
     private List<Effect> heldUp = List.of();
 
     private boolean ended;
@@ -67,7 +67,7 @@ final class EffectRunner implements Effect.Taker {
         return ended;
     }
 
-    /** Whether anything is to be done now. */
+    /** Whether the agent may take a step: it has not ended and is not paused. */
     boolean goesOn() {
         return !ended && heldUp.isEmpty();
     }
@@ -77,7 +77,7 @@ final class EffectRunner implements Effect.Taker {
         return ownEvents.pollFirst();
     }
 
-    /** A tick was taken, so much later than it was due. */
+    /** The agent has taken a tick, {@code lateNanos} after it was due. */
     void onTick(long nowNanos, long lateNanos) {
         tools.figures().lateBy(lateNanos);
         if (flight != null && lateNanos >= PAUSE_NANOS) {
@@ -104,7 +104,7 @@ final class EffectRunner implements Effect.Taker {
         }
     }
 
-    /** Goes on where the process stood still. */
+    /** Carries out the effects left over from a paused step. */
     void resume() {
         List<Effect> rest = heldUp;
         heldUp = List.of();
@@ -263,10 +263,10 @@ final class EffectRunner implements Effect.Taker {
     }
 
     /**
-     * Ends the agent and nothing else, so that another one can go on in its place; from any thread, with the next tick. That
-     * one could not begin before every call to the hypervisor has returned, so it is not done during one.
+     * Ends only the agent, so that a successor can take over; from any thread, done with the next tick. The agent does
+     * not end during a call to the hypervisor, because the successor could not begin before that call returns.
      *
-     * @param later runs instead when this is no time for it
+     * @param later runs instead when the agent cannot end now
      */
     void leaveToNext(String sentence, Runnable later) {
         wishes.add(() -> {

@@ -54,7 +54,7 @@ final class EmbedderCalls {
     private final Runnable question;
     private final List<VmCall> pending = new ArrayList<>();
     private final Map<VmId, ArrayDeque<VmCall>> byVm = new HashMap<>();
-    /** Null while open, and again once it has run. */
+    /** The callback given to {@link #close}; null before that call and after the callback has run. */
     private Runnable whenReturned;
 
     private boolean listing;
@@ -220,7 +220,7 @@ final class EmbedderCalls {
         if (trouble == null) {
             end(call, CallOutcome.DONE, "");
         } else if (trouble instanceof Error) {
-            // Nobody knows how far the call came, so it counts as one that timed out and then returned.
+            // How far the call came is unknown, so it counts as one that timed out and then returned.
             end(call, CallOutcome.TIMED_OUT, words(trouble));
         } else if (!(call.starts && mayComeUp(trouble) && linger(call, words(trouble)))) {
             end(call, CallOutcome.FAILED, words(trouble));
@@ -235,7 +235,7 @@ final class EmbedderCalls {
                         || trouble instanceof TimeoutException);
     }
 
-    /** The start counts as one whose outcome nobody knows, until it can no longer take effect. */
+    /** Treats the outcome of the start as unknown until the start can no longer take effect. */
     private synchronized boolean linger(VmCall call, String why) {
         if (call.timedOut || !pending.contains(call) || threads.isShutdown()) {
             return false;
@@ -295,7 +295,7 @@ final class EmbedderCalls {
         try {
             seen = sights == null ? seen : seen(List.copyOf(sights));
         } catch (RuntimeException e) {
-            // A list with holes tells nothing either.
+            // A list with null entries also means "cannot tell".
         }
         synchronized (this) {
             listing = false;
@@ -319,7 +319,7 @@ final class EmbedderCalls {
         return new Event.VmsListed(Set.copyOf(here), plain ? null : sights);
     }
 
-    /** What a call's end says to people. */
+    /** The message of a failed call, for operators. */
     static String words(Throwable trouble) {
         String message = trouble.getMessage();
         return message == null || message.isBlank() ? trouble.getClass().getSimpleName() : message;

@@ -9,7 +9,8 @@ import java.util.concurrent.CountDownLatch;
 /**
  * Carries out this host's own fence. It feeds the watchdog for the last time, tells the pool, the disk, the state
  * directory, the log and the listener why, and resets. The timer runs meanwhile, so nothing that hangs here can keep
- * the host alive. A host whose deadline has passed has hardly any time for words: its VMs may run elsewhere.
+ * the host alive. A host whose deadline has passed spends almost no time on these messages, because its VMs may already
+ * run elsewhere.
  */
 final class FenceAct {
     private static final long WORDS_NANOS = 500_000_000;
@@ -40,10 +41,10 @@ final class FenceAct {
     }
 
     /**
-     * Says what there is to say, and then resets. In shadow mode nothing is reset, and the statefile hears nothing.
+     * Reports the fence, then resets. In shadow mode nothing is reset, and nothing is written to the statefile.
      *
-     * @param fence what the agent decided. It is null after a failure of the agent or of its clocks: there is no verdict
-     *     then, and only the state directory and the log are told why
+     * @param fence what the agent decided. It is null after a failure of the agent or of its clocks: there is no
+     *     verdict then, and only the state directory and the log are told why
      */
     void run(Effect.SelfFence fence, String reason) {
         Verdict verdict = fence == null ? null : fence.verdict();
@@ -75,7 +76,7 @@ final class FenceAct {
         String reason = fence.verdict().words();
         long endNanos = fence.overdue() ? guard.endNanos() : guard.feedLast(limitNanos);
         Farewell farewell =
-                endNanos == Long.MAX_VALUE ? null : fence.farewell(); // Nobody may count on an end without a timer.
+                endNanos == Long.MAX_VALUE ? null : fence.farewell(); // No timer runs, so announce no time of death.
         sayFarewell(farewell, endNanos);
         tools.log().warn("This host fences itself: " + reason);
         news.fences(fence.verdict());

@@ -26,11 +26,11 @@ final class Figures {
     private final TimeCounts heartbeatLateness = new TimeCounts();
     private final TimeCounts pauses = new TimeCounts();
 
-    // The agent's thread's own: when each peer was last heard, and in which life.
+    // Used by the agent's thread only: when each peer was last heard, and in which life.
     private final long[] heardNanos = new long[HostSet.MAX_HOSTS];
     private final long[] heardIncarnation = new long[HostSet.MAX_HOSTS];
 
-    // The statefile thread's own: what was last found in each section, the global one last.
+    // Used by the statefile thread only: what was last found in each section, the global one last.
     private final SectionStatus[] found = new SectionStatus[HostSet.MAX_HOSTS + 1];
     private final int[] fingerprint = new int[HostSet.MAX_HOSTS + 1];
     private final GlobalHistory global = new GlobalHistory();
@@ -49,7 +49,7 @@ final class Figures {
         statefileTimes.took(nanos);
     }
 
-    /** The agent comes to its work so much later than it wanted. */
+    /** Records how late the agent took a tick. */
     void lateBy(long nanos) {
         pauses.took(nanos);
     }

@@ -53,7 +53,7 @@ public final class FileStatefileVdi implements StatefileVdi, FormatGuard {
     private final Path name;
     private final SamePath path;
     private final FileChannel file;
-    /** Null where the page cache is right. */
+    /** Null on a local file system, where the page cache is never stale. */
     private final DirectFile direct;
 
     private FileStatefileVdi(Path name, SamePath path, FileChannel file, DirectFile direct) {
@@ -112,7 +112,7 @@ public final class FileStatefileVdi implements StatefileVdi, FormatGuard {
         }
         try {
             return DirectFile.open(path, (int) blockBytes);
-        } catch (IOException | UnsupportedOperationException e) { // It has just been opened without direct I/O.
+        } catch (IOException | UnsupportedOperationException e) { // A plain open has just succeeded.
             throw unfit(path, fileSystem, "cannot be read past the page cache, so this host would not see the others");
         }
     }
@@ -163,8 +163,8 @@ public final class FileStatefileVdi implements StatefileVdi, FormatGuard {
     }
 
     /**
-     * Writes zeros where there are zeros, so that the file gets its place on the disk. A file that was only lengthened
-     * has none yet, and a running host might find the disk full.
+     * Rewrites every page of zeros, so that the file system allocates space for it. A sparse file has none yet, and a
+     * running host might find the disk full.
      */
     @Override
     public void requireFormattable(long bytes) throws IOException {

@@ -15,7 +15,7 @@ final class GlobalHistory {
     private boolean told;
     private volatile long older;
 
-    /** Looks at a read; the news is told once until the newest write shows again. One thread looks. */
+    /** Checks a read. Reports a rollback once, until the newest write shows again. Called by one thread. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // One thread writes.
     Optional<PoolEvent> look(StatefileSnapshot snapshot) {
         long now = snapshot.globalStatus == SectionStatus.VALID ? snapshot.global.sequence : 0;

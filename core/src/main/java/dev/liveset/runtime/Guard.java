@@ -52,7 +52,7 @@ final class Guard {
         }
     }
 
-    /** The watchdog of a former process was taken up, and counts to this deadline. */
+    /** Continues with the watchdog of a former process, which counts down to this deadline. */
     void goOn(long deadlineNanos, long nanos) {
         timeoutNanos = nanos;
         watchdog.goOn(deadlineNanos, nanos);
@@ -86,7 +86,7 @@ final class Guard {
         return watchdog.feedLast(deadlineNanos);
     }
 
-    /** When the watchdog fires at the latest if nobody feeds it any more. */
+    /** When the watchdog fires at the latest if it is not fed again. */
     long endNanos() {
         return watchdog.endNanos();
     }

@@ -17,7 +17,7 @@ final class HealthCalls implements AutoCloseable {
     private final ExecutorService thread;
     private boolean busy;
 
-    /** @param thread makes the calls; has room for the next one while it comes back from the last */
+    /** @param thread makes the calls; must queue one task, because the next call may come before the thread is idle */
     HealthCalls(HealthProbe probe, Consumer<Event> answers, ExecutorService thread) {
         this.probe = probe;
         this.answers = answers;

@@ -5,8 +5,8 @@ import java.nio.channels.DatagramChannel;
 /**
  * One socket for heartbeats.
  *
- * @param network the sockets it is one of
- * @param host index of the only host that it hears, -1 when it hears everybody
+ * @param network the sockets of the network that this one belongs to
+ * @param host index of the only host that it hears, -1 when it is open to all senders
  */
 record HeartbeatSocket(DatagramChannel channel, NetworkSockets network, int host) {
     static final int EVERYBODY = -1;

@@ -30,7 +30,7 @@ final class HostDisks {
     private final Consumer<Runnable> embedder;
     private final StatefileVdi statefile;
 
-    /** The disk that is tried, and what is wrong with it. One that hangs holds up one thread, and no heartbeat. */
+    /** The disk being probed, and the result. A disk that hangs blocks one thread, but no heartbeat. */
     private StatefilePlace tried;
 
     private CompletableFuture<String> trouble;

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 /** What one life of a {@link LivesetHost} consists of: puts the parts together at the start, takes them apart at the end. */
 final class HostParts {
     private static final long LISTENER_DEADLINE_NANOS = 10_000_000_000L;
-    /** A pool with a master has elected it by then, and this host has read its table. */
+    /** Time enough for a pool to elect its master, and for this host to read the master's table. */
     private static final long WHOLE_MILLIS = 5_000;
 
     /** How many checks whether a VM is ready may be under way at once. */
@@ -116,12 +116,12 @@ final class HostParts {
         return more;
     }
 
-    /** Goes on in the middle of a step, where the process stood still. */
+    /** Carries out the rest of a step that the simulator has paused. */
     void resume() {
         duty.resume();
     }
 
-    /** Something that the agent is to learn. */
+    /** Queues an event for the agent. */
     void tell(Event event) {
         queue.put(event);
     }
@@ -341,7 +341,7 @@ final class HostParts {
                 && record.assignment().host() == self;
     }
 
-    /** A full disk costs no more than one refused start in addition. */
+    /** A failure is only logged: a full disk costs at most one more refused start. */
     private void skipTo(IncarnationFile incarnations, long incarnation, UUID bootId) {
         try {
             incarnations.skipTo(incarnation, bootId);

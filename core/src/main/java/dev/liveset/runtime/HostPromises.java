@@ -40,14 +40,14 @@ final class HostPromises {
      */
     private record Asked(CompletableFuture<CommandResult> answer, CommandResult ifEnded, Passing passing) {}
 
-    /** Takes what only another host can carry out. Returns false when it has no room. */
+    /** Passes on an order that only another host can carry out. Returns false when the queue is full. */
     @FunctionalInterface
     interface Passing {
         boolean pass(long id, PoolCommand order, CommandResult refusal);
     }
 
     private final CompletableFuture<StartResult> started = new CompletableFuture<>();
-    /** The first picture with a master and its table. */
+    /** The first status that has a master and its table. */
     private final CompletableFuture<PoolStatus> whole = new CompletableFuture<>();
 
     private final CompletableFuture<HostEnd> ended = new CompletableFuture<>();
@@ -73,8 +73,8 @@ final class HostPromises {
     }
 
     /**
-     * The same, but a host that has joined tells it with the pool's master and VMs. After this time it does without: the
-     * pool may have no master. To be called before the start.
+     * Like {@link #started}, but the result of a joined host waits for the pool's master and VMs. It waits at most
+     * {@code limitMillis}, because the pool may have no master. To be called before the start.
      */
     CompletableFuture<StartResult> startedWhole(long limitMillis) {
         wantsWhole.set(true);
@@ -89,7 +89,7 @@ final class HostPromises {
         return ended;
     }
 
-    /** The newest picture the agent gave, null before the first. */
+    /** The newest status from the agent, null before the first. */
     PoolStatus status() {
         return status;
     }
@@ -135,7 +135,7 @@ final class HostPromises {
         }
     }
 
-    /** The number of a new wish for a report, or -1 when too many wait. */
+    /** The number of a new request for a report, or -1 when too many wait. */
     long newReport(CompletableFuture<LivesetReport> wish) {
         if (!reportsLeft.tryAcquire()) {
             return -1;
@@ -172,7 +172,7 @@ final class HostPromises {
         }
     }
 
-    /** Has the embedder called on a thread of its own. */
+    /** Runs a call to the embedder on one of the continuation threads. */
     void call(Runnable embedder) {
         completer.execute(embedder);
     }
@@ -197,8 +197,8 @@ final class HostPromises {
     }
 
     /**
-     * Answers everything that still waits, because nobody else will. Called again for a command that came while the
-     * host ended.
+     * Answers all waiting commands and reports, because the ended agent will not. Called again for a command that came
+     * while the host ended.
      */
     void abandonCommands() {
         commands.forEach((id, asked) -> answer(id, asked.ifEnded));
@@ -211,7 +211,7 @@ final class HostPromises {
         return new LivesetException(Code.INVALID_LOCALHOST_STATE, "The host does not run.");
     }
 
-    /** Why one thing more is refused. */
+    /** The sentence that refuses one more command or report. */
     static String tooMany(String things) {
         return "Too many " + things + " wait for their answer or for the embedder, whose continuations do not return;"
                 + " let them return and try again.";

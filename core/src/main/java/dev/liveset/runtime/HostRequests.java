@@ -34,7 +34,7 @@ final class HostRequests implements PassedOrders.Host {
         this.running = running;
     }
 
-    /** The host is put together. */
+    /** Supplies the parts that exist only once the host is assembled. */
     void begin(EffectRunner effects, PassedOrders passedOrders, VmWaits vmWaits, PoolChanges poolChanges) {
         changes = poolChanges;
         waits = vmWaits;
@@ -114,7 +114,7 @@ final class HostRequests implements PassedOrders.Host {
         return id;
     }
 
-    /** Answers a command that came while the host ended: nobody else would. */
+    /** Answers a command that came while the host ended: the agent no longer will. */
     private void abandonIfOver() {
         if (promises.over()) {
             promises.abandonCommands();

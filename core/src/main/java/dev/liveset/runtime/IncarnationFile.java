@@ -28,7 +28,8 @@ final class IncarnationFile {
      * @param incarnation its incarnation
      * @param firstOfBoot whether the last agent in this directory started on another boot of the machine
      * @param former the last incarnation before it in this directory, 0 for none
-     * @param process a number of this process alone: the incarnation, or a higher one when a former process began that
+     * @param process a number unique to this process: the incarnation, or a higher number when a former process began
+     *     the life
      */
     record Start(long incarnation, boolean firstOfBoot, long former, long process) {
         /** A new life. */
@@ -68,7 +69,7 @@ final class IncarnationFile {
         try {
             write(process, bootId);
         } catch (IOException e) {
-            // A full disk resets no machine. The clock gives the next incarnation a higher number.
+            // A full disk must not cause a reset. The wall clock gives the next incarnation a higher number.
         }
         return new Start(incarnation, false, 0, process);
     }
@@ -105,7 +106,7 @@ final class IncarnationFile {
                 return stored;
             }
         } catch (NumberFormatException e) {
-            // Told below, with what an out-of-range number gets.
+            // Reported below, like a number that is out of range.
         }
         throw new LivesetException(
                 Code.INVALID_LOCALHOST_STATE,

@@ -22,7 +22,7 @@ import java.util.function.ToLongFunction;
  * the last orders, or not know its claims and have its machine reset.
  */
 final class KeptRegions implements AutoCloseable {
-    /** So many tasks may wait for the thread: one for each file. */
+    /** How many tasks may wait for the thread: one for each file. */
     static final int FILES = 2;
 
     private static final long CLOSE_MILLIS = 100;
@@ -131,7 +131,7 @@ final class KeptRegions implements AutoCloseable {
                     thread.execute(this::write);
                 }
             } catch (RejectedExecutionException e) {
-                // The agent has ended, and acts on this no more.
+                // The agent has ended, and no longer acts on this table or manifest.
             }
         }
 

@@ -11,9 +11,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * The life note of a host, in a file that is meant to lie in memory. It is never forced to a disk: it has to outlive the
- * process, not the machine. A process that is killed leaves the note as it was or as it is to be, because the kernel takes
- * so few bytes at once.
+ * The life note of a host, in a file that is meant to lie in memory. It is never forced to a disk: it has to outlive
+ * the process, not the machine. A killed process leaves either the old note or the new one, because the kernel writes
+ * so few bytes in one piece.
  */
 final class LifeFile {
     private final Path path;
@@ -49,7 +49,7 @@ final class LifeFile {
         }
     }
 
-    /** A note that could not be written must not be taken for the newest one, so there is none from then on. */
+    /** After a failed write the file is deleted and never written again, so that no stale note passes as the newest. */
     void write(ByteBuffer bytes) {
         if (failed) {
             return;
@@ -69,7 +69,7 @@ final class LifeFile {
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {
-            // What stands there is older than the watchdog's deadline in it allows, soon.
+            // The stale note becomes unusable soon, when the watchdog deadline in it passes.
         }
     }
 

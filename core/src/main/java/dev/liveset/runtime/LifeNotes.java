@@ -104,14 +104,17 @@ final class LifeNotes {
         return inOutage;
     }
 
-    /** This is about to be done. */
+    /** Notes an effect before it is carried out. */
     void note(Effect effect) {
         if (files != null && take(effect)) {
             write();
         }
     }
 
-    /** The agent is about to learn this. The next one must take no older manifest than this one may act by. */
+    /**
+     * Notes an event before the agent gets it. A successor must not accept an older manifest than this agent may act
+     * on.
+     */
     void note(Event event) {
         if (files != null
                 && event instanceof Event.RegionWritten written
@@ -219,7 +222,7 @@ final class LifeNotes {
         return note;
     }
 
-    /** Over everything but itself. */
+    /** Covers every byte of the note except the checksum field. */
     private int checksum() {
         crc.reset();
         crc.update(bytes.limit(CHECKSUM_AT).position(0));

@@ -11,7 +11,7 @@ import java.util.List;
  */
 final class LinkMonitor implements AutoCloseable {
     private static final long INTERVAL_MILLIS = 200;
-    /** To find the interface of an address costs more than to ask it, so this is done once a second. */
+    /** Finding the interface of an address costs more than reading its state, so it is done only once a second. */
     private static final int LOOKS_A_SEARCH = 5;
 
     private final List<InetSocketAddress> addresses;

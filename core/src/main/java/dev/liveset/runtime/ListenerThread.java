@@ -24,7 +24,7 @@ final class ListenerThread implements AutoCloseable {
     private boolean reported;
     private CountDownLatch told;
 
-    /** @param thread makes the calls; has one place, for when it has just told everything and not come back yet */
+    /** @param thread makes the calls; must queue one task, because the next event may come before the thread is idle */
     ListenerThread(PoolListener listener, long deadlineNanos, BoundedLog log, ExecutorService thread) {
         this.listener = listener;
         this.log = log;
@@ -48,7 +48,7 @@ final class ListenerThread implements AutoCloseable {
         }
     }
 
-    /** Opens once the listener has returned from everything it was told so far; only one may wait at a time. */
+    /** Opens once the listener has returned from everything it was told so far; only one caller may wait at a time. */
     synchronized CountDownLatch told() {
         told = new CountDownLatch(busy ? 1 : 0);
         return told;

@@ -66,7 +66,9 @@ public final class LivesetHost implements AutoCloseable {
         return parts.startWhole(true);
     }
 
-    /** Like {@link #start()} without a thread: the agent lives as long as somebody calls {@link #invoke} again and again. */
+    /**
+     * Like {@link #start()} without a thread: the agent lives as long as the embedder keeps calling {@link #invoke}.
+     */
     public CompletableFuture<StartResult> startInvoked() {
         return parts.startWhole(false);
     }
@@ -131,16 +133,16 @@ public final class LivesetHost implements AutoCloseable {
     }
 
     /**
-     * Asks the pool to take on another configuration while it runs (EDITIONS.md): other hosts, timings, policy or
-     * disk. {@link dev.liveset.PoolSteps#between} has the steps; each is asked for by itself, of a host that has gone on
-     * with the one before. The answer is DONE when the change is decided. It is REFUSED, and nothing has changed, when a host
-     * cannot go on with it, or when not all have agreed within the time.
+     * Asks the pool to take on another configuration while it runs (EDITIONS.md): other hosts, timings, policy or disk.
+     * {@link dev.liveset.PoolSteps#between} has the steps; ask for one step at a time, on a host that already runs with
+     * the step before. The answer is DONE when the change is decided. It is REFUSED, and nothing has changed, when a
+     * host cannot go on with it, or when not all have agreed within the time.
      */
     public CompletableFuture<CommandResult> change(PoolConfig next, Duration patience) {
         return parts.requests().change(Objects.requireNonNull(next, "next"), patience.toNanos());
     }
 
-    /** The newest picture of the host and the pool, null before the first. */
+    /** The newest status of the host and the pool, null before the first. */
     public PoolStatus status() {
         return parts.status();
     }
@@ -177,8 +179,8 @@ public final class LivesetHost implements AutoCloseable {
     }
 
     /**
-     * The same for a reader that counts apart: shortest and longest are counted anew for this name only. At most 15 names;
-     * beyond them it throws {@link IllegalStateException}.
+     * Like {@link #figures()}, but shortest and longest are reset for the named reader only. Throws
+     * {@link IllegalStateException} beyond 15 names.
      */
     public HostFigures figures(String reader) {
         return parts.figures(reader);
@@ -327,13 +329,14 @@ public final class LivesetHost implements AutoCloseable {
         }
 
         /**
-         * Lets this host go on where a former process of it has ended with its watchdog running and its VMs: after a crash, or
-         * for a new version. Without this such a host is reset. What the former process had said stands in a small file in
-         * this directory. It should lie in memory, like {@code /run}, because the agent writes it with each heartbeat.
+         * Lets this host take over the running watchdog and VMs of its former process, after a crash or for a new
+         * version. Without this such a host is reset. The former process leaves its state in a small file in this
+         * directory. The directory should lie in memory, like {@code /run}, because the agent writes the file with each
+         * heartbeat.
          *
-         * <p>The {@link #hypervisor} must then list the VMs that the former process has started, the {@link #watchdog} must
-         * be one that can be {@linkplain Watchdog#takeUp taken up}, and the {@link #clock} must show the same in every
-         * process of a boot.
+         * <p>The {@link #hypervisor} must then list the VMs that the former process has started, the {@link #watchdog}
+         * must be one that can be {@linkplain Watchdog#takeUp taken up}, and the {@link #clock} must show the same in
+         * every process of a boot.
          */
         public Builder goesOn(Path memoryDirectory) {
             lifeDirectory = Objects.requireNonNull(memoryDirectory, "memoryDirectory");
@@ -375,13 +378,13 @@ public final class LivesetHost implements AutoCloseable {
 
         /**
          * An address outside the pool, on the heartbeat network, the same on every host: a gateway or a switch that
-         * accepts or refuses TCP connections. In a tie the host that does not reach it loses; a pool has none by
-         * default.
+         * accepts or refuses TCP connections. In a tie the host that does not reach this witness loses. A pool has no
+         * witness by default.
          *
          * <p>A witness can tell whose side is broken when two hosts no longer hear each other and both have a carrier.
          * It cannot make a host fence by itself: it counts only between sides that are cut off from each other, where
-         * one must go in any case. It weighs less than a carrier and less than one more host, and a witness that nobody
-         * reaches weighs nothing.
+         * one must go in any case. It weighs less than a carrier and less than one more host, and a witness that no
+         * host reaches weighs nothing.
          *
          * <p>Its loss is noticed within T1/2. A witness that was missed counts again after T1 + 2·t1 without a break.
          * The host looks for it from its own heartbeat addresses.
@@ -396,7 +399,7 @@ public final class LivesetHost implements AutoCloseable {
             return this;
         }
 
-        /** Hears news of the pool; nobody does by default. */
+        /** Hears news of the pool; there is no listener by default. */
         public Builder listener(PoolListener port) {
             listener = Objects.requireNonNull(port, "port");
             return this;
@@ -415,8 +418,8 @@ public final class LivesetHost implements AutoCloseable {
         }
 
         /**
-         * Leaves the VMs to the embedder's own scheduler. This host then only tells who is in the liveset and who is
-         * master. It starts no VM, takes no command about VMs and needs no {@link #hypervisor}.
+         * Leaves the VMs to the embedder's own scheduler. This host then only tells which hosts are in the liveset and
+         * which is master. It starts no VM, takes no command about VMs and needs no {@link #hypervisor}.
          *
          * <p>{@link dev.liveset.agent.PoolEvent.HostRemoved} tells that a host is dead, and its VMs with it, if every
          * host has a watchdog that resets the whole machine. A host leaves the pool when it is asked to, whatever runs
@@ -510,10 +513,11 @@ public final class LivesetHost implements AutoCloseable {
         }
 
         /**
-         * VMs of later start groups wait until this says that a VM of an earlier one is ready; without it they wait until it
-         * runs.
+         * VMs of later start groups wait until the check finds the VMs of earlier groups ready. Without a check they
+         * wait until those VMs run.
          *
-         * @param limit after which a VM that runs counts as ready, up to a minute: longer the pool waits for no start
+         * @param limit after this time a running VM counts as ready; at most a minute, because the pool waits no longer
+         *     for a start
          */
         public Builder readiness(ReadinessCheck check, Duration limit) {
             readiness = Objects.requireNonNull(check, "check");
@@ -525,9 +529,9 @@ public final class LivesetHost implements AutoCloseable {
         }
 
         /**
-         * What this host records of what its agent takes in, so that {@code liveset replay} can tell later why it decided as
-         * it did: the last ten minutes, in its state directory. By default everything but the names of VMs. A host with a
-         * {@link #recovery} of the embedder's own is not recorded.
+         * Which of the agent's inputs this host records, so that {@code liveset replay} can explain its decisions
+         * later. The state directory keeps the last ten minutes. By default everything but the names of VMs. A host
+         * with a {@link #recovery} of the embedder's own is not recorded.
          */
         public Builder recorder(HostRecorder.Mode mode) {
             recorder = Objects.requireNonNull(mode, "mode");

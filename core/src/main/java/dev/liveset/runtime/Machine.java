@@ -23,10 +23,10 @@ interface Machine {
     /** Another id after each boot. */
     UUID bootId();
 
-    /** A number that another machine hardly has, 0 when it cannot be told. */
+    /** A number that almost certainly differs between machines, 0 when unknown. */
     int number();
 
-    /** What people know it by; null for a machine that nobody can walk up to. */
+    /** The machine's name for operators; null for a simulated machine. */
     default String name() {
         return null;
     }
@@ -40,10 +40,10 @@ interface Machine {
     /** The log of a host. */
     BoundedLog log(String pool, String host);
 
-    /** Up to so many threads, for which so many tasks may wait. */
+    /** A pool of up to {@code most} threads. Up to {@code waiting} tasks may queue. */
     ExecutorService threads(String name, int most, int waiting);
 
-    /** Has the statefile's work done until it ends. */
+    /** Starts the statefile I/O, which runs until {@code work} is closed. */
     void start(String name, StatefileWork work);
 
     /** The hypervisor that the embedder has supplied. */
@@ -55,12 +55,12 @@ interface Machine {
     /** Whether there is a thread that passes orders for the pool on to the master. */
     boolean passesOrders();
 
-    /** Whether the process gets to this effect; else it stands still before it. */
+    /** Called before each effect. False pauses the process before that effect; only the simulator does that. */
     boolean reaches(Effect effect);
 
-    /** Whether the machine sees to this effect itself. */
+    /** Whether the machine carries out this effect itself. */
     boolean takes(Effect effect);
 
-    /** Ends the agent's thread with this task, once all latches are open or the host's clock shows that time. */
+    /** Runs {@code last} as the agent's last task, once all latches are open or the clock reaches the limit. */
     void finish(List<CountDownLatch> latches, long limitNanos, Runnable last);
 }

@@ -18,8 +18,8 @@ final class MachineBoot {
     private MachineBoot() {}
 
     /**
-     * A number that another machine hardly has, even one with a copy of this one's disk; 0 where the hardware tells
-     * nothing.
+     * A number that almost certainly differs between machines, even when one has a copy of the other's disk; 0 where
+     * the hardware gives no id.
      */
     static int machine() {
         String told = read(Path.of("/sys/class/dmi/id/product_uuid"));
@@ -29,14 +29,14 @@ final class MachineBoot {
         return told.isEmpty() ? 0 : told.toLowerCase(Locale.ROOT).hashCode() | 1;
     }
 
-    /** Its host name, and the address of its network card, in which a copy differs. */
+    /** The machine's host name and the address of its network card. A copy of the machine has another address. */
     static String name() {
         String card = firstNetworkCard();
         return "'" + read(Path.of("/proc/sys/kernel/hostname")) + "'"
                 + (card.isEmpty() ? "" : " with the network card " + card);
     }
 
-    /** The lowest address of those that belong to hardware. */
+    /** The lowest MAC address among the hardware network cards. */
     private static String firstNetworkCard() {
         try (Stream<Path> cards = Files.list(Path.of("/sys/class/net"))) {
             return cards.filter(card -> Files.exists(card.resolve("device")))

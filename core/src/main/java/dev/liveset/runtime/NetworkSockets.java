@@ -93,8 +93,8 @@ final class NetworkSockets {
     }
 
     /**
-     * Nothing is left in a socket. When that is the open one, a host can get its own: no heartbeat can overtake another
-     * then.
+     * A socket has been read empty. If it is the open socket, a host can now get its own without one heartbeat
+     * overtaking another.
      */
     void onEmptied(HeartbeatSocket socket) {
         if (socket.isOpenToAll() && due != NOBODY) {
@@ -103,7 +103,9 @@ final class NetworkSockets {
         }
     }
 
-    /** Gives a host a socket of its own. What comes between the binding and the connecting is lost, whoever sent it. */
+    /**
+     * Gives a host a socket of its own. A datagram that reaches it between bind and connect is lost, from any sender.
+     */
     private void connect(int host) {
         DatagramChannel channel = null;
         try {
@@ -117,7 +119,7 @@ final class NetworkSockets {
             channel.register(selector, SelectionKey.OP_READ, socket);
             connected[host] = socket;
         } catch (IOException | UnsupportedOperationException e) {
-            missing[host] = MOST_BEATS; // It is heard as before, and this is tried again much later.
+            missing[host] = MOST_BEATS; // The host stays on the open socket; try again much later.
             close(channel);
         }
     }

@@ -5,7 +5,7 @@ import dev.liveset.agent.PoolEvent;
 import dev.liveset.fencing.Verdict;
 import java.util.concurrent.CountDownLatch;
 
-/** Tells what the agent has noticed to all who are to hear of it: the log, the verdicts, the embedder. */
+/** Passes the agent's news to the log, the verdict book and the embedder. */
 final class News {
     private final NewsLog log;
     private final VerdictNews verdicts;

@@ -7,7 +7,7 @@ import dev.liveset.agent.PoolStatus;
 import dev.liveset.fencing.Verdict;
 import java.util.StringJoiner;
 
-/** Writes the news of the pool into the log, in words; of a picture only what differs from the last one. */
+/** Writes the news of the pool into the log. A status is logged only when its line differs from the last one. */
 final class NewsLog {
     private final PoolConfig pool;
     private final BoundedLog log;

@@ -10,7 +10,7 @@ import java.util.concurrent.ArrayBlockingQueue;
  * other threads wait in a bounded queue until the next poll, and received ones are handed on as they are.
  */
 final class OrderChannel implements HeartbeatChannel {
-    /** So that heartbeats never wait for many orders. */
+    /** Orders sent in one poll; few, so that they never delay heartbeats. */
     private static final int AT_ONCE = 16;
 
     private static final int CAPACITY = 512;
@@ -29,7 +29,7 @@ final class OrderChannel implements HeartbeatChannel {
         this.orders = orders;
     }
 
-    /** Sends it soon, from any thread. It is lost when too many wait; an order is repeated. */
+    /** Queues the datagram, from any thread. A full queue drops it; orders are repeated anyway. */
     void sendOrder(int host, ByteBuffer datagram) {
         if (waiting.offer(new Outgoing(host, datagram))) {
             behind.wakeup();

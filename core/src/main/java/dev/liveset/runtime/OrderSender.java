@@ -23,12 +23,12 @@ import java.util.function.IntFunction;
  * it. Without one the outcome is unknown (RECOVERY.md, "Orders").
  */
 final class OrderSender {
-    /** The numbers of the orders on their way lie this close together at most; {@link OrderTaker} remembers more. */
+    /** The largest span of numbers among the orders on their way; {@link OrderTaker} remembers more. */
     static final int WINDOW = 64;
 
     private static final long REPEAT_NANOS = 200_000_000L;
     private static final long REPEAT_SLOWLY_NANOS = 1_000_000_000L;
-    /** A master that is there answers every repeated order, also one that is under way. */
+    /** After this silence the outcome is unknown. A live master answers every repeat, even of an order under way. */
     private static final long SILENCE_NANOS = 10_000_000_000L;
     /** Longer than an answer takes. */
     private static final long ANSWER_NANOS = 2_000_000_000L;
@@ -112,7 +112,7 @@ final class OrderSender {
         return orders.isEmpty();
     }
 
-    /** @param status the newest picture of this host, null before the first */
+    /** @param status the newest status of this host, null before the first */
     void advance(long nowNanos, PoolStatus status) {
         for (Passed passed : new ArrayList<>(orders.values())) {
             if (passed.mayBeBegun) {
@@ -137,7 +137,7 @@ final class OrderSender {
         } else if (passed.to == master || begin(nowNanos, passed, master)) {
             boolean deaf = nowNanos - passed.heardNanos >= heartbeatTimeoutNanos + ANSWER_NANOS;
             if (deaf && HostSet.contains(status.hbdomain(), master)) {
-                end(passed, askThere(master)); // It lives and takes no orders, as hosts of the first release.
+                end(passed, askThere(master)); // The master lives but takes no orders, as in the first release.
             } else {
                 send(nowNanos, passed);
             }

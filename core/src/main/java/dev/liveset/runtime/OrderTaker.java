@@ -76,7 +76,7 @@ final class OrderTaker {
         agent.accept(order);
     }
 
-    /** This became of an order that was begun. */
+    /** Stores and sends the result of an order that was begun. */
     void finished(long nowNanos, OrderMessage order, CommandResult result) {
         Book book = books[order.from()];
         if (book.incarnation != order.incarnation() || !book.answers.containsKey(order.number())) {

@@ -29,7 +29,7 @@ final class PassedOrders implements AutoCloseable {
 
     /** The host that the orders are given to. */
     interface Host {
-        /** The newest picture, null before the first. */
+        /** The newest status, null before the first. */
         PoolStatus status();
 
         /** Answers the command that has this id here. */
@@ -138,7 +138,7 @@ final class PassedOrders implements AutoCloseable {
                 }
                 sender.advance(clock.getAsLong(), host.status());
             } catch (InterruptedException e) {
-                // Nobody of ours interrupts this thread, and orders must go on.
+                // Liveset never interrupts this thread; keep passing orders.
             } catch (RuntimeException e) {
                 log.error("An order for the pool could not be passed on.", e);
             }
@@ -146,7 +146,7 @@ final class PassedOrders implements AutoCloseable {
         codec.close();
     }
 
-    /** Ends the thread; what waits is answered by the host, which ends too. */
+    /** Ends the thread. The host ends too, and answers the orders that still wait. */
     @Override
     public void close() {
         closed = true;

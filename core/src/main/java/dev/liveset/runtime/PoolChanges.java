@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * This host's part in changes of the pool's configuration (EDITIONS.md): what it is asked for, what it can go on with, and
- * the end of its agent when another one is to go on with the next configuration.
+ * This host's part in changes of the pool's configuration (EDITIONS.md). It proposes the changes that the embedder asks
+ * for, and judges those of other hosts. It ends the agent when a successor is to run with the next configuration.
  */
 final class PoolChanges implements PoolWords {
     private static final String TOO_EARLY = "This host is not ready yet.";
@@ -34,7 +34,7 @@ final class PoolChanges implements PoolWords {
 
     private final PoolConfig running;
     private final int self;
-    /** Starts this host again with the next configuration; null when nobody does. */
+    /** Starts this host again with the next configuration; null when the embedder gave no such port. */
     private final Consumer<PoolConfig> port;
 
     private final Consumer<Runnable> embedder;
@@ -48,7 +48,7 @@ final class PoolChanges implements PoolWords {
     private final EditionVote vote;
     private long liveset;
 
-    /** When this host last held no other configuration than its agent lives by. */
+    /** When this host was last seen without a decided configuration that is newer than its agent's. */
     private long levelNanos;
 
     private Asked asked;
@@ -60,8 +60,8 @@ final class PoolChanges implements PoolWords {
     private String unready;
 
     /**
-     * @param end ends the agent and says why, so that another one can go on, or runs the second argument when this is no
-     *     time for it; must not block
+     * @param end ends the agent with the given reason, so that a successor can take over. It runs its second argument
+     *     instead when the agent cannot end now; must not block
      * @param embedder calls the embedder on a thread of its own
      */
     PoolChanges(
@@ -89,7 +89,7 @@ final class PoolChanges implements PoolWords {
 
     /** Asks for another configuration. The answer comes when it is decided, or certainly will not be. */
     synchronized void ask(PoolConfig wanted, long patienceNanos, Consumer<CommandResult> answer) {
-        // Who is out of the liveset is asked when this host proposes the change.
+        // Which hosts are outside the liveset is checked later, when this host proposes the change.
         String trouble = ended || asked != null ? ANOTHER : cannot(wanted, running.allHosts());
         if (trouble != null) {
             answer.accept(CommandResult.refused(trouble));
@@ -120,7 +120,7 @@ final class PoolChanges implements PoolWords {
         return refusal == null ? StatefileStore.refusal(running, next) : refusal;
     }
 
-    /** The same for what another host proposes: the operator is told once. */
+    /** Why this host refuses another host's proposal; null when it agrees. A reason is logged once. */
     private String refuse(PoolConfig next) {
         if (isTooEarly(next)) {
             return TOO_EARLY;
@@ -153,7 +153,7 @@ final class PoolChanges implements PoolWords {
             ended = true;
             PoolConfig next = vote.held();
             embedder.accept(() -> {
-                port.accept(next); // If that fails, nobody would go on, so this agent does.
+                port.accept(next); // If this throws, no successor would start, so this agent keeps running.
                 end.accept(
                         "The pool has taken on configuration " + next.edition().number()
                                 + "; another agent goes on with it.",
@@ -163,8 +163,9 @@ final class PoolChanges implements PoolWords {
     }
 
     /**
-     * The switch to a decided configuration waits for the end of a round, but for Tboot at most. Hosts that start have the new
-     * configuration, and give up beside an agent with the old one. By a majority, the round may need their word to end.
+     * The switch to a decided configuration waits for the end of a round, but for Tboot at most. Hosts that start have
+     * the new configuration, and give up beside an agent with the old one. In a pool that lives by a majority, the
+     * round may need those hosts in order to end.
      */
     private boolean isDue() {
         long nowNanos = clock.getAsLong();
@@ -191,7 +192,10 @@ final class PoolChanges implements PoolWords {
         return word;
     }
 
-    /** Only just before the proposal, when no other one is under way that could give the same place to another host. */
+    /**
+     * Prepares the disk just before the proposal. No other proposal is under way then that could give the same place to
+     * another host.
+     */
     private boolean makesRoom(PoolConfig wanted) {
         String refusal = cannot(wanted, running.allHosts() & ~liveset);
         if (refusal != null) {

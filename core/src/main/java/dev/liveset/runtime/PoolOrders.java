@@ -70,7 +70,7 @@ public final class PoolOrders {
         return submit(new PoolCommand.SetHostFailuresToTolerate(hostFailures));
     }
 
-    /** A person has seen that this host has no power. If it still runs, its VMs run twice from now on. */
+    /** Confirms that an operator has seen this host without power. If it still runs, its VMs will run twice. */
     public CompletableFuture<CommandResult> confirmOff(HostId host) {
         return submit(new PoolCommand.ConfirmHostDead(pool.indexOf(host)));
     }

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 /**
  * Calls to the embedder's {@link PowerFencer}, on threads of their own, one at a time for a host. The agent keeps the
  * deadlines. While a call about a host hangs beyond its deadline, a further one about that host is answered at once;
- * calls about other hosts have a thread each. What waits is bounded: one call for each host, and only while its thread
- * comes back from the one before.
+ * calls about other hosts have a thread each. At most one call for each host is queued, and only until the thread of
+ * the previous call is idle.
  */
 final class PowerCalls implements AutoCloseable {
     private final List<HostConfig> hosts;

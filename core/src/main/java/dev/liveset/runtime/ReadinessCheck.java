@@ -9,8 +9,8 @@ import dev.liveset.recovery.VmRecord;
 @FunctionalInterface
 public interface ReadinessCheck {
     /**
-     * Asked once a second on the VM's host until it says yes. It may block and throw, which counts as no. Four calls may be
-     * under way at once, one for each VM.
+     * Called once a second on the VM's host until it returns true. It may block; an exception counts as false. Up to
+     * four calls run at once, never two for the same VM.
      */
     boolean isReady(VmRecord vm) throws Exception;
 }

@@ -50,7 +50,7 @@ final class ReadyStarts implements AsyncHypervisor {
     /**
      * @param patienceNanos after which a VM that runs counts as ready
      * @param isWanted whether the VM is still to run here
-     * @param background gives a thread to what lasts while VMs wait
+     * @param background starts a thread for the loop that runs while VMs wait
      * @param threads make the checks
      */
     ReadyStarts(
@@ -95,7 +95,7 @@ final class ReadyStarts implements AsyncHypervisor {
             try {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
             } catch (InterruptedException e) {
-                // Nobody of ours interrupts this thread, and VMs still wait.
+                // Liveset never interrupts this thread, and VMs still wait.
             }
         }
     }

@@ -59,7 +59,7 @@ final class SamePath {
         }
     }
 
-    /** NFS believes for up to a minute what it knows of a directory, but asks its server when the directory is opened. */
+    /** NFS caches a directory for up to a minute, but asks its server when the directory is opened. */
     private void refreshNames() {
         try (DirectoryStream<Path> unused =
                 Files.newDirectoryStream(path.toAbsolutePath().getParent())) {

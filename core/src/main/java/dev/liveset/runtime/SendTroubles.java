@@ -82,7 +82,7 @@ final class SendTroubles implements AutoCloseable {
                 Thread.sleep(INTERVAL_MILLIS);
                 look();
             } catch (InterruptedException e) {
-                // Closed, or nothing to do with this.
+                // Either the channel was closed, which the loop sees, or the interrupt is ignored.
             } catch (RuntimeException e) {
                 LoggerFactory.getLogger("dev.liveset").error("Who hears of troubles with heartbeats failed.", e);
             }

@@ -36,7 +36,7 @@ final class SickHost {
         }
     }
 
-    /** When this host has fenced itself, the oldest first. What cannot be read keeps nobody out. */
+    /** When this host has fenced itself, the oldest first. What cannot be read does not keep the host out. */
     private static List<Long> fences(StateFiles files, int self, int hostCount) {
         List<Long> fences = new ArrayList<>();
         try {

@@ -5,7 +5,7 @@ import dev.liveset.agent.PoolStatus;
 
 /** How the start of a {@link LivesetHost} ended. */
 public sealed interface StartResult {
-    /** The host is in the liveset. The picture at that moment also tells whether it is armed. */
+    /** The host is in the liveset. The status at that moment also tells whether it is armed. */
     record Joined(PoolStatus status) implements StartResult {}
 
     /**

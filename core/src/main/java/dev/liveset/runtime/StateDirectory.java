@@ -70,8 +70,8 @@ final class StateDirectory implements StateFiles {
     }
 
     /**
-     * Has what {@link #note} is given kept in that directory, in a file of this host. Throws {@link LivesetException}, and
-     * gives this directory back, when that cannot be.
+     * Makes {@link #note} write to this host's file in {@code memory}. When that file cannot be opened, this closes the
+     * state directory and throws {@link LivesetException}.
      */
     StateDirectory notingIn(Path memory, HostId host) {
         try {
@@ -133,7 +133,7 @@ final class StateDirectory implements StateFiles {
         return directory.resolve(name).toString();
     }
 
-    /** Does this first when the directory is closed: something else that writes into it ends. */
+    /** Runs {@code end} first when the directory is closed, to stop another writer such as the recorder. */
     void beforeClose(Runnable end) {
         before = end;
     }

@@ -3,7 +3,7 @@ package dev.liveset.runtime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The few small files that a host keeps of its own, each replaced as a whole; one agent's alone until it closes them. */
+/** A host's own few small files, each replaced as a whole. One agent owns them until it closes them. */
 public interface StateFiles extends AutoCloseable {
     /** What the file holds, null when there is none. */
     byte[] read(String name) throws IOException;
@@ -14,7 +14,7 @@ public interface StateFiles extends AutoCloseable {
     /** Where the file lies, in words for people. */
     String path(String name);
 
-    /** Whether there is memory that outlives this process, and no boot of the machine. */
+    /** Whether there is memory for notes that outlives this process, but not a reboot. */
     default boolean keepsNotes() {
         return false;
     }

@@ -44,8 +44,8 @@ final class StatefileWork implements Runnable, AutoCloseable {
     private final Consumer<PoolEvent> news;
     private final ArrayBlockingQueue<Object> requests = new ArrayBlockingQueue<>(CAPACITY);
     /**
-     * Regions that somebody wants to know. Only one is read between two reads of the statefile, because many hosts may be lost at
-     * once.
+     * Regions that other parts of the host want read. Only one is read between two reads of the statefile, because many
+     * hosts may be lost at once.
      */
     private final ArrayBlockingQueue<Wish> wishes = new ArrayBlockingQueue<>(2 * HostSet.MAX_HOSTS);
 
@@ -60,7 +60,7 @@ final class StatefileWork implements Runnable, AutoCloseable {
     private String lastTrouble = "";
     private KeptRegions kept;
 
-    /** What is under way, since when, and what it is answered with; a new host first looks after its keys. */
+    /** The request under way, its start time and its answer. The first request of a host is always the reseal. */
     private Object request = RESEAL;
 
     private long beganNanos;
@@ -69,7 +69,7 @@ final class StatefileWork implements Runnable, AutoCloseable {
 
     /**
      * @param hosts how many hosts the pool has
-     * @param store this object's alone from now on
+     * @param store owned by this object from now on
      * @param release gives store and disk back when the thread ends
      * @param answers takes the events; must not block
      * @param news takes what the disk has shown that an operator should hear of; must not block
@@ -124,8 +124,9 @@ final class StatefileWork implements Runnable, AutoCloseable {
     }
 
     /**
-     * Writes what a host that fences itself still says: first how long it lives at most, because others wait for that,
-     * then why. Both may be null. The latch opens when that is done or has failed; a disk that hangs keeps it shut.
+     * Writes the last messages of a host that fences itself. The farewell goes first, because other hosts wait to learn
+     * how long this one lives at most. The last words then give the reason. Both may be null. The latch opens when that
+     * is done or has failed; a disk that hangs keeps it shut.
      */
     CountDownLatch attemptLastWords(LastWords words, Farewell farewell, long endNanos) {
         CountDownLatch done = new CountDownLatch(1);
@@ -136,7 +137,7 @@ final class StatefileWork implements Runnable, AutoCloseable {
     }
 
     /**
-     * Reads the last words of a host when there is time for it. {@code found} hears nothing when there is nothing to
+     * Reads the last words of a host when there is time for it. {@code found} is not called when there is nothing to
      * read.
      */
     void findLastWords(int host, Consumer<LastWords> found) {
@@ -144,7 +145,10 @@ final class StatefileWork implements Runnable, AutoCloseable {
                 wishes.offer(new Wish(host, RegionKind.LAST_WORDS, words -> found.accept((LastWords) words)));
     }
 
-    /** Reads what a host says of its VMs when there is time for it. {@code found} hears nothing when it cannot be read. */
+    /**
+     * Reads what a host says of its VMs when there is time for it. {@code found} is not called when the manifest cannot
+     * be read.
+     */
     void findManifest(int host, Consumer<Manifest> found) {
         boolean unused = wishes.offer(new Wish(host, RegionKind.MANIFEST, said -> found.accept((Manifest) said)));
     }
@@ -216,7 +220,7 @@ final class StatefileWork implements Runnable, AutoCloseable {
             try {
                 return requests.take();
             } catch (InterruptedException e) {
-                // Nobody of ours interrupts this thread, and within an I/O that would close the file: wait on.
+                // Liveset never interrupts this thread, since that would close the file during an I/O. Keep waiting.
             }
         }
     }

@@ -6,11 +6,11 @@ import dev.liveset.agent.LifeNote;
 import java.util.UUID;
 
 /**
- * Begins the life of a host: a new one, or that of a former process whose watchdog still runs (RECOVERY.md, <i>A life
- * that goes on</i>).
+ * Begins the life of a host: a new one, or that of a former process whose watchdog still runs (RECOVERY.md,
+ * <i>A life that goes on</i>).
  *
  * @param start its incarnation
- * @param former what goes on, null for a new life
+ * @param former the note of the life that goes on, null for a new life
  */
 record Succession(IncarnationFile.Start start, LifeNote former) {
     /** Throws {@link LivesetException} when the host must stay out, or its files cannot be used. */

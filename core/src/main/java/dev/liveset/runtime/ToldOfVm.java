@@ -1,7 +1,7 @@
 package dev.liveset.runtime;
 
 /**
- * What was told of a VM at a moment, in words for people; of a call that failed also the hypervisor's own.
+ * One piece of news about a VM, as a sentence for operators. For a failed call it includes the hypervisor's message.
  *
  * @param wallClockMillis when, by the clock of the host that answers
  */

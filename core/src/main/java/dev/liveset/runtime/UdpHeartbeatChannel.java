@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Heartbeats as unicast UDP datagrams, over {@link HostConfig#addresses() one address} per network, to and from one
- * port. A datagram from an address that no configured host has is handed over as nobody's. Sending and receiving
+ * port. A datagram from an address that no configured host has is handed over with host index -1. Sending and receiving
  * allocate nothing while the same hosts, however many, send from the addresses and ports they are configured with. A
  * datagram from elsewhere costs about 130 bytes when its sender is another than before.
  */
@@ -162,7 +162,7 @@ public final class UdpHeartbeatChannel implements HeartbeatChannel {
             try {
                 sender = (InetSocketAddress) socket.channel().receive(received);
             } catch (IOException e) {
-                errors++; // What a former send brought; the datagrams behind it are still read.
+                errors++; // An error caused by an earlier send; the datagrams behind it are still read.
                 continue;
             }
             if (sender == null) {

@@ -18,11 +18,11 @@ import java.util.function.LongSupplier;
 /**
  * The last verdicts about every host, up to {@link #PER_HOST} each, in memory and in a file of the host's state
  * directory. So {@code why} answers after a reboot too. The file has a thread of its own. A local disk that hangs or is
- * full costs only the file, and nobody waits for it longer than a bounded time. Thread-safe.
+ * full affects only the file, and every wait for the file is bounded. Thread-safe.
  */
 final class VerdictBook implements AutoCloseable {
     static final int PER_HOST = 16;
-    /** More than can wait: two wishes, and those that the last verdict of a life has overtaken. */
+    /** More tasks than can ever wait: two write requests, plus those that {@link #addLast} has dropped. */
     static final int MAX_WAITING = 8;
 
     static final String FILE = "verdicts";
@@ -33,7 +33,7 @@ final class VerdictBook implements AutoCloseable {
     private final BoundedLog log;
     private final LongSupplier wallClock;
     private final List<Deque<ToldVerdict>> byHost = new ArrayList<>();
-    /** Wishes to write the whole file. A wish that still waits covers everything that is added after it. */
+    /** Requests to write the whole file. A waiting request also covers every verdict that is added after it. */
     private final ArrayBlockingQueue<CountDownLatch> wishes = new ArrayBlockingQueue<>(2);
 
     private final ExecutorService thread;
@@ -110,7 +110,7 @@ final class VerdictBook implements AutoCloseable {
         wish(new CountDownLatch(1));
     }
 
-    /** Where the last life before this place began, -1 when that is not known. */
+    /** The index of the last STARTED verdict before index {@code before}, -1 when there is none. */
     private static int lastBeginning(List<ToldVerdict> kept, int before) {
         int at = before - 1;
         while (at >= 0 && kept.get(at).verdict().code() != VerdictCode.STARTED) {
@@ -130,7 +130,7 @@ final class VerdictBook implements AutoCloseable {
 
     private void wish(CountDownLatch written) {
         if (!wishes.offer(written)) {
-            written.countDown(); // one that waits will write this too
+            written.countDown(); // a waiting request will write this verdict too
             return;
         }
         try {

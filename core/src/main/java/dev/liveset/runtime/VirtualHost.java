@@ -20,7 +20,7 @@ import java.util.concurrent.ExecutorService;
  * from within its own methods, but for {@link #work} and {@link #resume}.
  */
 public final class VirtualHost {
-    /** The machine of a virtual host, and all that it does to it. */
+    /** The simulated machine of a virtual host, and everything that happens to that host. */
     public interface World {
         /** The clock by which the watchdog counts. That of the host is {@link LivesetHost.Builder#clock}. */
         long nanoTime();
@@ -31,7 +31,7 @@ public final class VirtualHost {
         /** Another id after each boot. */
         UUID bootId();
 
-        /** A number that another machine hardly has. */
+        /** A number that almost certainly differs between machines. */
         int machineNumber();
 
         /** The host's own files; throws {@link dev.liveset.LivesetException} when another agent has them. */
@@ -41,30 +41,27 @@ public final class VirtualHost {
 
         Agent agent(AgentConfig config, RecoverySettings settings);
 
-        /**
-         * Whether the process gets to this effect, which is next. Else it stands still before it until
-         * {@link VirtualHost#resume}.
-         */
+        /** Called before each effect. False pauses the process before that effect, until {@link VirtualHost#resume}. */
         boolean reaches(Effect effect);
 
-        /** Whether the world sees to this effect itself; what comes of it, it tells by {@link VirtualHost#tell}. */
+        /** Whether the world carries out this effect itself. It then reports the result by {@link VirtualHost#tell}. */
         boolean takes(Effect effect);
 
         /** The host wants something of the statefile. One access is under way at a time. */
         void access(StatefileAccess access);
 
-        /** The host has told everybody that it fences itself; {@code reset} is to run before its clock shows this time. */
+        /** The host has announced its self-fence. {@code reset} must run before the host's clock reaches the limit. */
         void fences(long limitNanos, Runnable reset);
     }
 
-    /** The agent, or somebody who looks on while it decides. */
+    /** The agent, or a wrapper that observes its steps. */
     @FunctionalInterface
     public interface Agent {
         /** As {@link dev.liveset.agent.HostAgent#step}. */
         List<Effect> step(long nowNanos, Event event);
     }
 
-    /** One access to the statefile. The world has it carried out and, as much later as it likes, ended. */
+    /** One access to the statefile. The world calls {@link #carryOut} and, after any delay, {@link #end}. */
     public interface StatefileAccess {
         /** What the agent wants; null for what the host does beside that, such as looking for last words. */
         Effect effect();
@@ -107,7 +104,7 @@ public final class VirtualHost {
         access.beginNext();
     }
 
-    /** Something that the agent learns in its next round of work. */
+    /** Queues an event for the agent's next round of work. */
     public void tell(Event event) {
         parts.tell(event);
     }
@@ -124,7 +121,7 @@ public final class VirtualHost {
 
     private final class Access implements StatefileAccess {
         private boolean underWay;
-        /** Whether something may wait. */
+        /** Whether a statefile request may be queued. */
         private boolean due;
 
         void beginNext() {

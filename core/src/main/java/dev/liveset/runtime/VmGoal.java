@@ -12,7 +12,8 @@ import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 
 /**
- * What an order for a VM comes to in the end, and whether it has: as the pool table and the manifest of the VM's host tell.
+ * The state that an order for a VM aims at. The pool table and the manifest of the VM's host tell whether it is
+ * reached.
  *
  * @param vm the VM
  * @param kind what is to become of it
@@ -28,9 +29,9 @@ record VmGoal(VmId vm, Kind kind, int to) {
     /**
      * What is known.
      *
-     * @param isReached whether the VM has come there
-     * @param isOver whether it will not come there by itself any more
-     * @param why why it is not there yet, to stand behind a colon
+     * @param isReached whether the VM has reached the goal
+     * @param isOver whether the goal can no longer be reached without a new order
+     * @param why why the goal is not reached, as text that follows a colon
      */
     record Judgement(boolean isReached, boolean isOver, String why) {
         private static final Judgement REACHED = new Judgement(true, false, "");

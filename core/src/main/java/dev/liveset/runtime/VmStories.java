@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What this host told of each VM lately, in memory only. It keeps a bounded number of VMs, those that were told of
- * last. Thread-safe.
+ * This host's recent news about each VM, in memory only. Only the {@link #VMS} most recently used VMs are kept.
+ * Thread-safe.
  */
 final class VmStories {
     static final int PER_VM = 16;

@@ -17,12 +17,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Waits until orders for VMs have come to their end. It reads the manifest of each VM's host when there is time for that, and
- * has a thread only while somebody waits.
+ * Waits until orders for VMs have come to their end. It reads the manifest of each VM's host when there is time for
+ * that, and has a thread only while an order is awaited.
  */
 final class VmWaits {
     private static final long LOOK_MILLIS = 100;
-    /** This host's picture may be older than an order of its own, so a bad end must be seen for so long. */
+    /** This host's status may be older than its own order, so a failure counts only after it has shown this long. */
     private static final long SURE_NANOS = 3_000_000_000L;
 
     private static final class Wait {
@@ -43,7 +43,7 @@ final class VmWaits {
         }
     }
 
-    /** What a host said, and what it was asked for last. */
+    /** The last manifest read from a host, and when a read was last requested. */
     private static final class Seen {
         Manifest manifest;
         long readNanos;
@@ -61,7 +61,7 @@ final class VmWaits {
     private final Map<Integer, Seen> seen = new HashMap<>();
 
     /**
-     * @param status this host's newest picture; null when it has ended
+     * @param status this host's newest status; null when it has ended
      * @param manifests asks for the manifest of a host; it may never come
      * @param answers takes the answer to a command by its number
      */
@@ -95,15 +95,15 @@ final class VmWaits {
             try {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
             } catch (InterruptedException e) {
-                // Nobody of ours interrupts this thread, and others still wait.
+                // Liveset never interrupts this thread, and orders are still awaited.
             }
         }
     }
 
-    /** Looks at every VM once; returns false when nobody waits any more. */
+    /** Looks at every VM once; returns false when no order is awaited any more. */
     synchronized boolean look() {
         PoolStatus now = status.get();
-        if (now == null) { // Whoever waits is answered by the end of the host.
+        if (now == null) { // The host has ended, and answers all waiting commands itself.
             waits.clear();
         }
         waits.removeIf(wait -> answer(wait, now));
@@ -141,7 +141,7 @@ final class VmWaits {
         return wait.goal.judge(now, isFresh ? last.manifest : null, pool);
     }
 
-    /** Asks for a manifest, unless an answer is awaited that is not overdue. */
+    /** Requests the host's manifest, unless an earlier request is still open and not overdue. */
     private Seen ask(int host) {
         long now = clock.getAsLong();
         Seen last = seen.computeIfAbsent(host, unused -> new Seen());

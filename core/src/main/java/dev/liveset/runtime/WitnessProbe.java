@@ -9,8 +9,7 @@ import java.util.List;
 
 /**
  * Asks whether an address answers. The question goes out from this host's own heartbeat addresses, so that no other
- * network of the machine can answer for them. A connection that is accepted or refused is an answer, whoever listens
- * there.
+ * network of the machine can answer for them. An accepted connection counts as an answer, and so does a refused one.
  */
 final class WitnessProbe {
     private final InetSocketAddress witness;
@@ -24,7 +23,7 @@ final class WitnessProbe {
         this.timeoutMillis = Math.max(1, timeoutMillis / Math.max(1, from.size()));
     }
 
-    /** Whether it answers over at least one of them; blocks until it does, at most for the timeout. */
+    /** Whether the witness answers from at least one own address; blocks for the timeout at most. */
     boolean reached() {
         for (InetAddress own : from) {
             if (reachedFrom(own)) {
@@ -40,7 +39,7 @@ final class WitnessProbe {
             socket.connect(witness, timeoutMillis);
             return true;
         } catch (ConnectException e) {
-            return true; // refused; one that the kernel gives up takes longer than the timeout
+            return true; // refused: the kernel's own timeout throws this too, but later than ours
         } catch (IOException e) {
             return false;
         }
