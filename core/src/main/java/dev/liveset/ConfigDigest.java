@@ -43,14 +43,14 @@ public final class ConfigDigest {
         return told(crc);
     }
 
-    /** Digest of all by which a host lives with the others: hosts, edition, timings and policy. */
+    /** Digest of everything that the hosts must agree on: hosts, edition, timings and policy. */
     public static long whole(PoolConfig pool) {
         return (long) hosts(pool) << 32
                 ^ Integer.toUnsignedLong(timings(pool.timings()))
                 ^ pool.policy().number();
     }
 
-    /** Short digests of the hosts and of the timings, for heartbeats: the lower and the upper half; neither is 0. */
+    /** Two 16-bit digests for heartbeats: hosts in the lower half, timings in the upper. Neither half is 0. */
     public static int inBeats(PoolConfig pool) {
         return half(hosts(pool)) | half(timings(pool.timings())) << 16;
     }

@@ -1,13 +1,14 @@
 package dev.liveset;
 
 /**
- * Which configuration of its pool a {@link PoolConfig} is. A pool takes on one after the other while it runs (EDITIONS.md).
+ * Identifies one configuration of a pool. A running pool changes from one edition to the next (EDITIONS.md).
  *
  * @param number 0 for the configuration with which the pool was formatted; each later one has a higher number
  * @param after the number of the configuration from which this one was made
  * @param former {@link ConfigDigest#whole digest} of that configuration, 0 for none
  * @param others timings by which hosts with a neighbouring configuration may still live; null when they are the same
- * @param diskOnly whether only own writes feed a watchdog, and not the word of other hosts, as between two policies
+ * @param diskOnly whether only a host's own writes feed its watchdog, and not reports that other hosts heard it; true
+ *     for example during a change of policy
  * @param statefile the disk that hosts read and write
  * @param mirror a second disk that they write while the statefile moves; else null
  */
@@ -19,7 +20,7 @@ public record Edition(
         boolean diskOnly,
         StatefilePlace statefile,
         StatefilePlace mirror) {
-    /** That of every configuration that was not taken on while the pool ran. */
+    /** The edition of a pool that was never changed while it ran. */
     public static final Edition FIRST = new Edition(0, 0, 0, null);
 
     public Edition {
@@ -38,7 +39,7 @@ public record Edition(
         return others != null || diskOnly || mirror != null;
     }
 
-    /** The same under a number, as the edition that follows a configuration. */
+    /** A copy with this number, as the edition that follows {@code before}. */
     public Edition following(PoolConfig before, long withNumber) {
         return new Edition(
                 withNumber, before.edition().number, ConfigDigest.whole(before), others, diskOnly, statefile, mirror);

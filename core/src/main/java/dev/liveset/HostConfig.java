@@ -18,7 +18,10 @@ public record HostConfig(HostId id, String name, List<InetSocketAddress> address
         addresses = List.copyOf(addresses);
     }
 
-    /** The place of this host once it has left the pool for good. The others keep theirs, and another machine may take it. */
+    /**
+     * The place of this host after it has left the pool for good. The other hosts keep their places, and another
+     * machine may take this one.
+     */
     public HostConfig vacated() {
         return new HostConfig(id, VACANT, List.of());
     }

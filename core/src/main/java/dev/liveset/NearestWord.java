@@ -41,7 +41,7 @@ public final class NearestWord {
         return word.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}]", "");
     }
 
-    /** Whether one word is the other with something added, such as a unit, or cut short. */
+    /** Whether one word begins with the other, for example because a unit was added or the end is missing. */
     private static boolean isLonger(String word, String known) {
         return Math.min(word.length(), known.length()) >= 5 && (word.startsWith(known) || known.startsWith(word));
     }

@@ -172,15 +172,15 @@ public final class PoolConfig {
         return vacant;
     }
 
-    /** The longest watchdog timeout by which a host may live while the pool takes on other timings, else the pool's. */
+    /** The pool's longest watchdog timeout. While the timings change, it is the longer of the old and the new one. */
     public long longestWatchdogNanos() {
         long own = timings.watchdogTimeoutNanos();
         return edition.others() == null ? own : Math.max(own, edition.others().watchdogTimeoutNanos());
     }
 
     /**
-     * An interval by which the hosts work, such as {@link Timings#heartbeatIntervalNanos}. While the timings change it is the
-     * shorter of both, because some hosts already, or still, judge by the other timeouts.
+     * An interval by which the hosts work, such as {@link Timings#heartbeatIntervalNanos}. While the timings change it
+     * is the shorter of the old and the new one, because some hosts judge by the other timeouts.
      */
     public long paceNanos(ToLongFunction<Timings> interval) {
         long own = interval.applyAsLong(timings);

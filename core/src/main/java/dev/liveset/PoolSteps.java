@@ -16,8 +16,9 @@ public final class PoolSteps {
     private PoolSteps() {}
 
     /**
-     * The configurations through which the pool gets to the wanted one, which comes last; none when it is there. A change that
-     * was left half way is finished or taken back. The statefile stays where it is, unless the wanted one names another place.
+     * The configurations that lead to the wanted one, which comes last; empty when the pool has it already. A change
+     * that was left half way is finished or taken back. The statefile stays where it is, unless the wanted one names
+     * another place.
      */
     public static List<PoolConfig> between(PoolConfig now, PoolConfig wanted) {
         List<PoolConfig> steps = new ArrayList<>();
@@ -53,7 +54,10 @@ public final class PoolSteps {
         return moves ? now.withEdition(edition.withDisks(edition.statefile(), place)) : nextRules(now, wanted);
     }
 
-    /** More than half of the old hosts and half of the new ones need not share a host. */
+    /**
+     * Whether a pool that lives by a majority changes its number of hosts. More than half of the old pool and half of
+     * the new pool may then have no host in common.
+     */
     private static boolean isOtherMajority(PoolConfig now, PoolConfig next) {
         return now.policy() == PoolConfig.Policy.MAJORITY && now.hostCount() != next.hostCount();
     }
@@ -65,7 +69,10 @@ public final class PoolSteps {
                 && now.mode() == wanted.mode();
     }
 
-    /** With other timings every host first waits for hosts that live by either, then lives by the new, then forgets the old. */
+    /**
+     * Timings change in three steps. First every host waits long enough for both timings. Then it lives by the new
+     * ones. Last it forgets the old ones.
+     */
     private static PoolConfig nextRules(PoolConfig now, PoolConfig wanted) {
         Edition edition = now.edition();
         boolean otherTimings = !isSame(now.timings(), wanted.timings());
@@ -86,8 +93,9 @@ public final class PoolSteps {
     }
 
     /**
-     * Whether a host takes this step only when its watchdog cannot count by an earlier edition any more. It may have been fed by
-     * other timings, or by the word of other hosts, just before the present one began.
+     * Whether a host must delay this step until its watchdog's deadline no longer comes from an earlier edition. Just
+     * before the present edition began, the watchdog may have been fed by other timings, or because other hosts
+     * reported that they heard this host.
      */
     public static boolean waitsForWatchdogs(PoolConfig now, PoolConfig next) {
         return now.edition().others() != null && next.edition().others() == null
@@ -120,7 +128,7 @@ public final class PoolSteps {
         return hosts == null ? timings(now, next) : hosts;
     }
 
-    /** The rules by which a host lives without the disk change only while no host lives by them. */
+    /** The rules for surviving without the statefile may change only while no host relies on them. */
     private static boolean keepsLeases(PoolConfig now, PoolConfig next) {
         boolean diskOnly = now.edition().diskOnly() && next.edition().diskOnly();
         boolean otherTimings = now.edition().others() != null || next.edition().others() != null;
@@ -129,7 +137,7 @@ public final class PoolSteps {
                 : diskOnly && !otherTimings;
     }
 
-    /** Hosts with either configuration write the disk that those with the other one read. */
+    /** Whether the hosts of each configuration write to the disk that the hosts of the other one read. */
     private static boolean keepsDisk(PoolConfig now, PoolConfig next) {
         Edition before = now.edition();
         Edition after = next.edition();
@@ -167,7 +175,7 @@ public final class PoolSteps {
                         + " second network first.";
     }
 
-    /** Why a host cannot have an address that is new to it; null when each can. */
+    /** The refusal when a host's new address belongs to another host; else null. */
     private static String takenAddress(PoolConfig now, PoolConfig next) {
         for (int place = 0; place < next.hostCount(); place++) {
             HostConfig host = next.host(place);
@@ -219,7 +227,7 @@ public final class PoolSteps {
         return true;
     }
 
-    /** A host that lives by some timings may be judged only by hosts that wait for such a one. */
+    /** Refuses the step unless the hosts of each configuration wait long enough for the timings of the other one. */
     private static String timings(PoolConfig now, PoolConfig next) {
         if (!waitsFor(now, next.timings()) || !waitsFor(next, now.timings())) {
             return "Hosts would not wait long enough for each other: other timings are taken on in steps.";
@@ -248,7 +256,7 @@ public final class PoolSteps {
     }
 
     /**
-     * An id for a host that joins a pool which runs: it comes after the ids of all its hosts, so that they keep their places.
+     * An id for a new host of a running pool. It sorts after all present ids, so the other hosts keep their places.
      *
      * @param random any number that is used only once
      */

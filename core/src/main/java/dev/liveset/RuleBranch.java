@@ -3,8 +3,9 @@ package dev.liveset;
 import java.util.Locale;
 
 /**
- * The branches of the rules in PROTOCOL.md and RECOVERY.md: a rule returns the one that it took, as its reason. A {@link
- * RuleTally} counts them, because a branch that no simulation takes is untested. Names begin with the rule, or with its subject.
+ * The branches of the rules in PROTOCOL.md and RECOVERY.md: a rule returns the one that it took, as its reason. A
+ * {@link RuleTally} counts them, because a branch that no simulation takes is untested. <i>Not drawn</i> marks a branch
+ * that random schedules need not take. Names begin with the rule, or with its subject.
  */
 public enum RuleBranch {
     // Start (PROTOCOL.md §5): how a host comes into a liveset, and each way in which that fails.
@@ -40,9 +41,11 @@ public enum RuleBranch {
     JOIN_ADDED_DURING_ROUND,
     JOIN_STRANGER_REFUSED,
     JOIN_THIRD_RULE_AFTER_ACK,
-    /** Not demanded: random schedules take this branch once in some 5,000, a scenario takes it always. */
+    /** Not drawn often enough: about one random schedule in 5,000 takes this branch. A scenario always takes it. */
     JOIN_THIRD_RULE_ON_DISK(false),
-    /** Needs a host that no member was heard to invite: one that was is added before, as vouched for. */
+    /**
+     * Not drawn: it needs a host that no member was heard to invite. An invited host is added earlier, as vouched for.
+     */
     JOIN_THIRD_RULE_UNDER_RULE_2(false),
     JOIN_THIRD_RULE_VOUCHED,
     JOIN_WITHDRAWN,
@@ -84,7 +87,7 @@ public enum RuleBranch {
     VIEWS_MERGED,
     VIEWS_SPLIT,
 
-    // Survival rule 1, and by what the best partition is the best.
+    // Survival rule 1, and what decides the best partition.
     RULE_1_BY_SIZE,
     RULE_1_BY_WEIGHT,
     RULE_1_HEARS_ALL,

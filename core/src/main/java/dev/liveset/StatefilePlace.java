@@ -7,7 +7,9 @@ package dev.liveset;
  * @param maxVms the number of VMs for which it was formatted
  */
 public record StatefilePlace(String disk, int maxVms) {
-    /** The disk that each host was given. Its name is empty, and its room stands only on the disk. */
+    /**
+     * The disk that each host was given. Its name is empty, and only the disk itself says how many VMs it has room for.
+     */
     public static final StatefilePlace GIVEN = new StatefilePlace("", 0);
 
     public StatefilePlace {

@@ -31,7 +31,10 @@ public record TimeHistogram(Map<Long, Long> countByNanos) {
         return new TimeHistogram(Map.of());
     }
 
-    /** The bucket of a duration, for callers that count in an array. Durations above a week fall into the last one. */
+    /**
+     * The bucket of a duration, for callers that count in an array. Durations above some 30 days fall into the last
+     * one.
+     */
     public static int bucket(long nanos) {
         long units = Math.max(0, nanos) / UNIT_NANOS;
         if (units < STEPS) {

@@ -141,8 +141,8 @@ final class TimingBounds {
     }
 
     /**
-     * The request may have to wait for the check of the master's own two regions, and for one other manifest that
-     * changes meanwhile.
+     * The read may have to wait for the check of the master's own two regions, and for the read of one other manifest
+     * that has changed.
      */
     private long manifestRead() {
         return v.tick() + 3 * v.requestInLine();

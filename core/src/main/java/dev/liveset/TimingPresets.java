@@ -55,7 +55,7 @@ public final class TimingPresets {
 
     /**
      * The timings that XenServer's toolstack derives from one number of whole seconds, at least 10. A pool with xhad
-     * needs them.
+     * needs these timings.
      */
     public static Timings xenserver(int seconds) {
         return xenserverBuilder(seconds).build();

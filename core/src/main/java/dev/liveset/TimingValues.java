@@ -100,7 +100,7 @@ record TimingValues(
 
     /**
      * How long hosts may live by survival rule 2 after their last write while a host is down that could form a liveset
-     * alone. That host waits until their time is over, and yet not longer than Tboot.
+     * alone. That host must wait out this time, so the time has to fit into Tboot.
      */
     long diskOutage() {
         long untilForming = bootJoinTimeout - granularity - ioBound - longestCycle() - 2 * tick();

@@ -105,8 +105,8 @@ public final class Timings {
     }
 
     /**
-     * W: the longest watchdog timeout. A host lives at most this long, and its watchdog's lateness, after its last
-     * evidence of life.
+     * W: the longest watchdog timeout. After its last evidence of life, a host lives at most this long plus its
+     * watchdog's lateness.
      */
     public long watchdogTimeoutNanos() {
         return values.watchdogTimeout();

@@ -5,19 +5,18 @@ import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;
 
 /**
- * The memory into which a pool's sections are read, for a snapshot whose ages stay where they lie. There are two of them
- * in turn. What the snapshot reads lies in the one, while the next read arrives in the other. So no I/O ever writes to
- * memory in which somebody reads.
+ * Two buffers into which a pool's sections are read in turn, so that a snapshot can use the ages without copying them.
+ * The snapshot reads one buffer while the next read fills the other. So no I/O writes to memory that a snapshot reads.
  */
 final class AgesInPlace implements AutoCloseable {
     private static final int AGES_BYTES = 2 * Integer.BYTES * HostSet.MAX_HOSTS;
 
     private final CheckedMemory[] spans = new CheckedMemory[2];
     private final HostSection.Ages[][] ages;
-    /** Which of them the next read fills. */
+    /** The buffer that the next read fills. */
     private int arriving;
 
-    /** Whose ages lie here, and of which hosts. */
+    /** The snapshot whose ages lie in these buffers, and the hosts to which those ages belong. */
     private StatefileSnapshot reader;
 
     private long hosts;
@@ -33,7 +32,7 @@ final class AgesInPlace implements AutoCloseable {
         }
     }
 
-    /** The memory for the next read into this snapshot. Nobody reads there. */
+    /** The buffer for the next read into this snapshot. No snapshot reads from it. */
     CheckedMemory next(StatefileSnapshot into) {
         if (into != reader) {
             keepAll();
@@ -48,7 +47,10 @@ final class AgesInPlace implements AutoCloseable {
         hosts = HostSet.with(hosts, host);
     }
 
-    /** The snapshot goes on with what an earlier read brought. The next read needs that memory. */
+    /**
+     * The snapshot keeps the host's ages from an earlier read. They are copied, because the next read needs their
+     * buffer.
+     */
     void keep(int host) {
         if (HostSet.contains(hosts, host)) {
             reader.section[host].keepAges();
@@ -61,7 +63,7 @@ final class AgesInPlace implements AutoCloseable {
         arriving ^= 1;
     }
 
-    /** No snapshot reads here any more. */
+    /** Copies all ages into the snapshot, which then no longer reads from these buffers. */
     void keepAll() {
         for (; hosts != 0; hosts &= hosts - 1) {
             reader.section[HostSet.lowest(hosts)].keepAges();
@@ -69,7 +71,7 @@ final class AgesInPlace implements AutoCloseable {
         reader = null;
     }
 
-    /** What a snapshot still reads here stays as it is. */
+    /** Ages that a snapshot still reads from these buffers stay valid. */
     @Override
     public void close() {
         for (CheckedMemory span : spans) {

@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What hypervisors said of calls that failed, behind the content of a manifest's slot; little-endian. It is for people only:
- * readers that do not know it see zeros or take no notice, and what is damaged or has no room is left out.
+ * The error texts of failed hypervisor calls, behind the content of a manifest's slot; little-endian. The texts are for
+ * people only. Readers that do not know them see zeros or ignore them. A text that is damaged or has no room is left
+ * out.
  *
  * <pre>
  *   0       4          8             12      16
@@ -29,7 +30,9 @@ final class AnswerWords {
 
     private AnswerWords() {}
 
-    /** Writes what fits before {@code end}, and returns where it ends; {@code at} when there is nothing to say. */
+    /**
+     * Writes the texts that fit before {@code end}. Returns the offset behind them, or {@code at} when there is none.
+     */
     static int encode(Manifest from, CheckedMemory memory, int at, int end) {
         int next = at + TEXTS;
         int count = 0;
@@ -53,7 +56,7 @@ final class AnswerWords {
         return next;
     }
 
-    /** The manifest with the words of its answers. */
+    /** The manifest with the error texts of its answers added. */
     static Manifest decode(Manifest manifest, CheckedMemory memory, int at, int end) {
         if (manifest.answers().isEmpty() || at + TEXTS > end || memory.getInt(at + MAGIC) != MAGIC_VALUE) {
             return manifest;

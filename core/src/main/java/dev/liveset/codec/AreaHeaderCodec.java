@@ -19,7 +19,8 @@ import java.util.Optional;
  *  +-----------------+--------+------------------------------------+
  * </pre>
  *
- * The CRC keeps its place and meaning in every version, so that a flipped bit of the version is damage and not a later one.
+ * The CRC keeps its place and meaning in every version, so a flipped bit in the version counts as damage, not as a
+ * later version.
  */
 final class AreaHeaderCodec {
     private static final int MAGIC_VALUE = 'l' | 'v' << 8 | 's' << 16 | 'x' << 24;
@@ -51,7 +52,7 @@ final class AreaHeaderCodec {
         seal.put(memory, at, at + CRC, at + END, 0);
     }
 
-    /** Whether the key that signs sealed the valid header that lies there. */
+    /** Whether the signing key sealed this valid header. */
     boolean isCurrent(CheckedMemory memory, int at) {
         return seal.isCurrent(memory, at, at + CRC, at + END, 0);
     }
@@ -64,8 +65,8 @@ final class AreaHeaderCodec {
     }
 
     /**
-     * The geometry of this generation's area, or empty when no valid header of it is there. The header says for how many
-     * hosts the area was formatted. The regions of those that came later lie behind.
+     * The geometry of this generation's area, or empty when no valid header of it is there. The header says for how
+     * many hosts the area was formatted. The regions of hosts that were added later follow theirs.
      */
     Optional<Geometry> decode(CheckedMemory memory, int at) {
         return stated(memory, at)

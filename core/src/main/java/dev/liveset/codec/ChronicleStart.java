@@ -7,8 +7,8 @@ import net.openhft.chronicle.core.Jvm;
 import net.openhft.chronicle.core.onoes.ExceptionHandler;
 
 /**
- * Starts Chronicle Bytes once, on first use and without its advice on JVM flags in the embedder's log: we need none of
- * them. It takes about 0.2 s, so a codec is to be made before the first deadline.
+ * Starts Chronicle Bytes once, on first use. Its advice on JVM flags is kept out of the embedder's log, because this
+ * library needs none of those flags. The start takes about 0.2 s, so create a codec before the first deadline.
  */
 final class ChronicleStart {
     /**
@@ -44,7 +44,7 @@ final class ChronicleStart {
                 Jvm.setThreadLocalExceptionHandlers(null, null, null);
             }
         } catch (RuntimeException | LinkageError e) {
-            return false; // The plain twin does the same work.
+            return false; // BufferMemory does the same work.
         } finally {
             cleaner.setLevel(before);
         }

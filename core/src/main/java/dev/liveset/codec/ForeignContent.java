@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * What else than a statefile a disk may hold, known by the marks that file systems, partition tables and volume managers
- * put near its beginning.
+ * Content of a disk that is no statefile. It is recognised by the marks that file systems, partition tables and volume
+ * managers put near the beginning of a disk.
  *
  * @param words what it is, for an operator
  * @param mark its bytes, one a character
@@ -16,8 +16,8 @@ record ForeignContent(String words, String mark, List<Integer> offsets) {
     private static final int BYTES = 17 * CheckedMemory.PAGE_BYTES;
 
     /**
-     * The first one found is told. A volume comes before a file system, because the disk may still show what the volume
-     * was made over.
+     * The first match is reported. Volumes come before file systems, because a volume may still show the mark of a file
+     * system that it replaced.
      */
     private static final List<ForeignContent> KNOWN = List.of(
             of("an encrypted volume (LUKS)", "LUKS\u00ba\u00be", 0),
@@ -39,7 +39,7 @@ record ForeignContent(String words, String mark, List<Integer> offsets) {
         return new ForeignContent(words, mark, List.of(offsets));
     }
 
-    /** Null when none of them is there. */
+    /** The content found on the disk; null when the disk has no known mark. */
     static ForeignContent on(StatefileVdi vdi) throws IOException {
         int length = (int) Math.min(BYTES, vdi.sizeBytes() & -CheckedMemory.PAGE_BYTES);
         try (CheckedMemory memory = CheckedMemory.allocate(BYTES)) {

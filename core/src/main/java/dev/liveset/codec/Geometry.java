@@ -61,7 +61,10 @@ record Geometry(int hosts, int maxVms) {
         return offset;
     }
 
-    /** Where a write that begins a slot of this area lies in another one; -1 when that has no room for it. */
+    /**
+     * The offset in the other geometry of the slot that begins at this offset; -1 when no slot begins there, or the
+     * other slot is too small for the write.
+     */
     long offsetIn(Geometry other, long offset, int length) {
         int host = (int) ((offset - AREA - CheckedMemory.PAGE_BYTES) / hostBytes());
         for (RegionKind kind : RegionKind.values()) {

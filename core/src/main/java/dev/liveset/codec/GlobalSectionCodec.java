@@ -117,7 +117,7 @@ final class GlobalSectionCodec {
                 : SectionStatus.CORRUPT;
     }
 
-    /** Whether a valid section lies there that another key than the signing one sealed. */
+    /** Whether the section has a valid trailer that was sealed by an accepted key other than the signing key. */
     boolean isSealedBefore(CheckedMemory memory, int at) {
         return trailer.check(memory, at, TRAILER, TrailerLayout.GLOBAL_MAGIC) == Trailer.Found.VALID
                 && !trailer.isCurrent(memory, at, TRAILER);

@@ -93,8 +93,8 @@ final class HostSectionCodec {
     }
 
     /**
-     * Validates and decodes; unless the answer is usable the target is left as it was. Host sets lose hosts that are
-     * not configured.
+     * Validates and decodes; unless the answer is usable the target is left as it was. Hosts that are not configured
+     * are dropped from the livesets, the domains and the excluded hosts.
      */
     SectionStatus decode(int host, CheckedMemory memory, int at, HostSection into) {
         SectionStatus status = decodeBesideAges(host, memory, at, into);
@@ -107,8 +107,9 @@ final class HostSectionCodec {
     /**
      * The same without the ages, which the caller leaves in place.
      *
-     * <p>A valid seal proves the whole section, so its additive checksum is not looked at. That one is the only proof of
-     * a section that xhad wrote. Every section that is not simply valid is judged in full, to say what is wrong.
+     * <p>A valid seal proves the whole section, so its additive checksum is not looked at. For a section that xhad
+     * wrote, that checksum is the only proof. Every section that is not simply valid is judged in full, to say what is
+     * wrong.
      */
     SectionStatus decodeBesideAges(int host, CheckedMemory memory, int at, HostSection into) {
         Trailer.Found found = trailer.check(memory, at, TRAILER, TrailerLayout.HOST_MAGIC);
@@ -164,7 +165,7 @@ final class HostSectionCodec {
         return written && !expected ? DiskId.asciiText(memory, at + HOST_ID) : null;
     }
 
-    /** Whether something lies there that is no section: perhaps a host is just writing one. */
+    /** Whether the bytes have a signature but are no whole section. A host may be writing one just now. */
     static boolean isDamaged(CheckedMemory memory, int at) {
         return memory.getInt(at, SIGNATURE) != 0 && !isWhole(memory, at);
     }
@@ -245,7 +246,7 @@ final class HostSectionCodec {
 
     /**
      * The status of a section whose xhad part is valid. In an interop pool a trailer that does not fit may be left from
-     * a time when our software ran on that host, so only a forged one counts against it.
+     * a time when this library ran on that host. So only a forged trailer makes the section untrusted there.
      */
     static SectionStatus withTrailer(Trailer.Found found, boolean strict) {
         return switch (found) {

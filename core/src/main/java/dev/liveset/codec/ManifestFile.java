@@ -3,7 +3,10 @@ package dev.liveset.codec;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.RegionKind;
 
-/** A manifest as the content of a file: one slot of its host's region, without the words of its answers (FORMATS.md). */
+/**
+ * A manifest as the content of a file: one slot of its host's region, without the error texts of its answers
+ * (FORMATS.md).
+ */
 public final class ManifestFile {
     private ManifestFile() {}
 
@@ -33,7 +36,9 @@ public final class ManifestFile {
                 ManifestCodec.flags(manifest));
     }
 
-    /** Null unless this life of the codec's host wrote it, and it is undamaged. */
+    /**
+     * The manifest in the file; null unless the file is undamaged and this incarnation of the codec's host wrote it.
+     */
     public static Manifest decode(PoolCodec codec, long incarnation, byte[] bytes) {
         return codec.slot.ofFile(
                 bytes,

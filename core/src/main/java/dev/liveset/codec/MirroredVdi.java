@@ -85,8 +85,8 @@ public final class MirroredVdi implements StatefileVdi {
     }
 
     /**
-     * Copies the global section, and all that these hosts wrote before there was a mirror. Returns whether a read has shown all
-     * of it there; else call it again.
+     * Copies the global section, and all that these hosts wrote before there was a mirror. Returns true once everything
+     * was read back from the mirror; until then, call it again.
      *
      * @param hasTime asked after each piece, because the host writes no section meanwhile
      */
@@ -108,7 +108,10 @@ public final class MirroredVdi implements StatefileVdi {
         return toCopy.isEmpty();
     }
 
-    /** Notes on the mirror where the pool lives. Returns whether a read has shown that; else call it again. */
+    /**
+     * Writes the pool's edition into the mirror's header. Returns true once that was read back; until then, call it
+     * again.
+     */
     public boolean signpostMirror() throws IOException {
         return StatefileMove.signpost(mirror, pool, keys);
     }

@@ -42,7 +42,7 @@ final class OrderLayout {
     static final int CRC = 68;
     static final int CONTENT = CRC + Integer.BYTES + HmacSha256.BYTES;
 
-    /** The length of every such datagram: less than a network takes in one piece, and no heartbeat's. */
+    /** The length of every order and answer. It fits into one network packet, and no heartbeat has this length. */
     static final int BYTES = 800;
 
     static final int ORDER_NUMBER = CONTENT;

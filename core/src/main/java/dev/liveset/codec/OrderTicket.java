@@ -2,7 +2,7 @@ package dev.liveset.codec;
 
 /**
  * Shows that an order is not old. The host that is to carry it out gives the ticket, and the order brings it back. So
- * only one clock is asked, that of the host that gave the ticket.
+ * only the clock of the host that gave the ticket matters.
  *
  * @param incarnation of the host that gave it
  * @param nanos the time on that host's clock when it did

@@ -3,8 +3,8 @@ package dev.liveset.codec;
 import dev.liveset.HostSet;
 
 /**
- * A heartbeat packet as xhad sends it, with what we have heard of whom and our trailer behind it, which xhad does not read
- * (PROTOCOL.md §2); little-endian.
+ * A heartbeat packet as xhad sends it, followed by the echoes and our trailer, which xhad does not read (PROTOCOL.md
+ * §2); little-endian.
  *
  * <pre>
  *   0        4          8          12         16               48           80           84
@@ -61,7 +61,7 @@ final class PacketLayout {
 
     /**
      * Ours: the newest packet of each host that the sender has taken,
-     * {@link dev.liveset.heartbeat.HeartbeatMessage#echo}. In its own place the sender tells its machine.
+     * {@link dev.liveset.heartbeat.HeartbeatMessage#echo}. The sender's own entry holds the number of its machine.
      */
     static final int HEARD_ECHO = XHAD_BYTES;
 

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Which configuration each host of a pool held when the heartbeat disk was read. A pool may have taken on another one since a
- * host's own was written (EDITIONS.md), and a host starts with the one that counts.
+ * Which configuration each host of a pool held when the heartbeat disk was read. The pool may have changed since a host
+ * was given its configuration (EDITIONS.md), and the host must start with the one in force.
  */
 public final class PoolEditions {
     private static final int SECTION = GlobalSectionLayout.SECTION_BYTES;
@@ -21,7 +21,7 @@ public final class PoolEditions {
     private final long[] incarnations = new long[HostSet.MAX_HOSTS];
     private final long[] sequences = new long[HostSet.MAX_HOSTS];
 
-    /** What the pool lived by when it last left this disk; null when it never did. */
+    /** The pool's configuration when the statefile last moved away from this disk; null when it never did. */
     private PoolConfig signpost;
 
     private PoolEditions(PoolConfig given) {
@@ -75,7 +75,7 @@ public final class PoolEditions {
         return found;
     }
 
-    /** Whether all hosts that ever wrote there held the same. */
+    /** Whether all hosts that ever wrote to this disk held the same edition. */
     public boolean areSame() {
         PoolConfig newest = newest(HostSet.EMPTY);
         for (PoolConfig one : held) {
@@ -86,7 +86,7 @@ public final class PoolEditions {
         return true;
     }
 
-    /** The hosts that have written since that look, as a host set. */
+    /** The hosts that have written since the earlier read, as a host set. */
     public long movedSince(PoolEditions earlier) {
         long moved = HostSet.EMPTY;
         for (int host = 0; host < HostSet.MAX_HOSTS; host++) {
@@ -95,7 +95,7 @@ public final class PoolEditions {
         return moved;
     }
 
-    /** The hosts of which this look shows an older section than that one, as a host set. */
+    /** The hosts whose section is older in this read than in the other one, as a host set. */
     long behind(PoolEditions other) {
         long behind = HostSet.EMPTY;
         for (int host = 0; host < HostSet.MAX_HOSTS; host++) {
@@ -113,8 +113,8 @@ public final class PoolEditions {
      * The configuration with which a host is to start. Where it names another {@linkplain dev.liveset.Edition#statefile disk}
      * than this one, the statefile has moved: {@link #follow} it.
      *
-     * @param living hosts that write, as a host set. What they hold counts, because what a dead host wrote last may be a change
-     *     that the others gave up. Empty when no host lives
+     * @param living hosts that write, as a host set. Only their configurations count, because what a dead host wrote
+     *     last may be a change that the others gave up. Empty when no host lives
      */
     public PoolConfig newest(long living) {
         PoolConfig newest = signpost;

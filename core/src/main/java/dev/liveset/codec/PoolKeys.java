@@ -95,7 +95,7 @@ public final class PoolKeys {
         return !keys.isEmpty();
     }
 
-    /** One code maker per accepted key, the signing one first. */
+    /** One HMAC for each accepted key, the signing one first. */
     HmacSha256[] codes() {
         return keys.stream().map(HmacSha256::new).toArray(HmacSha256[]::new);
     }

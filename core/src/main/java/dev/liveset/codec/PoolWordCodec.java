@@ -10,7 +10,7 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * What a host says of the pool's configuration, behind the trailer of its section; little-endian. All zero while the pool
+ * Encodes a {@link PoolWord}, which lies behind the trailer of a host's section; little-endian. All zero while the pool
  * has its first configuration and is to keep it.
  *
  * <pre>
@@ -35,13 +35,13 @@ final class PoolWordCodec {
     private static final int CONTENT = 64;
     private static final int MOST_BYTES = GlobalSectionLayout.SECTION_BYTES - AT - CONTENT;
     private static final int MOST_TEXT_BYTES = 64 << 10;
-    /** A text is seldom more than so many times as long as its deflated form. */
+    /** The text is seldom longer than this multiple of its deflated form. */
     private static final int USUAL_GAIN = 8;
 
     private static final String AND_NEXT = "\nnext\n";
 
     private final Seal seal;
-    /** The hosts of a pool mostly say the same, so the last content is kept with what it means. */
+    /** The last content and the configurations decoded from it. The hosts of a pool mostly write the same content. */
     private byte[] lastContent;
 
     private PoolConfig held;
@@ -51,12 +51,12 @@ final class PoolWordCodec {
         this.seal = seal;
     }
 
-    /** A number that is another one for every other word, 0 for none. */
+    /** A checksum that shows when the section's pool word has changed; 0 when the section has none. */
     static int mark(CheckedMemory memory, int section) {
         return memory.getInt(section, AT + MAGIC) == MAGIC_VALUE ? memory.getInt(section, AT + CRC) | 1 : 0;
     }
 
-    /** Throws {@link LivesetException} when the section has no room for it. */
+    /** Throws {@link LivesetException} when the section has no room for the pool word. */
     void encode(PoolWord word, CheckedMemory memory, int section) {
         int at = section + AT;
         memory.zero(at, CONTENT + MOST_BYTES);
@@ -72,7 +72,7 @@ final class PoolWordCodec {
         seal.put(memory, at, at + CRC, at + CONTENT, content.length);
     }
 
-    /** Throws {@link LivesetException} when no section has room for this word. */
+    /** Throws {@link LivesetException} when no section has room for this pool word. */
     static byte[] content(PoolWord word) {
         String text = PoolText.of(word.held()) + (word.next() == null ? "" : AND_NEXT + PoolText.of(word.next()));
         Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION, true);
@@ -92,7 +92,7 @@ final class PoolWordCodec {
         }
     }
 
-    /** What stands in the section that begins there; null when nothing does that can be believed. */
+    /** The pool word of the section at this offset; null when there is none, or it is damaged, forged or unreadable. */
     PoolWord decode(CheckedMemory memory, int section) {
         int at = section + AT;
         int length = memory.getInt(at + LENGTH);

@@ -5,15 +5,22 @@ import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.io.IOException;
 
-/** Takes part for a host in what all hosts say of the pool's configuration. Called on the thread that has the statefile. */
+/**
+ * The port through which a host reads the {@link PoolWord} of every host and writes its own. Called on the statefile
+ * thread.
+ */
 public interface PoolWords {
     /**
-     * A read is complete. Throws when it must not count.
+     * Called after each complete read of the statefile. Throws when that read must not count.
      *
-     * @param words by host index, null where a host says nothing; the caller's, and valid until the next read
+     * @param words by host index, null where a host has no pool word; the array belongs to the caller and is valid
+     *     until the next read
      */
     void read(StatefileSnapshot snapshot, PoolWord[] words) throws IOException;
 
-    /** What to say in this section, which is about to be written; null for nothing. The same word is the same object. */
+    /**
+     * The pool word for this section, which is about to be written; null for none. Returns the same object while the
+     * pool word is unchanged.
+     */
     PoolWord say(HostSection section);
 }

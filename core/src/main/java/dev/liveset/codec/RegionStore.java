@@ -226,8 +226,8 @@ final class RegionStore implements AutoCloseable {
     }
 
     /**
-     * Makes the regions of the hosts that the next configuration has more than this one. Throws {@link LivesetException} when
-     * the disk has no room for them.
+     * Creates the regions of the hosts that the next configuration adds. Throws {@link LivesetException} when the disk
+     * has no room for them.
      */
     void makeRoom(PoolConfig next) throws IOException {
         if (next.hostCount() == codec.ids.hostCount()) {
@@ -252,13 +252,15 @@ final class RegionStore implements AutoCloseable {
         }
     }
 
-    /** Takes the signpost from a newer read of the header. One that cannot be believed leaves the last one standing. */
+    /**
+     * Takes the signpost from a newer read of the header. When that signpost is missing or invalid, the last one stays.
+     */
     void lookAtSignpost(CheckedMemory header, int at) {
         PoolWord word = PoolWordCodec.mark(header, at) == 0 ? null : codec.word.decode(header, at);
         signpost = word == null ? signpost : word;
     }
 
-    /** What the header says of the pool's configuration; null for nothing, and before it was read. */
+    /** The signpost: the pool word in the area's header. Null when there is none, and before the header was read. */
     PoolWord signpost() {
         return signpost;
     }

@@ -88,7 +88,7 @@ final class SectionDump {
         }
     }
 
-    /** There is no field to be shown of what the device does not give. */
+    /** A section that cannot be read has no fields to show. */
     private static StatefileDump.Part unreadable(String name, int at, String why) {
         return new StatefileDump.Part(name, at, "unreadable: " + why, Map.of());
     }

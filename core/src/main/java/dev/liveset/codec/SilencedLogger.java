@@ -25,7 +25,7 @@ final class SilencedLogger implements AutoCloseable {
                 }
             }
         } catch (ReflectiveOperationException e) {
-            setLevel = null; // It says what it wants to say.
+            setLevel = null; // The logger stays on.
         }
     }
 

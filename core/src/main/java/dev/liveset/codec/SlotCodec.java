@@ -15,7 +15,10 @@ import static dev.liveset.codec.SlotLayout.VERSION_VALUE;
 import dev.liveset.recovery.RegionKind;
 import java.util.function.Function;
 
-/** Closes and checks slots of the extension area; the map is {@link SlotLayout}. What a slot holds is not its business. */
+/**
+ * Closes and checks slots of the extension area; the map is {@link SlotLayout}. This class does not interpret the
+ * content of a slot.
+ */
 final class SlotCodec {
     private final PoolIds ids;
     private final Seal seal;
@@ -75,13 +78,13 @@ final class SlotCodec {
                 && sealed(memory, at) == Seal.Verdict.AUTHENTIC;
     }
 
-    /** What vouches for a slot whose stated content lies inside it. */
+    /** Checks the seal of a slot. The content length that the slot states must fit into the slot. */
     Seal.Verdict sealed(CheckedMemory memory, int at) {
         int content = memory.getInt(at + CONTENT_BYTES);
         return seal.check(memory, at, at + CRC, at + SEALED_REST, CONTENT + content - SEALED_REST);
     }
 
-    /** Seals a valid slot anew unless the key that signs sealed it; returns the bytes to write, 0 for none. */
+    /** Seals a valid slot anew unless the signing key sealed it; returns the bytes to write, 0 for none. */
     int reseal(CheckedMemory memory, int at) {
         int end = CONTENT + memory.getInt(at + CONTENT_BYTES);
         if (seal.isCurrent(memory, at, at + CRC, at + SEALED_REST, end - SEALED_REST)) {
@@ -98,7 +101,7 @@ final class SlotCodec {
         return left != right ? left > right : memory.getLong(first + SEQUENCE) > memory.getLong(second + SEQUENCE);
     }
 
-    /** What a file holds that is one slot; null unless that life of the host wrote it, and it is undamaged. */
+    /** Decodes a file that is one slot; null unless the file is undamaged and this incarnation of the host wrote it. */
     <T> T ofFile(byte[] bytes, RegionKind kind, int host, long incarnation, Function<CheckedMemory, T> decoder) {
         if (bytes.length == 0 || bytes.length != Geometry.toPages(bytes.length)) {
             return null;

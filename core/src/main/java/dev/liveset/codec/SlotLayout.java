@@ -17,8 +17,9 @@ import dev.liveset.recovery.RegionKind;
  *  +--------+------------------------------------+-------+---------------------------+
  * </pre>
  *
- * CRC and HMAC cover the header before the CRC, and everything from 96 to the end of the content. The flags are two words
- * that belong to the content, in a manifest first the number of the machine, and zeros.
+ * CRC and HMAC cover the header before the CRC, and everything from 96 to the end of the content. The flags are two
+ * 32-bit words that belong to the content, followed by zeros. In a manifest the first word is the number of the
+ * machine.
  */
 @SuppressWarnings("EnumOrdinal") // The ordinals are the numbers on disk.
 final class SlotLayout {

@@ -103,7 +103,7 @@ public final class StatefileFormat {
         }
     }
 
-    /** Gives the hosts from this one on their regions, which lie behind those of the others. */
+    /** Creates the regions of host {@code first} and all later hosts. They lie behind those of the other hosts. */
     static void addRegions(StatefileVdi vdi, PoolCodec codec, Geometry geometry, int first) throws IOException {
         try (CheckedMemory memory =
                 CheckedMemory.allocate(Geometry.toPages(SlotLayout.CONTENT + LastWordsCodec.MAX_BYTES))) {

@@ -36,15 +36,16 @@ public final class StatefileMove {
                 }
             }
             StatefileFormat.format(to, pool, maxVms, keys);
-            // The pool may have lived here before. A host that still looks here first is sent on, and founds no empty
-            // pool.
+            // The pool may have used this disk before. The signpost sends a host that still looks here first to the
+            // present disk, so that the host forms no empty pool.
             boolean unused = signpost(to, pool, keys);
         }
     }
 
     /**
-     * Writes the pool's edition into the header of a disk that it does not read. Late writes can bring old sections back there,
-     * but no old header. Returns whether it stood there already.
+     * Writes the signpost, the pool's edition, into the header of a disk that the pool does not read. Late writes can
+     * bring old sections back there, but no old header. Returns whether this edition or a later one stood there
+     * already.
      */
     static boolean signpost(StatefileVdi disk, PoolConfig pool, PoolKeys keys) throws IOException {
         try (CheckedMemory page = CheckedMemory.allocate(SECTION)) {
@@ -68,7 +69,10 @@ public final class StatefileMove {
                 || status == SectionStatus.UNTRUSTED;
     }
 
-    /** Throws {@link LivesetException} unless a statefile with room for so many VMs can move to one with room for so many. */
+    /**
+     * Throws {@link LivesetException} unless a statefile with room for {@code present} VMs can move to one with room
+     * for {@code wanted}.
+     */
     public static void requireRoom(int present, int wanted) {
         if (wanted < present || wanted > Geometry.MAX_VMS) {
             throw refused("The pool has room for " + present + " VMs, and a move makes that no less; give " + present

@@ -48,12 +48,12 @@ public final class StatefileStore implements AutoCloseable {
     private AgesInPlace inPlace;
     /** What the last read brought. */
     private CheckedMemory span;
-    /** True until this host has been in a liveset, whose hosts have its configuration. */
+    /** True until this host has been in a liveset. All members have the same configuration as this host. */
     private boolean looksForStrangers = true;
     /** What lies behind the sections of the configured hosts, up to the header of the extension area; null before it is wanted. */
     private CheckedMemory beyond;
 
-    /** Null where nobody takes part in what the hosts say of the pool's configuration. */
+    /** Receives the pool words and supplies this host's own; null until {@link #talkOfPool}. */
     private PoolWords talk;
 
     private final PoolWord[] words = new PoolWord[HostSet.MAX_HOSTS];
@@ -78,7 +78,7 @@ public final class StatefileStore implements AutoCloseable {
         this.page = CheckedMemory.allocate(SECTION);
     }
 
-    /** Why the hosts could not tell each other of this change of their pool, as a sentence; null when they can. */
+    /** Why this change of the pool cannot be written into a section, as a sentence; null when it can. */
     public static String refusal(PoolConfig held, PoolConfig next) {
         try {
             byte[] unused = PoolWordCodec.content(new PoolWord(0, held, next, 0));
@@ -88,7 +88,7 @@ public final class StatefileStore implements AutoCloseable {
         }
     }
 
-    /** From now on {@code port} hears what the hosts say of the pool's configuration, and says this host's part. */
+    /** From now on {@code port} receives the pool words of all hosts, and supplies this host's own. */
     public void talkOfPool(PoolWords port) {
         talk = port;
     }
@@ -98,14 +98,17 @@ public final class StatefileStore implements AutoCloseable {
         looksForStrangers = false;
     }
 
-    /** What the pool lived by when it last left this disk; null when it never did, or before a region could be read. */
+    /**
+     * The pool's configuration when the statefile last moved away from this disk; null when it never did, or before a
+     * region could be read.
+     */
     public PoolWord signpost() {
         return regions.signpost();
     }
 
     /**
-     * Makes room behind the regions for the hosts that the pool's next configuration has more than this one. Nothing that is
-     * in use is touched. Throws {@link LivesetException} when the disk is too small for them.
+     * Makes room behind the regions for the hosts that the pool's next configuration adds. Nothing that is in use is
+     * touched. Throws {@link LivesetException} when the disk is too small for them.
      */
     public void makeRoom(PoolConfig next) throws IOException {
         regions.makeRoom(next);
@@ -170,7 +173,7 @@ public final class StatefileStore implements AutoCloseable {
         }
     }
 
-    /** What cannot be read, or not by this release, leaves the last word standing. */
+    /** When a host's pool word is damaged, or this release cannot read it, the host's last pool word stays. */
     private void readWords(StatefileSnapshot into) {
         for (int host = 0; host < sections - 1; host++) {
             int at = HostSectionLayout.offset(host);
@@ -193,9 +196,10 @@ public final class StatefileStore implements AutoCloseable {
     }
 
     /**
-     * Finds the sections of hosts that this host's configuration does not have there. The same I/O reads the header behind
-     * them, because the pool may leave this disk while this host starts. That I/O follows the read of the sections, so a
-     * silence that comes of a move is never seen without the signpost. Throws when the header cannot be read any more.
+     * Finds strangers: sections of hosts that this host's configuration does not have at that place. The same I/O reads
+     * the area's header, because the statefile may move while this host starts. That I/O follows the read of the
+     * sections. So when sections stand still because of a move, this host also sees the signpost. Throws when the
+     * header cannot be read any more.
      */
     private void lookForStrangers(StatefileSnapshot into, long readable) throws IOException {
         int configured = sections - 1;
@@ -289,7 +293,8 @@ public final class StatefileStore implements AutoCloseable {
         SectionStatus status = unmoved.globalHeld(span);
         if (status == SectionStatus.UNREADABLE) {
             status = codec.global.decode(span, 0, into.global);
-            // A damaged section tells no number; one made anew must not count back.
+            // A damaged section has no sequence. The highest one is kept, so that a rewritten section does not count
+            // back.
             globalSequence = Math.max(globalSequence, into.global.sequence);
             unmoved.globalRead(status, span);
         }
@@ -307,8 +312,8 @@ public final class StatefileStore implements AutoCloseable {
     }
 
     /**
-     * Decodes a section beside its ages. One that cannot be used gets a fingerprint of its bytes, which shows whether
-     * its host has written since.
+     * Decodes a section without its ages. A section that cannot be used gets a fingerprint of its bytes, which shows
+     * whether its host has written since.
      */
     private SectionStatus decodeSection(StatefileSnapshot into, int host) {
         int offset = HostSectionLayout.offset(host);
@@ -388,7 +393,7 @@ public final class StatefileStore implements AutoCloseable {
     }
 
     /**
-     * Seals anew with the signing key what an older accepted key had sealed, where it might otherwise stay for long:
+     * Replaces the seals of an older accepted key with seals of the signing key, in the parts that are seldom written:
      * the global section, the extension area's header and the own regions. Their content stays. To be called once,
      * before anything else. What no host has sealed anew cannot be read any more once the older key is dropped.
      */

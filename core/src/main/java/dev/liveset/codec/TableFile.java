@@ -20,7 +20,7 @@ public final class TableFile {
         return bytes;
     }
 
-    /** Null unless this life of the codec's host wrote it, and it is undamaged. */
+    /** The table in the file; null unless the file is undamaged and this incarnation of the codec's host wrote it. */
     public static PoolTable decode(PoolCodec codec, long incarnation, byte[] bytes) {
         return codec.slot.ofFile(
                 bytes, RegionKind.MASTER, codec.self, incarnation, memory -> PoolTableCodec.decode(memory, 0));

@@ -48,7 +48,10 @@ public record TextFile(String text, Optional<String> caution) {
         }
     }
 
-    /** All that comes. A long file gets its place at once, but not before it has shown that it has lines. */
+    /**
+     * Reads the whole stream. The array for a long file is allocated at once, but only if its first bytes contain a
+     * line break.
+     */
     private static byte[] bytes(InputStream in, long expected) throws IOException {
         byte[] first = in.readNBytes(2 * SMALL);
         boolean hasLines = false;

@@ -38,7 +38,7 @@ final class Trailer {
         seal.put(memory, record, record + at + TrailerLayout.CRC, record + at + TrailerLayout.BYTES, 0);
     }
 
-    /** Whether the key that signs sealed the valid record. */
+    /** Whether the signing key sealed this valid record. */
     boolean isCurrent(CheckedMemory memory, int record, int at) {
         return seal.isCurrent(memory, record, record + at + TrailerLayout.CRC, record + at + TrailerLayout.BYTES, 0);
     }

@@ -21,7 +21,7 @@ package dev.liveset.codec;
  *
  * <p>The CRC32C covers everything from the beginning of the section or packet to the CRC; the HMAC covers the same
  * bytes and the CRC. The CRC keeps its place and meaning in every version. So a flipped bit of the version is damage,
- * which is repaired, and not a newer version, which nobody may overwrite.
+ * which is repaired, and not a newer version, which no host may overwrite.
  */
 final class TrailerLayout {
     static final int GLOBAL_MAGIC = magic('g');

@@ -37,8 +37,8 @@ public final class DeadManSwitch {
     }
 
     /**
-     * A former process of this host has left the watchdog running. Its deadline stands until there is new evidence, and is no
-     * evidence itself: it may follow from other timings, or from the word of other hosts.
+     * A former process of this host has left the watchdog running. Its deadline stands until there is new evidence, and
+     * is no evidence itself: it may follow from other timings, or from reports that other hosts heard this host.
      */
     public void goOn(long deadlineInForceNanos) {
         armed = true;

@@ -13,7 +13,7 @@ public interface FencingPolicy {
         SURVIVE_BY_RULE1,
         /** Go on without the statefile, by rule 2. */
         SURVIVE_BY_RULE2,
-        /** Go on with everybody heard, with the statefile or without. */
+        /** Go on by a majority of hosts heard, with the statefile or without. */
         SURVIVE_BY_MAJORITY,
         /** Fence this host. */
         FENCE_SELF

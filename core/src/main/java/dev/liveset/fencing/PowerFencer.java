@@ -8,10 +8,10 @@ import dev.liveset.HostId;
  * <i>A newer boot ends the wait</i>). Nothing relies on this port: when it hangs, fails, refuses, is late or confirms
  * nothing, the wait ends as it would without it.
  *
- * <p><b>When it is asked.</b> A survivor of a round asks about a host that did not survive, while it waits for that host's
- * removal. The survivor is armed and has the statefile, and neither channel has shown life of the other host for max(T1,
- * T2). Several survivors may ask about the same host at the same time. Nobody asks about a host that left cleanly, or that
- * said last that it is not armed (shadow mode, disarmed by an operator).
+ * <p><b>When it is asked.</b> A survivor of a round asks about a host that did not survive, while it waits for that
+ * host's removal. The survivor is armed and has the statefile, and neither channel has shown life of the other host for
+ * max(T1, T2). Several survivors may ask about the same host at the same time. No survivor asks about a host that left
+ * cleanly, or that last reported itself as not armed (shadow mode, disarmed by an operator).
  *
  * <p><b>The call</b> may block and throw. It runs on a thread of its own, never on the agent's, one call at a time for each
  * host, and is never interrupted. An answer after the deadline counts for nothing, and the port is asked again. After an
@@ -22,7 +22,7 @@ import dev.liveset.HostId;
  * later than the answer by at least the bound on one I/O. The machine may be switched on again as soon as it was seen off,
  * by this call too: that is another boot, and the former life is over.
  *
- * <p><b>What the embedder must ensure</b>, because nobody can check it while a host is silent:
+ * <p><b>What the embedder must ensure</b>, because the library cannot check it while a host is silent:
  *
  * <ul>
  *   <li>{@link PowerReport.Status#isOff} means that this very machine was without power, on all its supplies, at a moment

@@ -15,7 +15,7 @@ public record PowerReport(Status status, String evidence) {
         CONFIRMED_OFF,
         /** It was seen to be off before anything was done. */
         ALREADY_OFF,
-        /** It was told to go off, and nobody has seen it off. */
+        /** The device was told to cut the power, but the power was not seen to be off. */
         UNCONFIRMED,
         /** This host has no device that could be asked, or an operator forbids it. */
         SKIPPED,

@@ -6,7 +6,7 @@ package dev.liveset.fencing;
  * @param self index of this host
  * @param configuredHosts all configured hosts
  * @param liveset the current liveset
- * @param gone configured hosts that are certainly not in anybody's liveset, or have left cleanly
+ * @param gone configured hosts that are certainly in no host's liveset, or have left cleanly
  * @param hbd heartbeat domain within the liveset, after the merge
  * @param sfd statefile domain within the liveset, after the merge
  * @param statefileElsewhere whether some other host of the liveset is seen to have the statefile

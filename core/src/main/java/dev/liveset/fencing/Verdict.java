@@ -3,7 +3,8 @@ package dev.liveset.fencing;
 import java.util.List;
 
 /**
- * A decision about a host's life that explains itself; its rule and what would have changed it stand at the code.
+ * A decision about a host's life, with its evidence. The {@link VerdictCode} names the rule and what would have changed
+ * the decision.
  *
  * @param code stable name
  * @param host index of the host it is about

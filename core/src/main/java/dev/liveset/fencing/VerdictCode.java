@@ -25,7 +25,7 @@ public enum VerdictCode {
             "the whole pool had lost the heartbeat disk, and then a further host was lost",
             "PROTOCOL.md 5, step 3: survival rule 2",
             "the heartbeat disk back on one host, or the lost host heard or excluded"),
-    /** A survivor asked for it. */
+    /** A survivor asked this host to fence itself. */
     FENCE_REQUESTED(
             "a host that goes on asked this host to fence itself",
             "PROTOCOL.md 2: fence_request",
@@ -94,7 +94,7 @@ public enum VerdictCode {
     LEFT("this host left the pool cleanly", "HOSTS.md: leaving", "nobody having asked for it"),
     /** The agent began a life. */
     STARTED("the agent of this host started", "RECOVERY.md, E8: agent start", "nobody having started it"),
-    /** The former life of this host ended without a word. */
+    /** The former life of this host ended without recording a reason. */
     NO_LAST_WORDS(
             "the former life of this host ended without a word: a loss of power, a crash, or its watchdog",
             "PROTOCOL.md 3: dead-man switch",
@@ -104,7 +104,7 @@ public enum VerdictCode {
             "the holder of the master lock changed",
             "PROTOCOL.md 5: master lock",
             "the former master staying in the liveset and keeping its request"),
-    /** The master gave a VM of a host to another one because its host left the liveset. */
+    /** The master gave a VM to another host, because the VM's host left the liveset. */
     VM_RESTARTED(
             "a VM of this host is started on another host",
             "RECOVERY.md, E4: assign",
@@ -135,7 +135,7 @@ public enum VerdictCode {
         return remedy;
     }
 
-    /** Whether a host that gave it about itself has ended its life with it. */
+    /** Whether a host ends its life when it reaches this verdict about itself. */
     public boolean endsLife() {
         return ordinal() <= AGENT_FAILED.ordinal() || this == START_REFUSED || this == LEFT;
     }

@@ -1,8 +1,8 @@
 package dev.liveset.fencing;
 
 /**
- * The port to what resets the host when nobody feeds it: a hardware timer, or the keeper process. Calls come from the
- * runtime's thread that carries out effects, in order, and must not block for longer than a few milliseconds. Once
+ * The port to the timer that resets the host unless it is fed: a hardware timer, or the keeper process. Calls come from
+ * the runtime's thread that carries out effects, in order, and must not block for longer than a few milliseconds. Once
  * armed it fires unless it is fed or disarmed, whatever happens to this process.
  */
 public interface Watchdog extends AutoCloseable {
@@ -53,7 +53,9 @@ public interface Watchdog extends AutoCloseable {
      */
     void reset(String reason);
 
-    /** Whether a reset by it stops every VM of this host. False makes the host publish itself as not armed. */
+    /**
+     * Whether a reset by this watchdog stops every VM of this host. False makes the host publish itself as not armed.
+     */
     boolean guaranteesAllVms();
 
     /** Whether its reset also stops VMs that are no children of this host's process, as that of a whole machine does. */

@@ -2,7 +2,7 @@ package dev.liveset.fencing;
 
 import dev.liveset.HostSet;
 
-/** XenServer's rules: survive by rule 1, or by rule 2 when nobody has the statefile, otherwise fence. The default. */
+/** XenServer's rules: survive by rule 1, or by rule 2 when no host has the statefile, otherwise fence. The default. */
 public final class XenServerPolicy implements FencingPolicy {
     @Override
     public Decision decide(SurvivalFacts facts) {

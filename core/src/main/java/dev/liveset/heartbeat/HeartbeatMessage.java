@@ -55,7 +55,7 @@ public final class HeartbeatMessage {
     public long regionSequence;
     /**
      * Age of the sender's newest complete list of its VMs, in milliseconds and at least 1. It counts from the begin of
-     * the newest listing of which the manifest on the disk shows everything. A host that misses a VM can tell by it
+     * the newest listing that the manifest on the disk shows in full. From this age, a host that misses a VM can tell
      * whether the sender would have found that VM. -1 for never; 0 when unknown, as from the first release.
      */
     public int vmsListedMillis;

@@ -7,7 +7,7 @@ import dev.liveset.HostSet;
  * Hosts that lose packets send and ask for more of them, so that one gets through within T1.
  */
 public final class LossMeter {
-    /** More are wanted while so many of the last 64 packets of a host are missing. */
+    /** A host is asked for more packets while at least this many of its last 64 are missing. */
     private static final int MANY = 6;
 
     private final long lateNanos;
@@ -19,7 +19,10 @@ public final class LossMeter {
     private final long[] takenNanos = new long[HostSet.MAX_HOSTS];
     private long lossy;
     private long asking;
-    /** All of these hosts were heard at that time or later, so that not every step has to look at each. */
+    /**
+     * The hosts last checked; each was heard at {@code oldestNanos} or later. This saves checking every host in every
+     * step.
+     */
     private long lookedAt;
 
     private long oldestNanos;
@@ -29,7 +32,7 @@ public final class LossMeter {
         lateNanos = 5 * heartbeatIntervalNanos / 2;
     }
 
-    /** A packet was accepted. One without numbers of its boot, from an xhad, tells nothing of losses. */
+    /** A packet was accepted. A packet from xhad has no trailer, and so tells nothing of losses. */
     public void onAccepted(long nowNanos, HeartbeatMessage beat) {
         int host = beat.hostIndex;
         takenNanos[host] = nowNanos;
@@ -49,7 +52,7 @@ public final class LossMeter {
         asking = beat.wantsMore ? HostSet.with(asking, host) : HostSet.without(asking, host);
     }
 
-    /** Whether packets of one of these hosts get lost here: it is to send more. */
+    /** Whether this host loses packets of one of these hosts, and so asks for more. */
     public boolean wantsMore(long nowNanos, long hosts) {
         if ((lossy & hosts) != 0) {
             return true;

@@ -11,7 +11,7 @@ import dev.liveset.HostSet;
  * them in both places.
  */
 public final class HostSection {
-    /** Ages that lie elsewhere: by host index those of heartbeats, and behind all of them those of sections. */
+    /** Ages that were left in the read buffer: first the heartbeat ages by host index, then the section ages. */
     @FunctionalInterface
     public interface Ages {
         int millis(int index);

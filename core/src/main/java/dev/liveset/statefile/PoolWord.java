@@ -3,11 +3,11 @@ package dev.liveset.statefile;
 import dev.liveset.PoolConfig;
 
 /**
- * What a host says of the pool's configuration in its section (EDITIONS.md).
+ * A host's statement about the pool's configuration, written in its section (EDITIONS.md).
  *
- * @param running the number of the edition by which its agent lives
- * @param held the newest edition that counts for it; its agent is about to live by it when it does not yet
- * @param next what the pool is to take on; null for nothing
- * @param proposal who proposes it, and in which life: the incarnation of that host times 64, plus its index; 0 for nobody
+ * @param running the number of the edition that the host's agent uses
+ * @param held the newest edition that is decided for the host; its agent uses that edition or is about to switch to it
+ * @param next the edition that the host proposes or has promised; null for none
+ * @param proposal identifies the proposer of {@code next}: its incarnation times 64, plus its index; 0 for none
  */
 public record PoolWord(long running, PoolConfig held, PoolConfig next, long proposal) {}

@@ -35,7 +35,7 @@ public final class StatefileSnapshot {
     /** Places beyond this host's list that could not be read or are damaged: a host may be hidden there. */
     public long hiddenPlaces;
 
-    /** Places of those of them that were last seen without an armed watchdog and did not leave: VMs may run there. */
+    /** Places of strangers that were last seen without an armed watchdog and did not leave: VMs may run there. */
     public long unarmedStrangers;
 
     /** How many VMs the disk was formatted for; 0 while that is unknown. */

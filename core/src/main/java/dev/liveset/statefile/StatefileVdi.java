@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
  * The storage port of a host: the shared heartbeat disk. Reads and writes bypass every cache between the host and the
  * shared storage.
  *
- * <p>A disk can hang, so a call may block for ever. Only the statefile thread calls, one call at a time, and nobody
- * interrupts it.
+ * <p>A disk can hang, so a call may block for ever. Only the statefile thread calls, one call at a time, and that
+ * thread is never interrupted.
  */
 public interface StatefileVdi extends AutoCloseable {
     /** Alignment in bytes of offsets, lengths and buffer addresses that every implementation accepts. */

@@ -44,7 +44,7 @@ public record ControlGroup(Path directory) {
                 return;
             }
         } catch (IOException e) {
-            // An older kernel: kill them one by one.
+            // The group could not be killed at once: kill its processes one by one.
         }
         members().forEach(member -> Libc.kill(member, Libc.SIGKILL));
     }
@@ -61,7 +61,7 @@ public record ControlGroup(Path directory) {
                     .map(Integer::valueOf)
                     .toList();
         } catch (IOException | UncheckedIOException e) {
-            return List.of(); // It was removed while it was read, and is empty then.
+            return List.of(); // This group or one below it was removed during the walk.
         }
     }
 

@@ -32,7 +32,7 @@ public record DeviceHolder(long pid, String command) {
                 }
             }
         } catch (IOException e) {
-            // Without /proc nobody can be named.
+            // Without /proc no process can be named.
         }
         return holders;
     }

@@ -117,7 +117,7 @@ public final class FireDrill {
     }
 
     private static int set(WatchdogDevice device, int timeoutSeconds) {
-        device.setTimeoutSeconds(timeoutSeconds); // Whether it took that is read back.
+        device.setTimeoutSeconds(timeoutSeconds); // The next line reads back the result.
         int seconds = device.timeoutSeconds();
         if (seconds < 1 || seconds > 600) {
             stop(device);
@@ -155,7 +155,7 @@ public final class FireDrill {
         }
         DrillRecord drill = found.get();
         if (drill.bootId().equals(bootId) || drill.state() == State.FEEDING) {
-            return Optional.empty(); // Still going on, or ended before it came to the point.
+            return Optional.empty(); // Still going on, or ended while the device was still fed.
         }
         DrillRecord ended = conclude(drill);
         ended.store(record);

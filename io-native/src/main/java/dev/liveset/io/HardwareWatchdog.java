@@ -39,11 +39,11 @@ public final class HardwareWatchdog implements Watchdog {
 
     private WatchdogDevice device;
     private HolderWatch holder;
-    /** Whether the pool was told to add one whole timeout, see {@link #granularityNanos}. */
+    /** Whether {@link #granularityNanos} includes one whole timeout, because there was no reliable holder at arming. */
     private boolean mayBeFedOnceMore;
 
     private FileOutputStream trigger;
-    /** Null from when the watchdog was taken up until it is first fed: to try timeouts out feeds it. */
+    /** Null between {@link #takeUp} and the first feed, because trying out timeouts feeds the watchdog. */
     private TimeoutTable timeouts;
 
     /** Index of the timeout in force. */
@@ -142,8 +142,8 @@ public final class HardwareWatchdog implements Watchdog {
     }
 
     /**
-     * The kernel's timer runs on, and the process that holds it lets this one have its file. Where the system does not allow
-     * that, the machine is reset as if nobody had come.
+     * Takes a copy of the watchdog's file from the holder process, while the kernel's timer runs on. Where the system
+     * does not allow that, the timer runs out and resets the machine.
      */
     @Override
     public synchronized boolean takeUp() {
@@ -179,7 +179,10 @@ public final class HardwareWatchdog implements Watchdog {
         }
     }
 
-    /** After it was taken up: tries out the timeouts that end before this limit. Returns whether there was time for any. */
+    /**
+     * After {@link #takeUp}, tries out the timeouts that end before this limit. Returns whether the timeouts are known
+     * now.
+     */
     private boolean knowsTimeouts(long limitNanos) {
         long seconds = (limitNanos - nanoClock.getAsLong()) / SECOND;
         if (timeouts != null || seconds < 1) {
@@ -222,7 +225,7 @@ public final class HardwareWatchdog implements Watchdog {
                 && seconds < timeouts.secondsRead(timeouts.shortest());
         int read = possible ? device.setPretimeoutSeconds(seconds) : -1;
         if (read != seconds) {
-            device.setPretimeoutSeconds(0); // Some drivers made another one of it.
+            device.setPretimeoutSeconds(0); // Some drivers set another value than the one asked for.
             found.add(new WatchdogFinding(
                     WatchdogDoubt.NO_PRETIMEOUT,
                     "The watchdog " + name() + " (" + device.identity() + ") does not take a pretimeout of " + seconds
@@ -354,8 +357,8 @@ public final class HardwareWatchdog implements Watchdog {
     }
 
     /**
-     * Leaves the timer alone when it ends soon enough. Else it also tries timeouts that are shorter than those tried at
-     * arming, when the host was to live on.
+     * Leaves the timer alone when it ends soon enough. Else this method also tries shorter timeouts than {@link #arm}
+     * did, because the host no longer has to live on.
      */
     private void endSoonAfter(long wishedNanos) {
         long now = nanoClock.getAsLong();

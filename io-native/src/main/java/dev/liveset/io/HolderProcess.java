@@ -275,7 +275,7 @@ final class HolderProcess implements Holder {
             writeQuietly(controlGroups.resolve("cgroup.procs"), Integer.toString(pid));
             return;
         }
-        String[] hierarchies = controlGroups.toFile().list(); // The first version of them has one for each resource.
+        String[] hierarchies = controlGroups.toFile().list(); // cgroup v1 has one for each resource.
         for (String hierarchy : hierarchies == null ? new String[0] : hierarchies) {
             writeQuietly(controlGroups.resolve(hierarchy).resolve("cgroup.procs"), Integer.toString(pid));
         }
@@ -318,7 +318,7 @@ final class HolderProcess implements Holder {
         synchronized (this) {
             if (!reaped) {
                 Libc.waitpid(pid, 0, Libc.WNOHANG);
-                reaped = true; // From now on its number may be another's.
+                reaped = true; // From now on another process may have its pid.
             }
         }
     }

@@ -57,7 +57,7 @@ final class HolderWatch {
                 watched = current();
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // Nobody here does that; the holder that there is stays.
+            Thread.currentThread().interrupt(); // Not expected; the present holder stays.
         }
     }
 

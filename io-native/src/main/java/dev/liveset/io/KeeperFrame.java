@@ -30,8 +30,8 @@ final class KeeperFrame {
     /** Host to keeper: be unarmed. Nothing else unarms it. */
     static final long DISARM = 0x4c56_4b53_4146_4521L;
     /**
-     * Host to keeper: another process of the host takes up the keeper, and counts its frames anew from 1. The deadline stays;
-     * its place has the process group of that process.
+     * Host to keeper: another process of the host takes up the keeper, and counts its frames anew from 1. The deadline
+     * stays; the frame's deadline field holds the process group of the new process.
      */
     static final long TAKE_UP = 0x4c56_4b54_414b_4555L;
     /** Host to keeper: kill now. */

@@ -39,10 +39,16 @@ final class KeeperMain {
     /** Stands for <i>no file</i> in the arguments. */
     static final String NO_EVIDENCE = "-";
 
-    /** Has a later process of the host take up this keeper: then it waits for one until its deadline. */
+    /**
+     * The system property that says whether a later process of the host may take up this keeper. If so, the keeper
+     * waits for that process until its deadline.
+     */
     static final String WAITS = "liveset.keeper.waits";
 
-    /** Those of the host's processes, one after the other; a group that is gone is forgotten, for its number may be another's. */
+    /**
+     * The process groups of the host's processes, the newest first. A group that has ended is forgotten, because
+     * another group may get its number.
+     */
     private final List<ProcessGroup> groups;
 
     private final List<ControlGroup> vms;
@@ -81,7 +87,7 @@ final class KeeperMain {
             Libc.signal(signal, Libc.SIG_IGN);
         }
         writeQuietly(Path.of("/proc/self/oom_score_adj"), "-1000");
-        Libc.mlockall(MCL_CURRENT_ON_FAULT); // Not allowed to everyone; then the kernel may page it out.
+        Libc.mlockall(MCL_CURRENT_ON_FAULT); // Without the right to lock, the keeper may be paged out.
         return Libc.setsid() > 0 && Libc.fcntl(STDOUT, Libc.F_SETFL, Libc.O_NONBLOCK) == 0;
     }
 
@@ -185,7 +191,7 @@ final class KeeperMain {
             Files.write(
                     file, text.getBytes(StandardCharsets.UTF_8), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
-            // Nothing depends on it.
+            // The keeper works without this write.
         }
     }
 }

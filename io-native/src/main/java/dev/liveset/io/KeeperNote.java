@@ -18,7 +18,7 @@ import java.util.List;
  * @param groups what it guards, the last process of the host first
  */
 record KeeperNote(long pid, long startTicks, List<ProcessGroup> groups) {
-    /** Its place in {@code /proc/PID/stat}, counted from the field behind the program's name. */
+    /** The index of the start time in {@code /proc/PID/stat}, counted from the field behind the program's name. */
     private static final int START = 19;
 
     static KeeperNote of(long pid, List<ProcessGroup> groups) {
@@ -53,12 +53,12 @@ record KeeperNote(long pid, long startTicks, List<ProcessGroup> groups) {
         return startTicks != 0 && startTicks(pid) == startTicks;
     }
 
-    /** Those in which something still runs. */
+    /** The groups in which a process still runs. */
     List<ProcessGroup> inhabited() {
         return groups.stream().filter(ProcessGroup::exists).toList();
     }
 
-    /** 0 when there is no such process, or when it has ended and nobody has waited for it. */
+    /** 0 when there is no such process, or when it is a zombie. */
     private static long startTicks(long pid) {
         try {
             String stat = Files.readString(Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);

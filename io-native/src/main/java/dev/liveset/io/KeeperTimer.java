@@ -41,7 +41,7 @@ final class KeeperTimer {
         return connected;
     }
 
-    /** The host has closed its end, so nobody will feed any more. */
+    /** The host has closed its end of the pipe, so no feed comes from it any more. */
     void onDisconnect() {
         connected = false;
     }

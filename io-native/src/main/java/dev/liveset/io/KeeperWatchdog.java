@@ -38,7 +38,7 @@ public final class KeeperWatchdog implements Watchdog {
     private final KeeperConfig config;
     /** Where a later process of this host finds the keeper; null when none is to take it up. */
     private final Path note;
-    /** What a former process has left, until that is taken up or given up; null for nothing. */
+    /** The note of a former process, until its keeper is taken up or given up; null for none. */
     private KeeperNote former;
     /** Process groups of former processes in which something may still run. */
     private List<ProcessGroup> formerGroups = List.of();
@@ -46,7 +46,7 @@ public final class KeeperWatchdog implements Watchdog {
     private ProcessHandle process;
     private OutputStream toKeeper;
     private InputStream fromKeeper;
-    /** Since when this process has spoken to the keeper: earlier answers are those to a former one. */
+    /** When this process connected to the keeper. Answers to earlier frames were meant for a former process. */
     private long connectedNanos;
 
     private final byte[] sending = new byte[KeeperFrame.SIZE_BYTES];
@@ -81,8 +81,8 @@ public final class KeeperWatchdog implements Watchdog {
     }
 
     /**
-     * The same for a host whose next process may go on with the life of this one ({@link #takeUp}). When a former process has
-     * left its keeper, another one is started only once that one is given up.
+     * The same for a host whose next process may go on with the life of this one ({@link #takeUp}). When a former
+     * process has left its keeper, a new keeper is started only after the old one is given up.
      *
      * @param note a file of this host's own; it tells later processes of the keeper
      */
@@ -100,8 +100,8 @@ public final class KeeperWatchdog implements Watchdog {
     }
 
     /**
-     * Whether nothing is left of the process that wrote this note: neither its keeper nor anything that it guarded. To a host
-     * all of whose VMs are in its process group, that is what a reboot is to a machine.
+     * Whether nothing is left of the process that wrote this note: neither its keeper nor anything that it guarded. For
+     * a host whose VMs are all in its process group, this proves as much as a reboot.
      */
     public static boolean isOver(Path note) {
         Libc.require();
@@ -169,7 +169,7 @@ public final class KeeperWatchdog implements Watchdog {
             }
             return taken;
         } catch (IOException | LivesetException e) {
-            return false; // It has ended meanwhile, or is none.
+            return false; // The process has ended meanwhile, or is no keeper.
         } finally {
             if (latestDeadlineNanos == 0) {
                 sent = 0;
@@ -197,7 +197,7 @@ public final class KeeperWatchdog implements Watchdog {
         }
     }
 
-    /** Holds on a machine that still schedules its processes. */
+    /** This bound holds as long as the machine still schedules its processes. */
     @Override
     public long granularityNanos() {
         return GRANULARITY_NANOS;
@@ -209,7 +209,7 @@ public final class KeeperWatchdog implements Watchdog {
             throw new IllegalArgumentException("timeout " + timeoutNanos);
         }
         if (process == null) {
-            former = null; // It ends by itself, or kills what it guards at its deadline.
+            former = null; // The former keeper ends by itself, or kills its groups at its deadline.
             launch();
         }
         patienceNanos = Math.min(ANSWER_NANOS, timeoutNanos / 2);
@@ -371,7 +371,7 @@ public final class KeeperWatchdog implements Watchdog {
             }
             return received == KeeperFrame.SIZE_BYTES;
         } catch (IOException e) {
-            return false; // Its end is found by writing, or by asking the process.
+            return false; // The next write, or a check of the process, shows that the keeper has ended.
         }
     }
 

@@ -71,7 +71,7 @@ final class LinuxWatchdogDevice implements WatchdogDevice {
         }
     }
 
-    /** A file that another process has open too: taking it feeds nothing. */
+    /** Wraps a copy of a file that another process has open too. Unlike opening the device, this does not feed it. */
     static LinuxWatchdogDevice of(Path path, int fd) {
         PageMemory memory = new PageMemory(64);
         try {

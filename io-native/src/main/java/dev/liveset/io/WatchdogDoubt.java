@@ -20,9 +20,7 @@ public enum WatchdogDoubt {
      * reset.
      */
     PRETIMEOUT_STAYS(Kind.FATAL),
-    /**
-     * The driver made another timeout of the one that it was told, so the pool's timings were proven for another value.
-     */
+    /** The driver set another timeout than it was asked for, so the pool's timings were proven for another value. */
     ROUNDED(Kind.BLOCKING),
     /** No fire drill has shown that the device resets this machine. */
     UNDRILLED(Kind.BLOCKING),

@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What is known about a machine's watchdog, and why it may be armed or not: the device, who has it open, which timeouts
- * its driver takes, and how its fire drill ended.
+ * What is known about a machine's watchdog, and why it may be armed or not: the device, which processes have it open,
+ * which timeouts its driver takes, and how its fire drill ended.
  *
  * @param identity the driver's name for the device, empty when it could not be asked
  * @param facts what was found, one sentence each

@@ -75,7 +75,7 @@ final class DomainEnds implements Libvirt.Lifecycle {
             String words = "stopped (" + (detail < HOW.size() ? HOW.get(detail) : "for reason " + detail) + ")";
             boolean byHost = toldToEnd.remove(vm);
             VmState how = arriving.remove(vm) ? VmState.GONE : state(detail, byHost); // It never ran here.
-            ended.remove(vm); // To the end of the line.
+            ended.remove(vm); // So that the put makes it the newest entry.
             ended.put(vm, new End(new VmSight(vm, how, words), nanoTime.getAsLong()));
             if (ended.size() > MOST) {
                 ended.remove(ended.keySet().iterator().next());

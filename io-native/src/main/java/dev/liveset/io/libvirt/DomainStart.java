@@ -100,7 +100,7 @@ final class DomainStart {
                 }
             } else if (e.outcome() == Outcome.REFUSED
                     && libvirtd.insist(connection -> Domains.find(connection, vm)) != null) {
-                return false; // Somebody else has started it, or is moving it here.
+                return false; // Another program has started the VM, or is moving it here.
             }
             throw e;
         }

@@ -73,8 +73,8 @@ final class Libvirt {
             return e.getMessage();
         }
         virSetErrorFunc(0, SILENT);
-        // The event loop must exist before the first connection. Without it there are no events, and nobody notices a
-        // libvirtd that hangs.
+        // The event loop must exist before the first connection. Without it there are no events, and a hanging libvirtd
+        // is not noticed.
         if (virInitialize() != 0 || virEventRegisterDefaultImpl() != 0) {
             return virGetLastErrorMessage();
         }

@@ -31,7 +31,7 @@ import java.util.function.Function;
  *         .build();
  * }</pre>
  *
- * <p>Domains are started as transient ones, so no host keeps a definition that could start by itself. Where somebody
+ * <p>Domains are started as transient ones, so no host keeps a definition that could start by itself. Where an operator
  * has defined such a VM on a host and set its autostart, the autostart is switched off.
  *
  * <p>libvirtd may restart or hang. Calls then fail, or wait where only libvirtd's answer makes a result certain.
@@ -123,9 +123,9 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
     @Override
     public synchronized Collection<VmSight> look() throws IOException, InterruptedException {
         Collection<DomainEnds.End> former = ends.lately();
-        Set<VmId> starting = new HashSet<>(start.underWay()); // First: what runs soon after is in one of both.
+        Set<VmId> starting = new HashSet<>(start.underWay()); // Before the list, so no start is missed.
         Map<VmId, DomainState> active = libvirtd.ask(Domains::active);
-        starting.addAll(start.underWay()); // Again, for what starts is paused for a moment.
+        starting.addAll(start.underWay()); // Again, because a starting domain is paused for a moment.
         for (DomainEnds.End end : former) {
             if (active.containsKey(end.sight().vm())) {
                 ends.forget(end); // It has been started again since.
@@ -161,7 +161,7 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
         try {
             start.start(vm.vm());
         } catch (IOException e) {
-            throw VmNotStartedException.because(e); // What it gave up it has removed.
+            throw VmNotStartedException.because(e); // A failed start has removed its domain.
         }
     }
 
