@@ -4,7 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 
 /**
- * Everything an agent is born with.
+ * The configuration of one agent.
  *
  * @param pool the pool, the same on every host
  * @param self index of this host
@@ -12,7 +12,7 @@ import dev.liveset.PoolConfig;
  * @param asksForMaster whether the host asks for the master lock by itself
  * @param health how the management agent is looked after, null when it is not
  * @param powerDeadlineNanos how long a power fencer may take to answer, 0 when there is none
- * @param machine a number that another machine hardly has, 0 when this one tells none
+ * @param machine a number that identifies this machine and is very likely unique, 0 for unknown
  * @param former the incarnation of this host's last life by its own notes, 0 when they know none
  * @param healthResets how often in the last day this host was reset because of its management agent
  * @param goesOn the life of a former process with which this agent goes on, null for a new life
@@ -55,7 +55,7 @@ public record AgentConfig(
         this(pool, self, incarnation, asksForMaster, health, powerDeadlineNanos, machine, former, 0);
     }
 
-    /** On a machine that tells nothing of itself. */
+    /** For a machine without an identifying number. */
     public AgentConfig(
             PoolConfig pool,
             int self,

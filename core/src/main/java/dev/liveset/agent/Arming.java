@@ -37,18 +37,18 @@ final class Arming {
      */
     private long reserveNanos;
 
-    /** Whether it has run before in this life of the agent. */
+    /** Whether the dead-man switch has been started before in this life of the agent. */
     private boolean ranBefore;
     /**
-     * Whether an own write that began since it was armed was read back. The manifest says <i>armed</i> only then: a host
-     * that hangs at once after it was armed lives for a whole timeout, however old its last sign of life is.
+     * Whether an own write that began after the arming was read back. The manifest says <i>armed</i> only then: a host
+     * that hangs right after the arming lives for a whole timeout, however old its last sign of life is.
      */
     private boolean shown;
 
     private long armedNanos;
     /**
-     * Whether this agent has taken up the watchdog of a former one, and does not know yet what that one has left. Until
-     * then it feeds nothing, and the old deadline stands.
+     * Whether this agent has taken over the watchdog of a former agent, and does not know yet what that agent has left.
+     * Until it knows, it feeds nothing, and the old deadline stands.
      */
     private boolean unproven;
 
@@ -81,12 +81,12 @@ final class Arming {
         return state == State.ARMED && failure == null;
     }
 
-    /** Whether it runs, and there is nothing to do but feed it. */
+    /** Whether the watchdog runs and only needs to be fed. */
     boolean isSteady() {
         return state == State.ARMED && !rests && !unwanted && !unproven && trouble == null;
     }
 
-    /** Why it could not be armed, as a sentence, or null. */
+    /** Why the watchdog could not be armed, as a sentence, or null. */
     String failure() {
         if (failure == null) {
             return null;
@@ -115,8 +115,8 @@ final class Arming {
     }
 
     /**
-     * The watchdog of a former process runs on, and was published. What that one had done allows no later deadline than the
-     * one in force.
+     * Takes over the running watchdog of a former process, which had published it as armed. The evidence of that
+     * process allows no later deadline than the one in force.
      */
     void goOn(long nowNanos, LifeNote note) {
         state = State.ARMED;
@@ -132,7 +132,7 @@ final class Arming {
         unproven &= !ready;
     }
 
-    /** Whether the operator had it disarmed. */
+    /** Whether the watchdog is disarmed by the operator's command. */
     boolean doesWithout() {
         return unwanted && off();
     }

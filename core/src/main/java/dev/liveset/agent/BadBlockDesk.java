@@ -19,17 +19,14 @@ final class BadBlockDesk {
     private final StatefileLoop statefile;
     private final List<Effect> effects;
     private long attempts;
-    /**
-     * By host: the begin of the unreadable time in which this host last overwrote the section, and in which it last
-     * warned.
-     */
+    /** By host: when the section became unreadable, as noted at this host's last overwrite and at its last warning. */
     private final long[] triedNanos = new long[HostSet.MAX_HOSTS];
 
     private final long[] warnedNanos = new long[HostSet.MAX_HOSTS];
 
     BadBlockDesk(AgentConfig config, LivesetQuorum quorum, StatefileLoop statefile, List<Effect> effects) {
         this.pool = config.pool();
-        // No two attempts of an incarnation are alike, and there were fewer of them than heartbeats.
+        // Attempt numbers must not repeat in an incarnation. A former agent made fewer attempts than heartbeats.
         attempts = config.goesOn() == null ? 0 : config.goesOn().said.longSequence;
         this.quorum = quorum;
         this.statefile = statefile;
@@ -77,10 +74,7 @@ final class BadBlockDesk {
         }
     }
 
-    /**
-     * The begin of the present unreadable time. When that has ended before the answer came, it is the time in which
-     * this host last wrote.
-     */
+    /** When the section became unreadable. If it is readable again by now, the time noted at the last overwrite. */
     private long triedOrUnreadable(int host) {
         long since = quorum.unreadableNanos(host);
         return since == Sightings.NEVER ? triedNanos[host] : since;

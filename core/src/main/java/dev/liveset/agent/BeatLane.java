@@ -37,8 +37,8 @@ final class BeatLane {
     }
 
     /**
-     * {@code shown}: whether the host shows itself. It does so on both channels or on none: others that heard of an
-     * incarnation which the disk does not know would take a later one with a lower number for a former life.
+     * {@code shown}: whether the host shows itself. It does so on both channels or on none. Otherwise peers could hear
+     * an incarnation that the disk does not know, and mistake a later boot with a lower number for a former life.
      */
     void advance(long nowNanos, boolean shown) {
         boolean lossy = beats.dueAgainstLoss(nowNanos) && packets.isLossy(nowNanos);

@@ -11,7 +11,7 @@ import dev.liveset.Timings;
 final class BeatLoop {
     private static final long BURST_NANOS = 100_000_000L;
     private static final int BURST_BEATS = 3;
-    /** So many packets within T1 get through a loss of 60 %: all of them are lost once in a thousand million times. */
+    /** Heartbeats per T1 while packets are lost. At a loss of 60 %, all of them are lost once in about 10^9 times. */
     private static final int BEATS_AGAINST_LOSS = 40;
 
     private final long intervalNanos;

@@ -21,7 +21,7 @@ final class CommandIntake implements Command.Taker {
     private final LivesetQuorum quorum;
     private final VmRecovery recovery;
     private final RecoveryLink link;
-    /** When the command came, and the id by which it is answered. */
+    /** When the command came. */
     private long nowNanos;
 
     private long id;
@@ -53,8 +53,9 @@ final class CommandIntake implements Command.Taker {
     }
 
     /**
-     * A confirmation that a host is off counts for the start of that host that is known here and now: the order may wait
-     * for a master while that host starts again. Said of this host itself, it can only mean its former machine (E8).
+     * Binds a confirmation that a host is off to the incarnation known here and now. The order may wait for a master,
+     * and that host may start again meanwhile. A confirmation about this host itself can only mean its former machine
+     * (E8).
      */
     private PoolCommand asKnownHere(PoolCommand command) {
         if (command instanceof PoolCommand.ConfirmHostDead word

@@ -5,7 +5,7 @@ import dev.liveset.RuleBranch;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.VerdictCode;
 
-/** Where the agent is between its birth and its end, and every way in which it ends. */
+/** The stage of the agent's life, and every way in which the agent ends. */
 final class Course {
     private final AgentParts parts;
     private final Arming arming;
@@ -41,7 +41,7 @@ final class Course {
         return life == Life.RUNNING || life == Life.DEPARTING && departure.isClean();
     }
 
-    /** The start has failed; an empty sentence leaves the words to the code. */
+    /** The start has failed. An empty sentence stands for the code's own sentence. */
     void giveUp(Code code, String sentence) {
         departure.giveUp(code, sentence);
         life = Life.DEPARTING;
@@ -71,7 +71,7 @@ final class Course {
         return null;
     }
 
-    /** A write of the own section completed, which said so of the excluded flag. */
+    /** A write of the own section completed; {@code saidExcluded} is the excluded flag in it. */
     void onSectionWritten(boolean saidExcluded) {
         endIf(life == Life.DEPARTING && departure.onSectionWritten(saidExcluded));
     }
@@ -89,7 +89,9 @@ final class Course {
         life = Life.ENDED;
     }
 
-    /** Another host has told this one to fence itself; a null notice tells nothing. */
+    /**
+     * Fences this host because another host told it to. Does nothing for a null notice, or after the operator's disarm.
+     */
     void obey(long nowNanos, Evidence notice) {
         if (notice != null && !arming.doesWithout()) {
             fence(nowNanos, VerdictCode.FENCE_REQUESTED, notice);

@@ -82,8 +82,8 @@ final class Departure {
     }
 
     /**
-     * This host has lost a round while it was disarmed, so nobody relies on its end. It stops without a reset, and
-     * nothing that was wanted before in this step counts any more.
+     * This host has lost a round while it was disarmed, so no other host relies on its reset. The agent stops without a
+     * reset, and the earlier effects of this step are dropped.
      */
     void stepAside() {
         effects.clear();

@@ -192,7 +192,7 @@ public sealed interface Effect {
      *
      * @param verdict why
      * @param lastWords what to write on the heartbeat disk before the reset, null when there is no place for it
-     * @param farewell what to tell the pool before the reset, null when nobody can use it
+     * @param farewell what to tell the pool before the reset, null in interop pools
      * @param overdue whether the watchdog's deadline has passed already, so that there is time for nothing else
      */
     record SelfFence(Verdict verdict, LastWords lastWords, Farewell farewell, boolean overdue) implements Effect {
@@ -276,7 +276,7 @@ public sealed interface Effect {
      * @param news the same for programs that know more kinds of news, null for none
      */
     record Notify(PoolEvent event, PoolNews news) implements Effect {
-        /** An event that says all. */
+        /** An event without further news. */
         public Notify(PoolEvent event) {
             this(event, null);
         }
@@ -298,7 +298,7 @@ public sealed interface Effect {
     /**
      * Answer a command, or pass it on.
      *
-     * @param order what only the master can carry out, so that this host has done nothing of it; null for a final
+     * @param order the command to pass on to the master, of which this host has done nothing; null for a final
      *     answer
      */
     record AnswerCommand(long commandId, CommandResult result, PoolCommand order) implements Effect {
@@ -313,7 +313,10 @@ public sealed interface Effect {
         }
     }
 
-    /** The agent has ended without a fence: a start that failed, or a clean leave. Nothing follows. */
+    /**
+     * The agent has ended without a fence: its start failed, it left cleanly, or it lost the pool while disarmed.
+     * Nothing follows.
+     */
     record Stopped(LivesetException.Code code, String sentence) implements Effect {
         @Override
         public void giveTo(Taker taker) {

@@ -94,7 +94,7 @@ public sealed interface Event {
         }
     }
 
-    /** The witness of the pool is reached from here, or is not any more; a host without one is never told. */
+    /** This host now reaches the pool's witness, or no longer does. A host without a witness never gets this event. */
     record WitnessChanged(boolean reached) implements Event {
         @Override
         public void giveTo(Taker taker) {
@@ -248,7 +248,7 @@ public sealed interface Event {
         }
     }
 
-    /** Somebody wants to know everything this host knows; answered by {@link Effect.Report} with the same id. */
+    /** Asks for everything this host knows; answered by {@link Effect.Report} with the same id. */
     record ReportWanted(long reportId) implements Event {
         @Override
         public void giveTo(Taker taker) {

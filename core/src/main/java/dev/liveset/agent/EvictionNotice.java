@@ -99,7 +99,7 @@ final class EvictionNotice {
         return null;
     }
 
-    /** A read that began before this host was online may show the others with its former life. */
+    /** Ignores a read that began before this host was online: the livesets in it may count this host's former life. */
     private Evidence removedInSection(long nowNanos, StatefileSnapshot snapshot) {
         onlineNanos = quorum.online() ? Math.min(onlineNanos, nowNanos) : Long.MAX_VALUE;
         if (snapshot.beganNanos < onlineNanos) {
@@ -115,7 +115,7 @@ final class EvictionNotice {
         return null;
     }
 
-    /** The words for a decision by which this host must go; null for every other one. */
+    /** The evidence for a decision by which this host must fence itself; null for every other decision. */
     private Evidence notice(RuleBranch decision, int host) {
         rules.hit(decision);
         if (decision == RuleBranch.FENCE_REQUEST_MEANT) {

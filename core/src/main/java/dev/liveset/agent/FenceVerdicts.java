@@ -20,7 +20,9 @@ final class FenceVerdicts {
     private final int self;
     private final LivesetQuorum quorum;
     private final PowerDesk power;
-    /** By host: the name of the verdict by which it said that it fences itself, and the boot that said so. */
+    /**
+     * By host: the name of the verdict with which it announced its own fence, and the incarnation that announced it.
+     */
     private final String[] farewell = new String[HostSet.MAX_HOSTS];
 
     private final long[] farewellBoot = new long[HostSet.MAX_HOSTS];
@@ -40,7 +42,7 @@ final class FenceVerdicts {
         farewellBoot[host] = incarnation;
     }
 
-    /** Tells once of each host that said that it fences itself. */
+    /** Tells the operator once of each host that announced its own fence. */
     void tellFarewells(List<Effect> effects) {
         for (; untold != 0; untold &= untold - 1) {
             int host = HostSet.lowest(untold);

@@ -36,9 +36,9 @@ final class GlobalWishes {
     }
 
     /**
-     * A read found the global section damaged, for example torn by a host that died while it wrote. An online host writes it
-     * anew, once several reads have shown that nobody is just writing it. It knows what stood there, or it goes on with the
-     * life of a former agent, whose pool was ACTIVE.
+     * A read found the global section damaged, for example torn by a host that died while it wrote. An online host
+     * writes it anew, but only after several such reads: another host may be writing it right now. The pool state is
+     * the one last read. An agent that has read none goes on with the life of a former agent, whose pool was ACTIVE.
      */
     void onDamaged(boolean online, int knownMaster) {
         damagedReads++;

@@ -29,7 +29,7 @@ final class GoingOn {
         evidence = parts.linkEvidence;
     }
 
-    /** The first step. Returns whether the host is online from the beginning; else it starts as ever. */
+    /** The first step. Returns true when the host is online at once, false when it must start in the usual way. */
     boolean begin(long nowNanos) {
         if (note == null) {
             return false;

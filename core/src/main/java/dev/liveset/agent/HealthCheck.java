@@ -44,7 +44,7 @@ final class HealthCheck {
     private long budgetNanos;
     private int failedLaunches;
     private String error = "";
-    /** Since when the others hear that the agent is not well. */
+    /** Since when this host's heartbeats report that its management agent is not well. */
     private long illNanos;
 
     private final int self;

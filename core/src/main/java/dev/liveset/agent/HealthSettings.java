@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param interval tX: from the end of one check to the next
  * @param timeout TX: a check that takes longer has failed
- * @param restarts how often a day the agent may be restarted; when none is left, the host fences itself
+ * @param restarts how often a day the agent may be restarted; when none is left, the host may fence itself
  * @param restartTimeout TR: how long the agent may take to be well again, all restarts together
  */
 public record HealthSettings(Duration interval, Duration timeout, int restarts, Duration restartTimeout) {

@@ -6,14 +6,13 @@ import dev.liveset.quorum.Sightings;
 import java.util.Arrays;
 
 /**
- * When each peer last heard this host, as the peer itself says in its packets. Under survival rule 2 nobody writes, so
- * this is the only sign of life that the others have of this host. They count its silence from there, and so its
- * watchdog must count from there too (PROTOCOL.md §3, silence rule). What a peer says counts only while that peer is
- * under rule 2 itself: only then does it wait long enough before a removal ({@code SilenceRule}).
+ * When each peer last heard this host, as the peer reports in its packets. Under survival rule 2 no host writes, so
+ * heartbeats are this host's only sign of life. The peers count its silence from the last one they heard, and so must
+ * its watchdog (PROTOCOL.md §3, silence rule). A report counts only while the peer is under rule 2 itself: only then
+ * does the peer wait long enough before a removal ({@code SilenceRule}).
  *
- * <p>A peer names by an echo the newest packet that it took from this host. It heard this host no earlier than that
- * packet was sent, however long the echo was on its way. An xhad sends no echoes; of an xhad the age counts that it
- * reports.
+ * <p>A peer's echo names the newest packet that it accepted from this host. The peer heard this host no earlier than
+ * that packet was sent, however long the echo was delayed. An xhad sends no echoes, so the age that it reports is used.
  */
 final class HeardByPeers {
     private final int self;
@@ -31,8 +30,8 @@ final class HeardByPeers {
     }
 
     /**
-     * This host stood still from {@code lastStepNanos} on. What it takes before {@code drainedNanos} may have waited in
-     * its socket all that time. A further stall before then does not make those packets any younger.
+     * This host stood still from {@code lastStepNanos} on. A packet that it takes before {@code drainedNanos} may have
+     * waited in the socket all that time. A further stall before then does not make such a packet any younger.
      */
     void onStall(long lastStepNanos, long drainedNanos) {
         if (lastStepNanos >= this.drainedNanos) {
@@ -58,7 +57,7 @@ final class HeardByPeers {
         }
     }
 
-    /** A time before the packet was sent: that of the newest packet of this host that the sender had taken. */
+    /** A time before this packet was sent: when this host sent the heartbeat that the packet echoes. */
     long sentAfterNanos(HeartbeatMessage beat) {
         return beat.trailer ? sent.sentNanos(beat.heardEcho[self]) : Sightings.NEVER;
     }
@@ -72,8 +71,8 @@ final class HeardByPeers {
     }
 
     /**
-     * The latest time since which more than half of the hosts, this one included, have heard it. By the majority policy
-     * that lets a host live on without the statefile. Only what {@link #onVouch} took counts.
+     * The latest time since which more than half of the hosts, this one included, have heard this host. By the majority
+     * policy that lets a host live on without the statefile. Only packets given to {@link #onVouch} count.
      */
     long byMajorityNanos(int hostCount) {
         int needed = hostCount / 2; // with this host more than half
@@ -90,8 +89,7 @@ final class HeardByPeers {
     }
 
     /**
-     * An accepted packet of an online host that keeps this one in both of its livesets tells when it last heard this
-     * host.
+     * Notes when the sender last heard this host. The sender must be online and have this host in both of its livesets.
      */
     void onVouch(long nowNanos, HeartbeatMessage beat) {
         vouchedNanos[beat.hostIndex] = Math.max(vouchedNanos[beat.hostIndex], heardUsNanos(nowNanos, beat));

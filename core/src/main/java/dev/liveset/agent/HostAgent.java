@@ -29,7 +29,7 @@ public final class HostAgent {
     private final StatusWatch status;
 
     /**
-     * @param config what the agent is born with
+     * @param config the agent's configuration
      * @param recovery what decides about the VMs
      */
     public HostAgent(AgentConfig config, VmRecovery recovery) {

@@ -114,10 +114,10 @@ final class Lease {
     /**
      * Feeds the watchdog at the end of a step. Returns false when the deadline is too near: then it is time to fence.
      *
-     * @param saidRule2 whether the last heartbeat told everybody that this host lives by rule 2
+     * @param saidRule2 whether the last heartbeat told the other hosts that this host lives by rule 2
      */
     boolean feed(long nowNanos, boolean saidRule2, List<Effect> effects) {
-        if (quorum.sr2() && saidRule2 && !diskOnly) { // a remover must know by what this host lives
+        if (quorum.sr2() && saidRule2 && !diskOnly) { // the others must know that it lives by rule 2
             deadMan.statefileExcused(heardByAllNanos(nowNanos));
         }
         if (majorityNanos != Sightings.NEVER && quorum.online() && !diskOnly) {
@@ -129,9 +129,10 @@ final class Lease {
     /**
      * The oldest of the times at which the other liveset hosts last heard this host, as they report them under rule 2.
      *
-     * <p>A host outside the liveset might see nobody on the statefile after a reboot, and form a liveset of its own. A host
-     * that is kept out never does, so there is no further limit. A host that was only removed first waits for this one's
-     * silence, so this one lives at most that long after its last write. {@code NEVER} where neither is sure.
+     * <p>A host outside the liveset might see an empty statefile after a reboot, and form a liveset of its own. A host
+     * that is kept out never does, so it sets no further limit. A host that was only removed first waits for this
+     * host's silence, so this host lives at most that long after its last write. The result is {@code NEVER} while an
+     * outside host is not known to be of either kind.
      */
     long heardByAllNanos(long nowNanos) {
         long told = readBack.toldExcluded(nowNanos);

@@ -1,6 +1,6 @@
 package dev.liveset.agent;
 
-/** Where an agent is between its birth and its end; it only ever goes forward. */
+/** The stage of an agent's life. It only goes forward, except that a leave may be called off. */
 enum Life {
     /** It reads the statefile for the first time. */
     READING,

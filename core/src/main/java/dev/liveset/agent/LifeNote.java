@@ -6,17 +6,20 @@ import dev.liveset.Timings;
 import dev.liveset.heartbeat.HeartbeatMessage;
 
 /**
- * What an agent had said, and until when its host may live, when its process ended (RECOVERY.md, <i>A life that goes
- * on</i>). The next agent of the host goes on from there. Plain numbers; one instance is used again and again.
+ * What an agent had published when its process ended, and until when its host may live (RECOVERY.md,
+ * <i>A life that goes on</i>). The next agent of the host goes on from there. Plain numbers; one instance is reused.
  */
 public final class LifeNote {
     /** The incarnation that goes on. */
     public long incarnation;
-    /** How many agents have gone on with it before the next one. */
+    /** How many agents have gone on with this incarnation so far. */
     public int successions;
-    /** What the watchdog was last told, by the clock of the host; 0 while it does not run. */
+    /** The deadline last given to the watchdog, by the host's clock; 0 while the watchdog does not run. */
     public long deadlineNanos;
-    /** Whether the host has fenced itself. Others may count on its end, so nobody may feed its watchdog any more. */
+    /**
+     * Whether the host has fenced itself. Other hosts may rely on its reset, so no agent may feed its watchdog any
+     * more.
+     */
     public boolean fenced;
     /** Whether the watchdog was being armed or disarmed. The manifest says <i>not armed</i> meanwhile (E7). */
     public boolean switching;
@@ -32,7 +35,7 @@ public final class LifeNote {
     public long sectionLongSequence;
     /** The grants of the master lock in the last section. */
     public long lockGrants;
-    /** The highest number under which a region was written, or was to be. */
+    /** The highest region sequence used for a write, completed or not. */
     public long regionSequence;
 
     /** The timings by which that agent lived; the pool may have taken on others since. */
@@ -40,12 +43,12 @@ public final class LifeNote {
 
     /** How late the watchdog that was taken up may fire. */
     public long watchdogGranularityNanos;
-    /** Whether a reset by it ends every VM of the host. */
+    /** Whether a reset by that watchdog ends every VM of the host. */
     public boolean endsEveryVm;
 
     /**
-     * Whether the watchdog may run although the host has not said that it is armed, so that nobody counts on its end. The host
-     * was only about to join, or HA was just switched.
+     * Whether the watchdog may be disarmed: it may run, but the host has not published itself as armed, so no other
+     * host relies on its reset. The host was only about to join, or HA was just switched.
      */
     public boolean mayBeDisarmed(int self) {
         return !fenced && (switching || deadlineNanos != 0 && !HostSet.contains(said.currentLiveset, self));

@@ -37,7 +37,10 @@ final class LinkEvidence {
         witness.on(nowNanos, reached);
     }
 
-    /** This host stood still for long enough to be missed. So what it misses in the next round is its own fault. */
+    /**
+     * This host stood still for long enough to be missed. Its link and witness do not count for a while, so it loses a
+     * tie.
+     */
     void onStall(long nowNanos) {
         link.doubt(nowNanos);
         witness.doubt(nowNanos);
@@ -48,7 +51,7 @@ final class LinkEvidence {
         extra = Math.max(0, Math.min(MAX_EXTRA, operatorExtra));
     }
 
-    /** What speaks for a loss of the whole network, when all hosts tell the same; bits of {@link NetworkSigns}. */
+    /** Bits of {@link NetworkSigns}. When all hosts report the same sign, the whole network is probably lost. */
     int signs(long nowNanos) {
         return (link.wasLostLately(nowNanos) ? NetworkSigns.CARRIER_LOST : 0)
                 | (witness.wasLostLately(nowNanos) ? NetworkSigns.WITNESS_LOST : 0);

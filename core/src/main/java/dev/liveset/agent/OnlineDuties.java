@@ -7,8 +7,8 @@ import dev.liveset.fencing.VerdictCode;
 import dev.liveset.quorum.LivesetQuorum;
 
 /**
- * What a host does in each step while it is online. It leaves when it is to, helps with hosts whose removal is waited for,
- * and looks after its management agent.
+ * What a host does in each step while it is online. It leaves when ordered to, helps to remove lost hosts, and checks
+ * its management agent.
  */
 final class OnlineDuties {
     private final AgentParts parts;

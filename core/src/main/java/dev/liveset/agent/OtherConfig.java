@@ -11,9 +11,8 @@ import dev.liveset.statefile.StatefileSnapshot;
 import java.util.Arrays;
 
 /**
- * Finds out whether a host that lives on this heartbeat disk was given another configuration than this host, which is
- * about to join. Hosts that count the pool differently could both go on after a split. What a dead host wrote counts
- * for nothing.
+ * Finds out, before this host joins, whether a living host on this heartbeat disk has another configuration. Hosts that
+ * count the pool differently could both go on after a split. What a dead host wrote does not count.
  */
 final class OtherConfig {
     private static final String OTHER_HOSTS = "another list of hosts";
@@ -24,16 +23,16 @@ final class OtherConfig {
     private final int hosts;
     private final int timings;
     private final int inBeats;
-    /** By place on the disk: what stood there when it first differed, and when that was. */
+    /** By place on the disk: a mark of the section that first showed another configuration, and when it was read. */
     private final long[] mark = new long[HostSet.MAX_HOSTS];
 
     private final long[] sinceNanos = new long[HostSet.MAX_HOSTS];
 
-    /** How long a host that is not of the own list may live on without a sign. */
+    /** How long a host that is not in this host's configuration may live on without a sign of life. */
     private final long strangerNanos;
 
     private long strangers;
-    /** Places that hid what stands there when they were last read. */
+    /** Places whose content the last read could not show. */
     private long hidden;
 
     private final SecondMachine secondMachine;
@@ -93,7 +92,7 @@ final class OtherConfig {
         }
     }
 
-    /** The same for a host that is heard and counts itself in. */
+    /** The same for a packet whose sender is in its own liveset. */
     String trouble(HeartbeatMessage beat) {
         int differs = beat.configDigest == 0 ? 0 : beat.configDigest ^ inBeats;
         return differs == 0 || !HostSet.contains(beat.currentLiveset, beat.hostIndex)
@@ -107,7 +106,7 @@ final class OtherConfig {
             return true;
         }
         for (int place = 0; place < HostSet.MAX_HOSTS; place++) {
-            // The rule of silence waits for the hosts of the own list, and for no others.
+            // The silence rule waits only for configured hosts, so the wait for any other host happens here.
             long silence = HostSet.contains(strangers, place)
                     ? strangerNanos
                     : pool.timings().statefileTimeoutNanos();

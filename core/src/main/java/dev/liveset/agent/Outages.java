@@ -10,8 +10,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Tells the operator of troubles that cost no host: the pool has lost its statefile or its network as a whole, or a host
- * was silent for more than half of the time after which it is lost. Each trouble is told once, and again an hour later.
+ * Tells the operator of troubles that cost no host. A loss of the statefile or the network by the whole pool is told
+ * when it begins and when it ends. A silence of more than half of a timeout is told once, and again only after an hour
+ * without one.
  */
 final class Outages {
     private static final long SECOND = 1_000_000_000L;
@@ -23,10 +24,13 @@ final class Outages {
     private final LivesetQuorum quorum;
     private boolean diskLost;
     private boolean networkLost;
-    /** By host: when it was last told that its packets were missing for long; in this host's own place, its own writes. */
+    /** By host: when a long gap in its packets was last noted. This host's own entry is for a gap in its writes. */
     private final long[] toldNanos = new long[HostSet.MAX_HOSTS];
 
-    /** Members whose packets come again after a long silence, this host when its disk does; told when all had the time to. */
+    /**
+     * Members that are heard again after a long gap, and this host after a long gap in its writes. The warning waits
+     * until other members had the time to be heard again too.
+     */
     private long near;
 
     private long nearNanos;
@@ -44,7 +48,7 @@ final class Outages {
         Arrays.fill(toldNanos, Sightings.NEVER);
     }
 
-    /** This host stood still: what it missed meanwhile was not missing. */
+    /** This host stood still, so the gaps that it sees next are its own fault. */
     void onStall(long nowNanos) {
         stalledNanos = nowNanos;
     }
@@ -119,7 +123,7 @@ final class Outages {
         }
     }
 
-    /** Whether one of them was not told of within the last hour; now it is. */
+    /** Whether one of these hosts had no gap noted within the last hour. Notes one now for all of them. */
     private boolean isNew(long nowNanos, long hosts) {
         boolean isNew = false;
         for (long rest = hosts; rest != 0; rest &= rest - 1) {

@@ -39,7 +39,7 @@ final class OwnFence {
     }
 
     /**
-     * Sets what gives the words of a fence. That comes after the constructor: both need the quorum, which needs
+     * Sets the two parts that describe a fence. They cannot be constructor arguments: both need the quorum, which needs
      * {@link #judge}.
      */
     void speakBy(FenceVerdicts words, Publisher ownState) {
@@ -57,7 +57,7 @@ final class OwnFence {
         };
     }
 
-    /** Fences; nothing that was wanted before in this step counts any more. */
+    /** Fences this host, and drops the earlier effects of this step. */
     void fence(long nowNanos, VerdictCode code, Evidence first) {
         fence(nowNanos, code, first, false);
     }
@@ -67,7 +67,7 @@ final class OwnFence {
         effects.clear();
         if (config.pool().mode() == PoolConfig.Mode.INTEROP) {
             effects.add(new Effect.SelfFence(
-                    verdict, null, null, overdue)); // no area for words (E10), and an xhad waits as ever
+                    verdict, null, null, overdue)); // no area for last words (E10); an xhad ignores a farewell
         } else {
             effects.add(new Effect.SelfFence(verdict, lastWords(verdict), farewell(nowNanos, code), overdue));
         }

@@ -69,7 +69,7 @@ final class PacketIntake {
         return losses.isLossy(nowNanos, otherMembers());
     }
 
-    /** None beside an xhad: its joiners become master at a pace that ours must not change. */
+    /** Empty in interop pools: extra heartbeats would change the pace at which a joining xhad becomes master. */
     private long otherMembers() {
         return quorum.online() && pool.mode() == PoolConfig.Mode.STRICT
                 ? HostSet.without(quorum.currentLiveset(), self)

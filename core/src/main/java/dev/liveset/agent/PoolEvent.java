@@ -28,7 +28,7 @@ public sealed interface PoolEvent {
     /** A VM that should run does not, and no host could be found or the start failed; once until it recovers. */
     record RestartFailed(VmId vm, String why) implements PoolEvent {}
 
-    /** This host fences itself at this moment. Told before the reset, which does not wait until anybody has heard it. */
+    /** This host fences itself at this moment. Told before the reset, but the reset does not wait for the listener. */
     record SelfFenced(Verdict verdict) implements PoolEvent {}
 
     /**

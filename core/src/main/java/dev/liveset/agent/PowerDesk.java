@@ -37,7 +37,9 @@ final class PowerDesk {
         this.effects = effects;
     }
 
-    /** Asks what is due. {@code armed}: whether this host has an armed watchdog on which others may rely. */
+    /**
+     * Asks the questions that are due. {@code armed}: whether this host has an armed watchdog on which others may rely.
+     */
     RuleBranch advance(long nowNanos, boolean armed) {
         if (deadlineNanos == 0 || !armed) {
             return null;

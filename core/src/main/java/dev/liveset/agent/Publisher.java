@@ -8,7 +8,7 @@ import dev.liveset.quorum.Sightings;
 import dev.liveset.recovery.VmRecovery;
 import dev.liveset.statefile.HostSection;
 
-/** Fills heartbeats and the own section with what this host holds true. */
+/** Fills heartbeats and the own section with this host's state. */
 final class Publisher {
     private final LivesetQuorum quorum;
     private final VmRecovery recovery;

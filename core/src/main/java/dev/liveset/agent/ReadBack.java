@@ -21,7 +21,7 @@ final class ReadBack {
     private boolean durableExcluded;
     private long fillingExcludedHosts;
     private long shownExcludedHosts;
-    /** By host: the last time at which this host may have given up a write that did not name that host as excluded. */
+    /** By host: the last time at which this host may have abandoned a write that did not list that host as excluded. */
     private final long[] deniedNanos = new long[HostSet.MAX_HOSTS];
 
     private long durableSequence;

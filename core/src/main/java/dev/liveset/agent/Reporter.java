@@ -7,7 +7,7 @@ import dev.liveset.quorum.SeenHost;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps what heartbeats say for display only, and puts a report together when somebody asks. */
+/** Keeps what heartbeats say of their senders' health, and builds a report on request. */
 final class Reporter {
     private final LivesetQuorum quorum;
     private final BeatLoop beats;

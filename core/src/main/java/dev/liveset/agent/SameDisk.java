@@ -11,21 +11,21 @@ import dev.liveset.statefile.StatefileSnapshot;
 import java.util.Arrays;
 
 /**
- * Finds out whether this host, while it starts, and those it hears use different disks. When both reach their disk and
- * still do not read what the other writes, the disks differ, or something between them keeps copies. Then nothing that
- * is agreed over the disk would hold.
+ * Finds out whether this host, while it starts, uses another disk than the hosts that it hears. Two hosts may both
+ * reach their disk and still not read each other's writes. Then the disks differ, or a cache lies between them, and
+ * nothing that is agreed over the disk would hold.
  */
 final class SameDisk {
     private final PoolConfig pool;
     private final int self;
     private final LivesetQuorum quorum;
     private long beganNanos = Sightings.NEVER;
-    /** When the section of each host was last read anew, and what was read. */
+    /** By host: when its section was last seen to change or to be damaged, and the numbers in it. */
     private final long[] movedNanos = new long[HostSet.MAX_HOSTS];
 
     private final long[] incarnation = new long[HostSet.MAX_HOSTS];
     private final int[] sequence = new int[HostSet.MAX_HOSTS];
-    /** Since when each host says that it reaches its disk, while nothing new of it was read here. */
+    /** By host: since when it reports statefile access although its section does not change here. */
     private final long[] unreadNanos = new long[HostSet.MAX_HOSTS];
     /** Started hosts that reach their disk and have never read a section of this life. */
     private long readUsNever;

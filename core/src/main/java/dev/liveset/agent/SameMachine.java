@@ -8,9 +8,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Whether what comes in a host's name comes from that host's machine. A new boot proves that a host was reset, but only
- * when it is a boot of the same machine. A machine with a copied disk proves nothing: the original may hang while its
- * VMs run on. A replaced machine counts once the former one has been silent for longer than any watchdog waits.
+ * Whether a packet or section in a host's name comes from that host's machine. A new boot proves that a host was reset,
+ * but only when it is a boot of the same machine. A machine with a copied disk proves nothing: the original may hang
+ * while its VMs run on. A replacement counts once the former machine has been silent for longer than any watchdog
+ * waits.
  */
 final class SameMachine {
     private final long silenceNanos;
@@ -28,8 +29,9 @@ final class SameMachine {
     }
 
     /**
-     * @param told what the packet or section says of its machine, 0 for nothing
-     * @param entered hosts in the sender's liveset and not in this host's. A machine that members have let in has waited there
+     * @param told the machine number in the packet or section, 0 for none
+     * @param entered hosts in the sender's liveset and not in this host's. A machine that members have let in
+     *     has already waited
      */
     boolean isFrom(long nowNanos, int host, int told, long entered) {
         boolean other = told != machine[host] && told != 0 && machine[host] != 0 && !HostSet.contains(entered, host);
@@ -42,7 +44,7 @@ final class SameMachine {
         return true;
     }
 
-    /** Tells once of each host in whose name a second machine spoke. */
+    /** Warns once of each host in whose name a second machine has sent or written. */
     void tell(List<Effect> effects) {
         for (long rest = strangers & ~told; rest != 0; rest &= rest - 1) {
             effects.add(

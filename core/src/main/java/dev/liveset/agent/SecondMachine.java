@@ -13,7 +13,7 @@ final class SecondMachine {
     private final long incarnation;
     private final long former;
     private final int machine;
-    /** What another life or machine last wrote in this host's place, and how many more such writes followed the first. */
+    /** A mark of what another life or machine last wrote in this host's section. {@code writes} counts its changes. */
     private long mark;
 
     private int writes = -1;

@@ -3,9 +3,9 @@ package dev.liveset.agent;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.Sightings;
 
-/** When this boot sent its latest heartbeats, found by what peers echo of them. */
+/** When this boot sent its latest heartbeats, looked up by a peer's echo. */
 final class SentBeats {
-    /** Peers echo one of the last few heartbeats. An echo of an older one than these proves too little to live by. */
+    /** Peers echo one of the last few heartbeats. An echo of a still older one is too old to feed the watchdog. */
     private static final int KEPT = 1_024;
 
     private final int none;

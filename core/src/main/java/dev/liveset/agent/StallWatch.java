@@ -4,9 +4,9 @@ import dev.liveset.Timings;
 import dev.liveset.quorum.LivesetQuorum;
 
 /**
- * Notices when this host itself stood still between two steps. What it then misses of others is its own fault. So it
- * judges nobody until it could hear them again, does not count its link and witness for a while, and takes packets that
- * waited in its socket for as old as they may be.
+ * Notices when this host itself stood still between two steps. It then misses the others by its own fault. So it judges
+ * no host until it could hear them again, and does not count its link and witness for a while. Packets that waited in
+ * its socket count as being as old as the stall.
  */
 final class StallWatch {
     private final Timings timings;
@@ -24,7 +24,7 @@ final class StallWatch {
         this.lease = lease;
     }
 
-    /** The first step; there was none to be late after. */
+    /** The first step, which cannot be late. */
     void begin(long nowNanos) {
         lastStepNanos = nowNanos;
     }

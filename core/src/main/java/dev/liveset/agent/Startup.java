@@ -8,7 +8,10 @@ import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.quorum.Sightings;
 import dev.liveset.statefile.StatefileSnapshot;
 
-/** How a host comes to show itself, and why it does not: what it reads, what others were configured with, its watchdog. */
+/**
+ * The start of an agent up to its join, and the reasons to give up: the statefile, the configuration of other hosts,
+ * the watchdog.
+ */
 final class Startup {
     private final AgentParts parts;
     private final Course course;
@@ -123,7 +126,9 @@ final class Startup {
         }
     }
 
-    /** Nothing of a host is written before it is sure that no other machine is that host. */
+    /**
+     * Whether the start must wait. This host writes nothing until it is sure that no other machine runs in its name.
+     */
     boolean waits(long nowNanos) {
         return course.is(Life.TAKING_OVER) && otherConfig.isUnsure(nowNanos);
     }

@@ -132,7 +132,7 @@ final class StatefileIntake {
         return snapshot.status[self].usable() && snapshot.section[self].incarnation >= config.incarnation();
     }
 
-    /** Whether another host has another policy. Hosts count that are in their own liveset, and those in {@code living}. */
+    /** Whether another host has another policy. Only hosts in their own liveset or in {@code living} count. */
     boolean otherPolicy(StatefileSnapshot snapshot, long living) {
         for (int host = 0; host < config.pool().hostCount(); host++) {
             HostSection section = snapshot.section[host];
@@ -147,7 +147,7 @@ final class StatefileIntake {
         return false;
     }
 
-    /** A host may have died before the pool took on its policy. Whether it lives is for {@link OtherConfig} to find out. */
+    /** Such a host may have died before the pool changed its policy. {@link OtherConfig} finds out whether it lives. */
     private boolean isOfOtherEdition(HostSection section) {
         return config.pool().edition().number() > 0 && section.hostsDigest != ConfigDigest.hosts(config.pool());
     }

@@ -59,7 +59,7 @@ final class StatefileLoop {
         return pool.mode() == PoolConfig.Mode.INTEROP ? Math.min(ours, XHAD_HASTE_NANOS) : ours;
     }
 
-    /** From now on every cycle writes the own section. */
+    /** Whether every cycle writes the own section. */
     boolean writes() {
         return writing;
     }
@@ -110,7 +110,7 @@ final class StatefileLoop {
         return write;
     }
 
-    /** An election takes up to four cycles, and the VMs of the lost master wait for it. */
+    /** Speeds up the cycles: an election takes up to four of them, and the VMs of the lost master wait for it. */
     void rush(long nowNanos) {
         rushUntilNanos = nowNanos + 2 * intervalNanos;
     }

@@ -11,7 +11,7 @@ final class StatusWatch {
     private final Course course;
     private final LivesetQuorum quorum;
     private final VmRecovery recovery;
-    /** The last picture that was told, null before the first, and what it was made of. */
+    /** The last status that was told, null before the first. */
     private PoolStatus told;
 
     private Manifest toldManifest;

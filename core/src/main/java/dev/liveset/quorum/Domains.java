@@ -12,13 +12,13 @@ final class Domains {
     private final LivesetState state;
     private final Sightings seen;
 
-    // What the last look at all hosts left, and until when time alone cannot change that. Most steps need none.
+    // The result of the last look at all hosts, and until when time alone cannot change it. Most steps need no look.
     private long settledHbdomain;
     private long settledSfdomain;
     private boolean settledBlock;
     private long settledUntilNanos = Sightings.NEVER;
 
-    // When the newest read of the statefile began, and up to when its content tells whose section has not changed.
+    // When the newest read of the statefile began, and up to when reads prove that a section has not changed.
     private long lookNanos = Sightings.NEVER;
     private long shownUntilNanos = Sightings.NEVER;
 
@@ -87,9 +87,7 @@ final class Domains {
         }
     }
 
-    /**
-     * A slow read takes no other host out of the domain. It also lets no host in whose section it has not shown to change.
-     */
+    /** A slow read takes no other host out of the domain. A host enters only when its section changed within T2. */
     private void updateStatefile(int host, long nowNanos, long untilNanos, boolean mayEnter, boolean mayJudge) {
         long timeout = state.timings.statefileTimeoutNanos();
         long age = untilNanos - wroteNanos(host);
@@ -120,8 +118,8 @@ final class Domains {
     }
 
     /**
-     * Up to when a peer's section is known not to have changed: the begin of the last read. So while its own reads are slow,
-     * this host leaves the domain, and not all the others. Once it has left, it sees no other host there.
+     * Up to when a peer's section is known not to have changed: the begin of the last read. So when this host's reads
+     * are slow, this host leaves the domain, and not all the others. Once it has left, the others leave by the clock.
      */
     private long lastLookNanos(long nowNanos) {
         boolean looking = HostSet.contains(state.sfdomain, state.self);
@@ -150,7 +148,7 @@ final class Domains {
         if (isIn == (age < timeout)) {
             return domain;
         }
-        // After this host stood still, its judgement waits once, not for ever.
+        // After a stall of this host, the judgement waits for at most the pause budget.
         if (isIn && (mayJudge || age >= timeout + state.timings.pauseBudgetNanos())) {
             return HostSet.without(domain, host);
         }

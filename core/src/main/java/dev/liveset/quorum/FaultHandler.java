@@ -53,11 +53,12 @@ final class FaultHandler {
     }
 
     /**
-     * A member is in a round that has not come to its snapshot, and waits for this host: this host begins a round too. Ours:
-     * every phase up to there counts, because the member's FHREADY may never have been heard. During a round of this host
-     * the call is ignored: it is the same round, or the member calls again afterwards. A host that is still starting ignores
-     * it too. The other round may be over when it enters, and a round of its own would close the domains before all hosts
-     * that entered with it are in them.
+     * A member is in a round, before its snapshot, and waits for this host: this host begins a round too. Ours: every
+     * phase before the snapshot counts, because the member's FHREADY may have been lost.
+     *
+     * <p>A host that is in a round ignores the call: it is the same round, or the member calls again afterwards. A
+     * starting host ignores it too. The member's round may be over when this host enters. A round of its own would then
+     * close the domains before all hosts that entered with it are in them.
      */
     void onRoundHeard(int host) {
         if (!inRound() && state.online() && HostSet.contains(state.current, host)) {
@@ -65,7 +66,7 @@ final class FaultHandler {
         }
     }
 
-    /** A former agent of this life was in a round, of which this one knows nothing: it begins another one. */
+    /** A former agent of this life was in a round. This agent knows nothing of that round, so it begins a new one. */
     void beginAnew() {
         called = true;
     }
@@ -93,10 +94,10 @@ final class FaultHandler {
     /**
      * No feed may push the watchdog past this until the round has ended with survival; {@link Long#MAX_VALUE} for none.
      *
-     * <p>Only a pool with an xhad needs this cap, because an xhad removes a host after a fixed time (late feed, late loser).
-     * A host of this library counts from the last sign of life, and every feed lies within Ws of a write that was read back,
-     * in a round as outside it (PROTOCOL.md §3, <i>Silence rule</i>). Without an xhad the cap would protect nobody. It would
-     * even end survivors whose watchdog counts whole seconds and so fires early.
+     * <p>Only a pool with an xhad needs this cap, because an xhad removes a host after a fixed time (late feed, late
+     * loser). A host of this library counts from the last sign of life. Every feed lies within Ws of a write that was
+     * read back, in a round as outside it (PROTOCOL.md §3, <i>Silence rule</i>). Without an xhad the cap would protect
+     * nothing. It would even reset survivors whose watchdog counts whole seconds and so fires early.
      */
     long feedCapNanos() {
         return state.pool.mode() == PoolConfig.Mode.INTEROP ? capNanos : Long.MAX_VALUE;
@@ -107,7 +108,7 @@ final class FaultHandler {
         return capNanos;
     }
 
-    /** Awaited hosts of which a power fencer may be asked whether they are without power. */
+    /** Hosts in the wait before their removal about which a power fencer may be asked. */
     long mayBeOff() {
         return rendezvous == Rendezvous.FOURTH && stepDone ? removal.mayBeOff() : 0;
     }
@@ -117,7 +118,7 @@ final class FaultHandler {
         return rendezvous == Rendezvous.FOURTH && stepDone && !fenced ? removal.toOverwrite(nowNanos) : 0;
     }
 
-    /** Hosts in the wait before their removal whose sections nobody overwrites any more. */
+    /** Hosts in the wait before their removal whose sections this host leaves alone in its turn. */
     long leftUnreadable() {
         return rendezvous == Rendezvous.FOURTH && stepDone ? removal.leftUnreadable() : 0;
     }
@@ -165,8 +166,8 @@ final class FaultHandler {
     }
 
     /**
-     * Ours: a disarmed host removes nobody by its verdict, because others may have removed it meanwhile. But it lets go of
-     * hosts that are proven dead or have left. Otherwise none of them could join again, nor could any other host.
+     * Ours: a disarmed host removes no host by its verdict, because the others may have removed it meanwhile. But it
+     * does remove hosts that are proven dead or have left. Otherwise neither they nor any other host could join.
      */
     private void letGoOfTheDead(long nowNanos) {
         for (long rest = state.kept & state.current; rest != 0; rest &= rest - 1) {
@@ -194,9 +195,9 @@ final class FaultHandler {
     }
 
     /**
-     * Ours: members that were counted on the word of others and whose sections this host has yet to see. Such a member is
-     * not lost before its section could have been missed for T2. A round at once would cost that member its place, because
-     * no host enters a domain during a round.
+     * Ours: members that were added because another member counts them, and whose sections this host has yet to see
+     * change. Such a member gets T2 for that. An immediate round would evict it, because no host enters a domain during
+     * a round.
      */
     private long awaited(long nowNanos) {
         state.unseen &= state.current & ~state.sfdomain;
@@ -417,7 +418,10 @@ final class FaultHandler {
         return goOnWith(survivors, reason, nowNanos);
     }
 
-    /** Evicts all other hosts, and returns the reason that is given. A disarmed host evicts nobody, and says that instead. */
+    /**
+     * Evicts all hosts but the survivors, and returns {@code reason}. A disarmed host evicts none, and returns that
+     * fact.
+     */
     private RuleBranch goOnWith(long survivors, RuleBranch reason, long nowNanos) {
         capNanos = Long.MAX_VALUE;
         enterFirst(Rendezvous.FOURTH);

@@ -61,7 +61,9 @@ final class FormingWord {
         return unseen || seen.readProposed[host] != 0;
     }
 
-    /** Whether no host that writes sees more hosts than this one, or than one that it hears. */
+    /**
+     * Whether this host, or a host that it hears, sees the most hosts of all that write. The lowest index wins a tie.
+     */
     boolean inLargestPartition() {
         int best = -1;
         int bestSize = 0;

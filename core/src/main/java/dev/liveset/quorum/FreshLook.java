@@ -3,9 +3,9 @@ package dev.liveset.quorum;
 import dev.liveset.HostSet;
 
 /**
- * The fresh look after the first rendezvous (PROTOCOL.md §5, step 1). A host that has shown nothing on a channel for a
- * quarter of that channel's timeout is awaited until it shows itself there or leaves the domain. So no view rests on what
- * may have ended meanwhile.
+ * The fresh look after the first rendezvous (PROTOCOL.md §5, step 1). This host waits for every host that has been
+ * quiet on a channel for a quarter of that channel's timeout. The wait ends when that host shows itself there or leaves
+ * the domain. So no view rests on a link or a host that may have failed meanwhile.
  */
 final class FreshLook {
     private final LivesetState state;
@@ -19,7 +19,7 @@ final class FreshLook {
         this.seen = state.seen;
     }
 
-    /** Begins the wait, and notes for which hosts it is. */
+    /** Begins the wait, and notes the hosts to wait for. */
     void begin(long nowNanos) {
         beganNanos = nowNanos;
         unheard = 0;

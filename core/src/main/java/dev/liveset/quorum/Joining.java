@@ -24,7 +24,7 @@ final class Joining {
     }
 
     /**
-     * Strangers that are to fence themselves: they have been strangers for longer than a packet on its way could explain.
+     * Strangers that are to fence themselves: they have been strangers for longer than a delayed packet could explain.
      */
     long toBeFenced(long nowNanos) {
         long fence = 0;
@@ -143,9 +143,9 @@ final class Joining {
     }
 
     /**
-     * Ours: under rule 2 a joiner enters only when all members write again; in interop pools it need not wait. If it were
-     * counted earlier, members without the statefile could live only if it told that it hears them, and it does not tell
-     * that before it has entered.
+     * Ours: under rule 2 a joiner enters only when all members write again; in interop pools it need not wait. Members
+     * without the statefile live only while every member reports that it hears them. A joiner does not report that
+     * before it has entered.
      */
     private boolean mayEnterNow() {
         return !state.sr2 || state.pool.mode() == PoolConfig.Mode.INTEROP || allWrite();
@@ -199,14 +199,18 @@ final class Joining {
     }
 
     /**
-     * Whether this is the very boot that was removed here. It can live on only without a watchdog. An xhad tells no boot.
+     * Whether this is the very boot that was removed here. It can live on only without a watchdog. An xhad publishes no
+     * incarnation.
      */
     private boolean isRemovedBoot(int host) {
         long removed = state.removedIncarnation[host];
         return removed != 0 && seen.incarnation(host) <= removed;
     }
 
-    /** Whether another member counts the host, in {@code heardToo} as well, and this host did not remove that boot. */
+    /**
+     * Whether another member has the host in its current liveset and in {@code heardToo}, and this host did not remove
+     * that boot.
+     */
     private boolean isVouchedFor(int host, long[] heardToo) {
         if (!state.isOtherThanRemoved(host)) {
             return false;

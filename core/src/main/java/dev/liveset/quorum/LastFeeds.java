@@ -3,9 +3,9 @@ package dev.liveset.quorum;
 import java.util.Arrays;
 
 /**
- * Proof by a host's own word that its life is over (PROTOCOL.md §3, <i>A newer boot ends the wait</i>). A host that fences
- * itself tells, on either channel, how long it lives at most. It feeds its watchdog no more after that, so its end can only
- * come sooner. What it tells counts for the boot that told it.
+ * Proof by a host's own announcement that its life is over (PROTOCOL.md §3, <i>A newer boot ends the wait</i>). A host
+ * that fences itself announces, on either channel, how long it lives at most. It feeds its watchdog no more after that,
+ * so its end can only come sooner. The announcement counts only for the boot that made it.
  */
 final class LastFeeds {
     private final LivesetState state;
@@ -22,9 +22,9 @@ final class LastFeeds {
     }
 
     /**
-     * This boot of the host tells that it lives at most for this time. It told so before now, so counting from now is never
-     * too short. The clocks may run at different rates, and what the host gave to its disks may take the time of one I/O;
-     * both are added.
+     * This boot of the host announced that it lives at most for this time. It did so before now, so counting from now
+     * is never too short. Two margins are added: the drift of the clocks, and the time of one I/O that the host has
+     * begun.
      */
     void told(long nowNanos, int host, long boot, long livesAtMostNanos) {
         long drift = (long) Math.ceil(state.timings.drift() * livesAtMostNanos);
@@ -37,7 +37,7 @@ final class LastFeeds {
         }
     }
 
-    /** Whether the time that the counted boot told is over, and a read that began after it has completed. */
+    /** Whether the boot in the liveset has announced its end, and a read that began after that end has completed. */
     boolean isOver(int host) {
         return incarnation[host] != 0
                 && !state.seen.mayMistakeBoot(host)

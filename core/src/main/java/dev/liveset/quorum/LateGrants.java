@@ -7,7 +7,10 @@ import dev.liveset.HostSet;
  * request it answers, so no new request is made while one may come (PROTOCOL.md §5, <i>Master lock</i>).
  */
 final class LateGrants {
-    /** The first may have landed before the request was gone from the disk, and the second may have been decided before. */
+    /**
+     * A member's third new section is the first that surely knows that the request is gone. The first may have landed
+     * before the request left the disk, and the second may have been filled before.
+     */
     private static final int SECTIONS_TO_KNOW = 3;
 
     private final LivesetState state;

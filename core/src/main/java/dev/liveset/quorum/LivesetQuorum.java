@@ -30,8 +30,9 @@ public interface LivesetQuorum {
     void begin(long nowNanos, boolean excluded);
 
     /**
-     * Takes the place of {@link #begin}: this host was online when a former agent of this life last said this, and still
-     * is. What that agent knew besides is forgotten, so every wait begins anew.
+     * Takes the place of {@link #begin} for an agent that goes on with a former agent's life. {@code said} is that
+     * agent's last heartbeat; the host was online then, and still is. All else that the former agent knew is lost, so
+     * every wait begins anew.
      */
     default void goOn(long nowNanos, HeartbeatMessage said, long lockGrants) {
         throw new UnsupportedOperationException("this quorum cannot go on with the life of a former agent");
@@ -70,12 +71,15 @@ public interface LivesetQuorum {
             boolean accelerate,
             long incarnation);
 
-    /** A second machine speaks in a host's name. It is not believed, but its host is not dead while it counts itself in. */
+    /**
+     * A second machine sends in a host's name. Its packet is not believed. But while that machine is in its own
+     * liveset, the host does not count as dead.
+     */
     default void onSecondMachine(long nowNanos, HeartbeatMessage beat) {}
 
     /**
-     * The packet just handed in tells how long ago its sender heard each host. It may have waited in this host's buffer, but
-     * not since before {@code arrivedNanos}.
+     * The packet just handed in tells how long ago its sender heard each host. The packet may have waited in this
+     * host's buffer, but it arrived no earlier than {@code arrivedNanos}.
      */
     default void onAges(long arrivedNanos, HeartbeatMessage beat) {
         onAges(arrivedNanos, beat.hostIndex, beat.sinceHeartbeatMillis);
@@ -92,7 +96,7 @@ public interface LivesetQuorum {
         return onSection(beganNanos, nowNanos, host, Sightings.Section.of(section));
     }
 
-    /** The same by those fields of a section that the first quorum knew. */
+    /** The same with only the fields of {@link Sightings.Section}. */
     boolean onSection(long beganNanos, long nowNanos, int host, Sightings.Section section);
 
     /** A section that was read but is not usable; the fingerprint tells whether its bytes changed. */
@@ -106,7 +110,7 @@ public interface LivesetQuorum {
     /** All sections of a read were handed in; {@code poolState} is null when the global section was not usable. */
     void onReadCompleted(PoolState poolState);
 
-    /** Nothing resets this host any more: it takes part in rounds but removes nobody (HOSTS.md, <i>Leaving</i>). */
+    /** The watchdog is disarmed: this host takes part in rounds but evicts no host (HOSTS.md, <i>Leaving</i>). */
     void onDisarmed();
 
     /**
@@ -189,8 +193,8 @@ public interface LivesetQuorum {
     long excluded();
 
     /**
-     * Hosts whose sections say excluded, and that nobody has taken in since. A joining host says excluded until it has
-     * entered, and it may have entered unheard.
+     * Hosts whose sections say excluded, and that no member has accepted since. The flag alone is not enough: a joiner
+     * keeps it until it has entered, and it may have entered unheard.
      */
     long keptOut();
 
@@ -248,8 +252,7 @@ public interface LivesetQuorum {
     long toOverwrite(long nowNanos);
 
     /**
-     * Awaited hosts whose sections no read returns and nobody overwrites, because a survivor whose turn came earlier is
-     * gone.
+     * Awaited hosts whose unreadable sections this host leaves alone, because a survivor with an earlier turn is gone.
      */
     long leftUnreadable();
 
@@ -268,7 +271,7 @@ public interface LivesetQuorum {
     /** Incarnation of the host's newest boot that was counted when it was removed, 0 for never. */
     long removedIncarnation(int host);
 
-    /** Whether the section is of the host's newest boot, and no late write from before what was read already. */
+    /** Whether the section is of the host's newest boot, and not older than a section that was read before. */
     default boolean isNewest(int host, HostSection section) {
         return section.incarnation == incarnation(host);
     }

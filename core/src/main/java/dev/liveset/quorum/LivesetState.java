@@ -8,13 +8,13 @@ import dev.liveset.Timings;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import java.util.Arrays;
 
-/** What this host holds true of itself and the pool: the values that it publishes, shared by the classes of the quorum. */
+/** This host's state and its view of the pool: the values that it publishes, shared by the classes of the quorum. */
 final class LivesetState {
     final PoolConfig pool;
     final Timings timings;
     final int self;
     final long all;
-    /** The hosts that belong there when the whole pool starts: all but those that have left for good. */
+    /** The hosts to wait for when the whole pool starts: all but those that have left for good. */
     final long awaited;
 
     final QuorumRules rules;
@@ -37,7 +37,7 @@ final class LivesetState {
 
     /** Survival rule 3: the network is lost as a whole, and the members see each other on the statefile. */
     boolean networkLost;
-    /** In this round the members meet on the statefile too in the third rendezvous, because none hears the others. */
+    /** Whether the third rendezvous of this round also uses the statefile, because the network is lost as a whole. */
     boolean meetsOnStatefile;
 
     boolean joinBlock;
@@ -47,7 +47,9 @@ final class LivesetState {
     long kept;
     /** Liveset hosts that live on without the statefile by a majority, as the last round found. */
     long withoutStatefile;
-    /** Members that were counted on the word of others, and whose sections this host has yet to see change. */
+    /**
+     * Members that were added while outside the statefile domain, and whose sections this host has yet to see change.
+     */
     long unseen;
     /** When each of them was counted. */
     final long[] unseenSinceNanos = new long[HostSet.MAX_HOSTS];
@@ -58,7 +60,7 @@ final class LivesetState {
     /** Hosts that a member has invited but did not yet count. They may have joined already. */
     long invited;
     /**
-     * Hosts that may be in a liveset of which this host did not hear: the invited ones, those that this host accepted, and
+     * Hosts that may have entered a liveset unknown to this host: the invited ones, those that this host accepted, and
      * those that started beside it. A host leaves this set when it is counted here or its silence is proven.
      */
     long mayHaveEntered;
@@ -100,8 +102,8 @@ final class LivesetState {
     }
 
     /**
-     * This host is in the liveset of which a former agent said this. Hosts that it was about to take in may have joined by
-     * that, and those that it was about to remove count until the next round.
+     * Takes the liveset from the last heartbeat of a former agent. Hosts that the former agent had accepted may have
+     * joined since. Hosts that it was about to remove count until the next round.
      */
     void goOn(long nowNanos, HeartbeatMessage said) {
         phase = Phase.STARTED;
@@ -138,12 +140,12 @@ final class LivesetState {
         removedIncarnation[host] = Math.max(removedIncarnation[host], seen.livesetIncarnation(host));
     }
 
-    /** Whether an xhad wrote what was last read of the host, or nothing was. */
+    /** Whether the host may be an xhad: in an interop pool, its last section was an xhad's, or none was read. */
     boolean isXhad(int host) {
         return pool.mode() == PoolConfig.Mode.INTEROP && !seen.isOurs(host);
     }
 
-    /** Whether the host now lives another life than the one that was removed here. An xhad tells no boot. */
+    /** Whether the host now lives another life than the one that was removed here. An xhad publishes no incarnation. */
     boolean isOtherThanRemoved(int host) {
         return isXhad(host) ? !HostSet.contains(removed, host) : seen.incarnation(host) > removedIncarnation[host];
     }
@@ -178,7 +180,7 @@ final class LivesetState {
         }
     }
 
-    /** Hosts that are in nobody's liveset: outside the liveset of this online host, and taken in by nobody since. */
+    /** Hosts that are in no liveset: outside the liveset of this online host, and accepted by no member since. */
     long gone() {
         return online() ? all & ~current & ~proposed & ~mayHaveEntered : 0;
     }
@@ -201,7 +203,7 @@ final class LivesetState {
         long left = 0;
         for (long rest = pool.mode() == PoolConfig.Mode.STRICT ? gone() : 0; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            // Nobody was ever in the place of a host that is still to come, and nobody starts in one that is vacant.
+            // A host that is still to come has never run, and no host starts in a vacant place.
             boolean isEmpty = pool.edition().number() > 0 && (pool.host(host).isVacant() || seen.hasNeverWritten(host));
             boolean waits = isEmpty || (seen.readNetworkSigns[host] & NetworkSigns.KNOWS_RULE_3) != 0;
             boolean isDead = isEmpty || seen.watchdogNanos[host] > 0 || HostSet.contains(seen.excluded, host);

@@ -3,10 +3,10 @@ package dev.liveset.quorum;
 import dev.liveset.HostSet;
 
 /**
- * {@link ViewMerge} for pools that live by a majority: hosts without the statefile stay in the view while they are heard. Of
- * the hosts that do not hear everybody left, the one with the lowest score leaves, again and again. The score is the sum of
- * the weights heard, then their number, then whether the host has the statefile, then the lowest index heard, a lower one
- * counting more. On equal scores the highest index goes. Pure.
+ * {@link ViewMerge} for pools that live by a majority: hosts without the statefile stay in the view while they are
+ * heard. Of the hosts that do not hear all remaining hosts, the one with the lowest score leaves, again and again. The
+ * score compares, in this order: the sum of the weights heard, the number of hosts heard, whether the host has the
+ * statefile, and the lowest index heard (lower is better). On equal scores the highest index leaves. Pure.
  */
 public final class MajorityMerge {
     private MajorityMerge() {}
@@ -28,7 +28,10 @@ public final class MajorityMerge {
         view.hbdomain = HostSet.contains(left, view.self) ? view.hbdomain & left : 0;
     }
 
-    /** The hosts on the statefile that see themselves there too: others can read the rest by chance only. */
+    /**
+     * The hosts in the statefile domain that see themselves there too. The others' sections are readable only by
+     * chance.
+     */
     private static long writers(SurvivalView view) {
         long writers = HostSet.of(view.self);
         for (long rest = view.sfdomain; rest != 0; rest &= rest - 1) {
@@ -55,8 +58,8 @@ public final class MajorityMerge {
     }
 
     /**
-     * The same as {@link #hears}. Of a host that is seen on the disk only, those count that hear it too: one that has fallen
-     * silent still publishes that it hears everybody.
+     * Like {@link #hears}, but for a host that is seen on the disk only, a link counts only when it works both ways. A
+     * host that has fallen silent still publishes that it hears all others.
      */
     private static long hearsAndIsHeard(SurvivalView view, int host, long left) {
         long heard = hears(view, host, left);
@@ -69,8 +72,8 @@ public final class MajorityMerge {
     }
 
     /**
-     * The hosts that the host hears, as it publishes them on the channel on which it is seen. For a host that others only
-     * tell of: the hosts that tell of it.
+     * The hosts that the host hears, as it publishes them on the channel on which it is seen. For a host that is seen
+     * on neither channel: the hosts that report hearing it.
      */
     private static long hears(SurvivalView view, int host, long left) {
         if (host == view.self) {

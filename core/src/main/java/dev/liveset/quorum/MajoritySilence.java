@@ -6,10 +6,10 @@ import dev.liveset.heartbeat.HeartbeatMessage;
 import java.util.Arrays;
 
 /**
- * The further proof that a removal needs in a pool that lives by a majority, besides the {@link SilenceRule}. At least half
- * of the configured hosts, this one included, must not have heard the host for long enough, as each of them has lately said,
- * or must themselves have been outside every liveset for as long. MAJORITY.md and
- * {@code MajorityPolicy} tell why that proves the host's death.
+ * The further proof that a removal needs in a pool that lives by a majority, besides the {@link SilenceRule}. It takes
+ * at least half of the configured hosts, this one included. Each of them has lately reported that it has not heard the
+ * host for long enough, or has itself been outside every liveset for as long. MAJORITY.md and {@code MajorityPolicy}
+ * tell why that proves the host's death.
  */
 final class MajoritySilence {
     private final LivesetState state;
@@ -29,9 +29,9 @@ final class MajoritySilence {
     }
 
     /**
-     * Takes the ages of a packet. A sender vouches only for hosts that it counts, so it does not matter that it hears another
-     * one, for example the next boot of a host that it has removed. A sender that is still starting has counted nobody. One
-     * that has left its liveset may have counted anybody until then.
+     * Takes the ages of a packet. A sender vouches only for the hosts in its liveset. Other hosts that it hears do not
+     * matter, such as the next boot of a host that it has removed. A starting sender has vouched for no host. A sender
+     * that has left its liveset may have vouched for any host until then.
      */
     void onAges(long arrivedNanos, HeartbeatMessage beat) {
         long outside = beat.phase == Phase.STARTING.ordinal() ? HostSet.EMPTY : state.all;
@@ -39,7 +39,7 @@ final class MajoritySilence {
         onAges(arrivedNanos, beat.hostIndex, beat.sinceHeartbeatMillis, vouched);
     }
 
-    /** The same for a sender that may vouch for anybody. */
+    /** The same for a sender that may vouch for any host. */
     void onAges(long arrivedNanos, int host, int[] sinceMillis) {
         onAges(arrivedNanos, host, sinceMillis, state.all);
     }

@@ -6,7 +6,10 @@ import static dev.liveset.quorum.SurvivalRules.sees;
 import dev.liveset.HostSet;
 import dev.liveset.RuleBranch;
 
-/** Which part of a score has made the difference. Nothing is decided by it: a simulation shows that each part does at times. */
+/**
+ * Finds which part of a score made the difference. It decides nothing: a simulation uses it to show that every part
+ * matters at times.
+ */
 final class Margins {
     private Margins() {}
 
@@ -32,7 +35,7 @@ final class Margins {
         return isLarger ? RuleBranch.RULE_1_BY_SIZE : RuleBranch.RULE_1_BY_WEIGHT;
     }
 
-    /** The first part of the score in which the host that leaves a merged view differs from the next of the hosts. */
+    /** The first part of the score in which the host that leaves a merged view differs from the next lowest host. */
     static RuleBranch ofLowestScore(SurvivalView view, long hosts, int lowest) {
         long score = ViewMerge.score(view, lowest);
         long next = Long.MAX_VALUE;

@@ -44,7 +44,7 @@ final class MasterLock {
         settled = false;
     }
 
-    /** A former agent of this life granted the lock to these hosts. A request of its own ended with it. */
+    /** Takes over the grants of a former agent of this life. That agent's own request counts as taken back. */
     void goOn(long formerGrants) {
         grants = formerGrants;
         late.onRequestTakenBack();
@@ -111,7 +111,7 @@ final class MasterLock {
         for (long rest = counted & ~state.current; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             boolean isStarting = HostSet.contains(seen.starting, host);
-            // An xhad may be master with the section in which it tells for the first time that it has started.
+            // An xhad may already be master when its section first says that it has started.
             boolean mayAct = state.isXhad(host) || !isMaster && !isStarting;
             if (mayAct && state.isOtherThanRemoved(host)) {
                 return true;

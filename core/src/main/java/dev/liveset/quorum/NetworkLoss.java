@@ -10,11 +10,12 @@ import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
 
 /**
- * Survival rule 3 (PROTOCOL.md §5): when the whole pool has lost the network and its members see each other on the
- * statefile, nobody has a better side, and nobody fences itself. The manual proves that no VM runs twice by it.
+ * Survival rule 3 (PROTOCOL.md §5): the whole pool has lost the network, and its members see each other on the
+ * statefile. Then no side is better than another, and no host fences itself. The manual proves that no VM runs twice by
+ * this rule.
  */
 final class NetworkLoss {
-    /** The ports of a switch come back one after the other. So long a host waits for the last one before it judges again. */
+    /** The ports of a switch come back one by one. A host waits this long for the last one before it judges again. */
     private static final long PORTS_COME_BACK_NANOS = 30_000_000_000L;
 
     private static final int MANY_HOSTS = 3;

@@ -21,8 +21,8 @@ final class PowerProof {
     }
 
     /**
-     * The boot that a power fencer may be asked about, 0 for none. Nobody cuts the power of a host that left cleanly, was
-     * never armed, or was disarmed by an operator.
+     * The boot that a power fencer may be asked about, 0 for none. The power is never cut for a host that left cleanly,
+     * was never armed, or was disarmed by an operator.
      */
     long boot(int host) {
         long boot = state.seen.livesetIncarnation(host);

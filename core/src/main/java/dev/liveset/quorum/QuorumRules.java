@@ -7,7 +7,7 @@ import dev.liveset.quorum.SurvivalRules.Rule1;
 
 /** Takes the reasons that the rules of the quorum and of the agent return. Only a simulation counts them. */
 public final class QuorumRules {
-    /** Nobody counts. */
+    /** The instance for real hosts; it counts nothing. */
     public static final QuorumRules OURS = new QuorumRules(null);
 
     private final RuleTally tally;
@@ -31,7 +31,7 @@ public final class QuorumRules {
         return true;
     }
 
-    /** Counts the branches there. */
+    /** The same rules, which count their branches in this tally. */
     public QuorumRules countedIn(RuleTally branches) {
         return new QuorumRules(branches);
     }

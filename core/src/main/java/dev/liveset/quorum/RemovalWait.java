@@ -16,7 +16,7 @@ final class RemovalWait {
     private final SilenceRule silence;
     private final OriginalWait original;
     private final BadBlockRule badBlocks;
-    /** The liveset of each host when this host judged. Nobody can have removed the losers of this round before that. */
+    /** Each host's liveset at the time of this host's verdict. No host can have removed this round's losers before. */
     private final long[] counted = new long[HostSet.MAX_HOSTS];
     /** The first sign of each host after it must have judged itself. */
     private final long[] firstSignNanos = new long[HostSet.MAX_HOSTS];
@@ -90,7 +90,7 @@ final class RemovalWait {
         return badBlocks.due(nowNanos, waitedFor());
     }
 
-    /** The hosts waited for whose sections nobody overwrites any more. */
+    /** The hosts waited for whose sections this host leaves alone in its turn. */
     long leftUnreadable() {
         return badBlocks.leftAlone();
     }
@@ -112,9 +112,9 @@ final class RemovalWait {
     }
 
     /**
-     * A host that lives without the statefile by a majority cannot prove a silence. It relies on another host that can, and
-     * that has removed the lost host since this wait began. A host that never counted the lost host says nothing by not
-     * counting it.
+     * Whether another host has proven the silence. A host that lives without the statefile by a majority cannot prove
+     * one itself. It relies on a host with the statefile that has removed the lost host since this wait began. A host
+     * that never counted the lost host proves nothing.
      */
     private boolean isToldDead(int host) {
         if (!state.majority || state.statefileAccess) {

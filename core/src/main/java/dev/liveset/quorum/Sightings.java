@@ -90,7 +90,7 @@ public final class Sightings {
     final long[] unreadableNanos = never();
 
     /**
-     * Hosts whose former life is over, as a newer boot proves. They leave this set when that boot shows itself in a liveset.
+     * Hosts whose former life is over, as a newer boot proves. A host leaves this set when that boot is in a liveset.
      */
     long restarted;
 
@@ -118,8 +118,8 @@ public final class Sightings {
     }
 
     /**
-     * As {@link #begin}, for a host that stood still since it said this. What it had seen of others then is as old now as it
-     * was: it could see nothing since.
+     * As {@link #begin}, for an agent that goes on with a former agent's life. The ages in that agent's last heartbeat
+     * are taken as they are: the host stood still since, and could see nothing.
      */
     void goOn(long nowNanos, HeartbeatMessage said) {
         begin(nowNanos);
@@ -130,7 +130,10 @@ public final class Sightings {
         }
     }
 
-    /** An agent that went on has forgotten the others' incarnations, and a late write may show it a former one. */
+    /**
+     * Whether the incarnation known of the host may be a former one. An agent that went on has forgotten the others'
+     * incarnations, and until it hears the host a late write may mislead it.
+     */
     boolean mayMistakeBoot(int host) {
         return wentOn && heardNanos[host] <= beganNanos;
     }

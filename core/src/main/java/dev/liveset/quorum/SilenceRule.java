@@ -53,7 +53,7 @@ final class SilenceRule {
         return majority;
     }
 
-    /** The proof by a host's own word. */
+    /** The proof by a host's announcement of its own fence. */
     LastFeeds lastFeeds() {
         return lastFeeds;
     }
@@ -68,7 +68,7 @@ final class SilenceRule {
         return isSilentSince(host, state.seen.signNanos[host], silenceNanos());
     }
 
-    /** What else than its silence proves that the host's life is over, null for nothing. */
+    /** Which proof other than silence shows that the host's life is over; null for none. */
     RuleBranch otherProof(int host) {
         if (HostSet.contains(state.seen.restarted, host)) {
             return RuleBranch.SILENCE_ENDED_BY_RESTART;
@@ -112,10 +112,7 @@ final class SilenceRule {
         return state.seen.observedNanos[host] - last >= silenceNanos();
     }
 
-    /**
-     * A host that was taken in but never counted here is in no liveset once its silence is proven like that of a removed
-     * host.
-     */
+    /** Marks as gone the hosts that may have entered but were never counted here, once their silence is proven. */
     void proveOutside(long nowNanos) {
         for (long rest = state.mayHaveEntered & ~state.current & ~state.proposed; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
@@ -128,8 +125,8 @@ final class SilenceRule {
     }
 
     /**
-     * Whether a liveset may form without these hosts. Ours: they may have gone on by rule 2 because this host was down, for
-     * longer than their watchdogs last.
+     * Whether a liveset may form without these hosts. Ours: the wait is longer than their watchdog timeout, because
+     * they may have lived on by rule 2 while this host was down.
      */
     boolean mayFormWithout(long hosts) {
         boolean mayOutliveWatchdog = state.pool.mode() == PoolConfig.Mode.STRICT && !state.majority;

@@ -38,7 +38,7 @@ final class SplitViews {
         return saySoThemselves(state, HostSet.without(own, state.self), own, readers);
     }
 
-    /** A host that has not finished the round before judges another liveset, and may find another winner. */
+    /** A host that has not finished the previous round judges another liveset, and may find another winner. */
     private static boolean isOfSameLiveset(LivesetState state, int host) {
         return host == state.self || state.seen.readCurrent[host] == state.current;
     }

@@ -10,8 +10,8 @@ import dev.liveset.Timings;
 import java.util.Arrays;
 
 /**
- * How a host enters a liveset (PROTOCOL.md §5, <i>Start</i>). It looks for the others, and waits until nobody counts its
- * former life. Then it forms the first liveset with the others, enters one that already counts it, or joins one.
+ * How a host enters a liveset (PROTOCOL.md §5, <i>Start</i>). It looks for the others, and waits until no host counts
+ * its former life. Then it forms the first liveset with the others, enters one that already counts it, or joins one.
  */
 final class StartCriteria {
     private enum Stage {
@@ -90,8 +90,7 @@ final class StartCriteria {
                     hadStatefile ? RuleBranch.START_FAILED_STATEFILE_LOST : RuleBranch.START_FAILED_NO_STATEFILE,
                     Code.CANNOT_ACCESS_STATEFILE);
         } else if (hadStatefile) {
-            return null; // Ours: an I/O that failed is repeated until T2 has passed; until one succeeds nothing is
-            // decided.
+            return null; // Ours: a failed I/O is repeated for up to T2, and nothing is decided meanwhile.
         }
         return switch (stage) {
             case LOOKING -> {
@@ -132,7 +131,7 @@ final class StartCriteria {
         return null;
     }
 
-    /** Where a host of the set is seen to count this one in its liveset; null when none does. */
+    /** On which channel one of these hosts is seen to count this host in its liveset; null when none does. */
     private RuleBranch countedBy(long others) {
         for (long rest = HostSet.without(others, state.self); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
@@ -265,11 +264,13 @@ final class StartCriteria {
     }
 
     /**
-     * Ours: whether a missing host tells that this host is excluded, or no section can be read that might tell the contrary.
-     * The missing hosts may live by rule 2, which relies on this host staying outside, and this host's own flag may have
-     * been lost. One readable section that does not tell the exclusion is enough to go on: under rule 2 each of those hosts
-     * would have to tell it. A host that left cleanly is not asked. One that a tool excluded while it was armed is, because
-     * it may run on.
+     * Ours: whether a missing host's section lists this host as excluded, or the sections of all missing hosts are
+     * unusable. The missing hosts may live by rule 2, which relies on this host staying outside. This host's own flag
+     * may have been lost.
+     *
+     * <p>Where no section lists the exclusion, one usable section is enough to go on: under rule 2 each would have to
+     * list it. A host that left cleanly is skipped. A host that a tool excluded while it was armed is not, because it
+     * may run on.
      */
     private boolean isKeptOutBy(long missing) {
         int asked = 0;
@@ -291,7 +292,7 @@ final class StartCriteria {
     private RuleBranch join(long elapsed) {
         long running = running();
         if (elapsed > limit(sampled)) {
-            // Ours: the lowest may count this host while another member is about to remove it.
+            // Ours: the lowest host may count this host while another member is about to remove it.
             return proposedByAll(running) && takenByLowest(running)
                     ? RuleBranch.START_TAKEN_AT_LAST
                     : fail(RuleBranch.START_FAILED_JOIN_NOT_ACKED, Code.CANNOT_JOIN_EXISTING_LIVESET);

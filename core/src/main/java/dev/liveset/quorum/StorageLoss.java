@@ -34,9 +34,9 @@ final class StorageLoss {
     }
 
     /**
-     * Rule 2 ends when this host and everybody it hears have the statefile again, and all others are out. Ours: this
-     * host must also see their sections change. Otherwise a host that is only slower to come back would be lost as soon as
-     * rule 2 ends.
+     * Rule 2 ends when this host and all hosts that it hears have the statefile again, and all others are out. Ours:
+     * this host must also see their sections change. Otherwise a host that is only slower to come back would be lost as
+     * soon as rule 2 ends.
      */
     private RuleBranch judgeEnd() {
         if (!state.statefileAccess || !HostSet.contains(state.sfdomain, state.self)) {

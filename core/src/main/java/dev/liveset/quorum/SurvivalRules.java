@@ -89,8 +89,8 @@ public final class SurvivalRules {
     }
 
     /**
-     * Index of the host with the best partition, -1 when no partition scores; the first best index wins. Ours: a host that
-     * is missing from its own domains will not survive, so nobody goes on by its side.
+     * Index of the host with the best partition, -1 when no partition scores; the first best index wins. Ours: a host
+     * that is missing from its own domains will not survive, so its partition cannot win.
      */
     public static int bestPartition(SurvivalView view) {
         int best = -1;

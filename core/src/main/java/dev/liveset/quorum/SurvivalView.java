@@ -22,7 +22,7 @@ public final class SurvivalView {
     public boolean besideXhad;
 
     public long excluded;
-    /** Configured hosts that are certainly in nobody's liveset, or have left cleanly. */
+    /** Configured hosts that are certainly in no liveset, or have left cleanly. */
     public long gone;
     /** Those of them that are dead, and form no liveset alone while hosts live by rule 2. */
     public long leftBehind;

@@ -34,8 +34,9 @@ public final class ViewMerge {
     }
 
     /**
-     * Whether the host shows, on both channels, at least one liveset host in its statefile domain. Ours: it must show itself
-     * there. A host whose writes are torn reads the others, and now and then one of its writes can be read, by some of them.
+     * Whether the host has the statefile by its own account on both channels. For xhad, any liveset host in its
+     * statefile domain is enough. Ours: the host itself must be in it. A host whose writes are torn still reads the
+     * others, and some of them can read one of its writes now and then.
      */
     private static boolean hasStatefile(SurvivalView view, int host) {
         long needed = view.besideXhad ? view.liveset : HostSet.of(host);

@@ -11,7 +11,7 @@ import dev.liveset.VmId;
  * @param words what the hypervisor said, for people; may be empty
  */
 public record Answer(VmId vm, Permit permit, Kind kind, String words) {
-    /** An answer without words. */
+    /** An answer without a text from the hypervisor. */
     public Answer(VmId vm, Permit permit, Kind kind) {
         this(vm, permit, kind, "");
     }

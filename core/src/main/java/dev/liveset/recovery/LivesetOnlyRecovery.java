@@ -4,8 +4,8 @@ import dev.liveset.VmId;
 import java.util.Set;
 
 /**
- * No recovery at all, for pools in which xhad may take part (E10) and for embedders that care for their VMs themselves:
- * the extension area is neither read nor written and no VM is started; liveset, master lock and events only.
+ * No recovery at all: only the liveset, the master lock and events. The extension area is neither read nor written, and
+ * no VM is started. For pools in which xhad may take part (E10), and for embedders that manage their VMs themselves.
  */
 public final class LivesetOnlyRecovery implements VmRecovery {
     private final Manifest manifest;

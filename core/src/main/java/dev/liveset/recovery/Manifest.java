@@ -17,7 +17,7 @@ import java.util.List;
  * @param memoryMib memory for VMs, in MiB
  * @param claims VMs that may be running here
  * @param answers permits that ended, newest per VM
- * @param machine a number that another machine hardly has, 0 when the writer told none
+ * @param machine a number that identifies the writer's machine and is very likely unique, 0 for unknown
  * @param mayClaim whether the host may claim further VMs without a watchdog, while HA is off; false from when it leaves, and
  *     in the manifests of earlier releases
  * @param haOff whether HA was off as far as the host knew
@@ -42,7 +42,7 @@ public record Manifest(
         answers = List.copyOf(answers);
     }
 
-    /** Of a machine that tells nothing of itself, and takes VMs only while it is armed. */
+    /** For a machine without an identifying number that takes VMs only while it is armed. */
     public Manifest(
             int host,
             long incarnation,

@@ -4,8 +4,8 @@ import dev.liveset.HostSet;
 
 /**
  * The number of one assignment, by which the master allows one host to run one VM (RECOVERY.md, E3 and <i>Permit</i>).
- * A host refuses a permit that was made for another incarnation of it, one of another epoch than it has promised, and
- * one that it has answered.
+ * A host refuses a permit that is for another of its incarnations, that is not of the promised epoch, or that it has
+ * answered.
  *
  * @param epoch epoch of the master that gave it, see {@link #epoch(long, int)}
  * @param sequence rises with every permit of the epoch

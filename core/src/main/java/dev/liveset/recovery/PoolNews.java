@@ -36,7 +36,10 @@ public interface PoolNews {
     /** A VM was paused, or goes on. A paused VM keeps its memory and its disks, and is not restarted. */
     record Paused(VmId vm, int host, boolean paused, String sentence) implements PoolNews {}
 
-    /** A VM stays down, because its guest or a person ended it and its owner wants that to count. */
+    /**
+     * A VM stays down: its guest or a person ended it, and it is configured to stay down then; or it was suspended to
+     * disk.
+     */
     record StaysDown(VmId vm, int host, VmState how, String sentence) implements PoolNews {}
 
     /** Another tool has moved a VM away; the pool leaves it where it is. */
@@ -48,7 +51,7 @@ public interface PoolNews {
     /** A VM could not be moved to another host, and runs on where it was. */
     record MoveFailed(VmId vm, int host, int to, String sentence) implements PoolNews {}
 
-    /** The hypervisor could not start or stop a VM; the sentence has its own words. */
+    /** The hypervisor could not start or stop a VM; the sentence quotes the hypervisor. */
     record CallFailed(VmId vm, int host, String sentence) implements PoolNews {}
 
     /** The whole pool has lost the heartbeat disk, or has it back. No host fences itself for it. */
@@ -58,12 +61,15 @@ public interface PoolNews {
     record NetworkLost(boolean lost, String sentence) implements PoolNews {}
 
     /**
-     * A host was silent for more than half of the time after which it is lost: on the network, or on the heartbeat disk when
-     * the host tells it of itself.
+     * A host was silent for more than half of the time after which it is lost. The silence was on the network, or, when
+     * a host reports itself, on the heartbeat disk or its own network.
      */
     record LimitNear(int host, String sentence) implements PoolNews {}
 
-    /** The management agent of a host is not well, and the host is not reset for it: no other host is better off. */
+    /**
+     * The management agent of a host is not well, and the host is not reset for it: no other host is better off, or
+     * resets have not helped.
+     */
     record ManagementIll(int host, String sentence) implements PoolNews {}
 
     /** The hypervisor does not tell what runs on a host, or does so again. */

@@ -48,7 +48,7 @@ public interface RecoveryActions {
      * Only another host can carry out the command, and this one has done nothing of it.
      *
      * @param order the command with what this host knows of it
-     * @param refusal the answer where nobody passes it on
+     * @param refusal the answer to give when the command cannot be passed on
      */
     default void passOn(long commandId, PoolCommand order, CommandResult refusal) {
         answer(commandId, refusal);

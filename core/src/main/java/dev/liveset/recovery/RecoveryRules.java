@@ -5,7 +5,7 @@ import dev.liveset.RuleTally;
 
 /** Takes the reasons that the rules of recovery return. Only a simulation counts them. Every rule is always kept. */
 public final class RecoveryRules {
-    /** Nobody counts. */
+    /** The instance for real hosts; it counts nothing. */
     public static final RecoveryRules ALL = new RecoveryRules(null);
 
     private final RuleTally tally;
@@ -22,7 +22,7 @@ public final class RecoveryRules {
         return this;
     }
 
-    /** Counts the branches there. */
+    /** The same rules, which count their branches in this tally. */
     public RecoveryRules countedIn(RuleTally branches) {
         return new RecoveryRules(branches);
     }

@@ -18,7 +18,7 @@ import java.util.List;
  * @param firstOfBoot whether the machine itself proves that it has rebooted since this host's last agent started. Then
  *     no VM of that time still runs here, whatever the disk says
  * @param movesRunningVms whether the hypervisor moves VMs while they run
- * @param machine a number that another machine hardly has, 0 when this one tells none
+ * @param machine a number that identifies this machine and is very likely unique, 0 for unknown
  * @param formerRegion the last number under which a former agent of this very incarnation wrote a region; 0 when the
  *     incarnation is new
  */
@@ -38,7 +38,7 @@ public record RecoverySettings(
     /** How long a start may still take effect after its answer was lost. */
     public static final long LATE_START_NANOS = 10_000_000_000L;
 
-    /** For a new incarnation on a machine that tells nothing of itself. */
+    /** For a new incarnation on a machine without an identifying number. */
     public RecoverySettings(
             int self,
             List<String> hostNames,

@@ -33,7 +33,7 @@ public interface VmRecovery {
     /** What the hypervisor lists; null when it could not tell. */
     void onVmsListed(Set<VmId> running);
 
-    /** What the hypervisor tells of each VM, when that is more than that it runs. */
+    /** The state of each VM, from a hypervisor that reports more than which VMs run. */
     default void onVmsSeen(Collection<VmSight> sights) {
         Set<VmId> here = new TreeSet<>();
         for (VmSight sight : sights) {
@@ -80,8 +80,8 @@ public interface VmRecovery {
     PoolTable table();
 
     /**
-     * When the newest list of VMs was asked for; {@link Long#MIN_VALUE}{@code / 4} for never. Only lists count that the
-     * manifest on the disk shows in full.
+     * When the newest list of VMs was asked for; {@link Long#MIN_VALUE}{@code / 4} for never. A list counts only once
+     * the manifest on the disk shows all of it.
      */
     default long listedNanos() {
         return RecoveryView.NEVER;

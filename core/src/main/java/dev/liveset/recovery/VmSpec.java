@@ -13,7 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * What a VM is: all that its owner says of it. What it does, and where, is in {@link VmRecord}.
+ * The configuration of a VM, as its owner gives it. Whether it is to run, and where, is in {@link VmRecord}.
  *
  * @param vm identity
  * @param name what operators call it; at most 63 bytes of UTF-8
@@ -62,7 +62,7 @@ public record VmSpec(
         return new Builder(vm, name);
     }
 
-    /** What the pool table says that a VM is. */
+    /** The configuration of a VM in the pool table. */
     public static VmSpec of(VmRecord record, PoolConfig pool) {
         Set<HostId> allowed = new LinkedHashSet<>();
         boolean isAgile = HostSet.isSubset(pool.allHosts(), record.allowedHosts());
@@ -85,8 +85,8 @@ public record VmSpec(
     }
 
     /**
-     * As the pool table has it, to be defined there. Throws {@link LivesetException} when the VM is allowed on a host that
-     * this pool does not have.
+     * The record by which this VM is defined in the pool table. Throws {@link LivesetException} when the VM is allowed
+     * on a host that this pool does not have.
      */
     public VmRecord record(PoolConfig pool) {
         long allowed = allowedHosts.isEmpty() ? -1L : HostSet.EMPTY;
@@ -113,7 +113,7 @@ public record VmSpec(
         return new LivesetException(Code.INVALID_CONFIG, sentence);
     }
 
-    /** Collects what a VM is. */
+    /** Collects the configuration of a VM. */
     public static final class Builder {
         private final VmId vm;
         private final String name;

@@ -21,9 +21,9 @@ public final class LocalClaim {
     public long claimedStamp;
     /** The call under way, 0 for none; a call past its deadline is still under way (E5). */
     public long callId;
-    /** Whether a start was ever called, here or by a former agent: then only a confirmed stop ends the claim. */
+    /** Whether a start was ever called, by this or a former agent: then only a confirmed stop ends the claim. */
     public boolean called;
-    /** Whether it ran under this claim: then it may restart here, whatever epoch was promised since (E9). */
+    /** Whether the VM ran under this claim: then it may restart here, whatever epoch was promised since (E9). */
     public boolean held;
     /** Whether a stop was begun: it is finished before anything else. */
     public boolean lettingGo;
@@ -42,40 +42,40 @@ public final class LocalClaim {
     public boolean listed;
     /** Whether that list showed the VM here. */
     public boolean shown;
-    /** Why it is stopped, and on which host it runs afterwards, -1 for none. */
+    /** Why the VM is stopped; {@code next} is the host on which it runs afterwards, -1 for none. */
     public VmStop.Reason reason = VmStop.Reason.UNDO;
 
     public int next = -1;
     /** How a confirmed stop is answered. */
     public Answer.Kind answer = Answer.Kind.STOPPED;
-    /** Whether the hypervisor no longer lists it. */
+    /** Whether the hypervisor no longer lists the VM. */
     public boolean missing;
-    /** Whether it counts as missing only until the next list tells whether it is here. */
+    /** Whether the VM counts as missing only until the next list tells whether it is here. */
     public boolean unseen;
-    /** When it was first seen to be missing; it may have gone earlier. 0 while it is not missing. */
+    /** When the VM was first seen to be missing; it may have gone earlier. 0 while it is not missing. */
     public long missingNanos;
     /** The last time at which the heartbeat disk was away, so that the claims of other hosts could not be read. */
     public long unaskedNanos = RecoveryView.NEVER;
-    /** How it ended, as far as the hypervisor knows; null while it is here. */
+    /** How the VM ended, as far as the hypervisor knows; null while it is here. */
     public VmState ending;
-    /** What the hypervisor said when it last could not start it. */
+    /** What the hypervisor said when it last could not start the VM. */
     public String words = "";
-    /** Whether the last list showed it here. */
+    /** Whether the last list showed the VM here. */
     public boolean isHere;
-    /** Whether it is to start whatever the hypervisor says of its end: that may be the end of an earlier run. */
+    /** Whether the VM is to start whatever end the hypervisor reports: that may be the end of an earlier run. */
     public boolean startOrdered;
-    /** What the hypervisor last told of it while it was here. */
+    /** The VM's state in the last list that showed it here. */
     public VmState seen = VmState.RUNNING;
 
     public boolean toldPaused;
     public boolean toldMissing;
-    /** When it was found here without a permit, 0 before the next pass. */
+    /** When the VM was found here without a permit, 0 before the next pass. */
     public long foundNanos;
-    /** When it was last started here, 0 when that is not known. */
+    /** When the VM was last started here, 0 when that is not known. */
     public long startedNanos;
-    /** Whether {@code shortLives} has its last end already. */
+    /** Whether the VM's last end is counted in {@code shortLives} already. */
     public boolean counted;
-    /** How often in a row it ended soon after its start. */
+    /** How often in a row the VM ended soon after its start. */
     public int shortLives;
     /** The destination's permit while the running VM is moved there, else null. */
     public Permit movedTo;
@@ -89,9 +89,9 @@ public final class LocalClaim {
     public int failures;
     public long retryAtNanos;
     public boolean waiting;
-    /** Only a list with a higher number tells whether it has arrived after all; 0 while that is not the question. */
+    /** Only a list with a higher number tells whether the VM has arrived after all; 0 until that is asked. */
     public long lookFloor;
-    /** Only a list with a higher number says anything about it. */
+    /** Only a list with a higher number says anything about the VM. */
     public long listFloor;
 
     public LocalClaim(VmId vm, Permit permit, ClaimState state) {
@@ -100,7 +100,7 @@ public final class LocalClaim {
         this.state = state;
     }
 
-    /** What runs here without a permit of the pool. */
+    /** The claim for a VM that runs here without a permit of the pool. */
     public static LocalClaim found(VmId vm, RecoverySettings settings) {
         LocalClaim found =
                 new LocalClaim(vm, new Permit(0, 0, settings.self(), settings.incarnation()), ClaimState.RUNNING);
@@ -118,7 +118,7 @@ public final class LocalClaim {
         return new Claim(vm, permit, state);
     }
 
-    /** Whether it was found running, not started under a permit of the pool. */
+    /** Whether the VM was found running, not started under a permit of the pool. */
     public boolean isFound() {
         return permit.epoch() == 0;
     }

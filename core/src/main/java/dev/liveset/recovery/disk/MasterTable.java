@@ -21,10 +21,10 @@ import java.util.Map;
  * (RECOVERY.md, "Sequence numbers").
  */
 public final class MasterTable {
-    /** More writes than a master gives up beyond its last durable one. */
+    /** More than the number of writes that a master can abandon after its last durable one. */
     public static final long TENURE_LEAP = 1L << 20;
 
-    /** More than the jumps of all masters together whose tables could not be read. */
+    /** More than the sum of the leaps of all masters whose tables could not be read. */
     private static final long UNKNOWN_LEAP = 1L << 40;
 
     private final RegionSequence regionSequence;

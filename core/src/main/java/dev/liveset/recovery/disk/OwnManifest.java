@@ -125,7 +125,7 @@ public final class OwnManifest {
         touch();
     }
 
-    /** A former agent of this incarnation has said this of the watchdog, which runs on. */
+    /** Takes the timeout that a former agent of this incarnation published. Its watchdog runs on. */
     public void goOnArmed(int timeoutMillis) {
         watchdogTimeoutMillis = timeoutMillis;
     }
@@ -194,10 +194,10 @@ public final class OwnManifest {
 
     /**
      * Whether the disk says for certain that this host is not armed (E7). The section's trailer must name that
-     * manifest, so that nobody believes an older one that says <i>armed</i>.
+     * manifest, so that no host believes an older one that says <i>armed</i>.
      *
-     * <p>After a failed write that said <i>armed</i> the trailer does not help: a late write of the section may hide it
-     * from a new master. So a host that claims VMs then stays armed until they are gone.
+     * <p>After a failed write that said <i>armed</i> the trailer does not help: a late write of the section may hide
+     * the trailer from a new master. So a host that claims VMs then stays armed until they are gone.
      */
     public boolean isDurablyDisarmed() {
         return watchdogTimeoutMillis == 0

@@ -66,8 +66,8 @@ public final class RegionBook {
     }
 
     /**
-     * A host that was installed anew may live by a lower incarnation than a former life whose only write lands late. That
-     * manifest must not hide those which the host writes afterwards.
+     * Forgets a manifest of a higher incarnation than the one that writes now. A reinstalled host may have a lower
+     * incarnation than a former life whose only write lands late. That manifest must not hide the host's later ones.
      */
     private void forgetLateManifest(int host, long writingIncarnation) {
         if (manifests[host] != null && manifests[host].manifest().incarnation() > writingIncarnation) {
@@ -90,7 +90,7 @@ public final class RegionBook {
         tenure++;
     }
 
-    /** Another number after every change of the view, and after every read of a manifest that began or ended. */
+    /** A counter that rises with every change of the view, and whenever a read of a manifest is wanted or ends. */
     public long stamp() {
         return stamp;
     }
@@ -211,7 +211,7 @@ public final class RegionBook {
                 : RuleBranch.MANIFEST_WITHOUT_VALID_SLOT;
     }
 
-    /** Null for the manifest of another host, and for one that is older than what was believed before. */
+    /** Null for a manifest that names the wrong host, and for one that is older than what was believed before. */
     private RuleBranch judge(int host, KnownManifest read) {
         Manifest former = manifests[host] == null ? null : manifests[host].manifest();
         if (read == null || former != null && read.isBefore(former.incarnation(), former.sequence())) {

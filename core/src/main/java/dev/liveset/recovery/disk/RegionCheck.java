@@ -15,7 +15,7 @@ import dev.liveset.recovery.RegionStatus;
  */
 public final class RegionCheck {
     static final long EVERY_NANOS = 5_000_000_000L;
-    /** The same for a pool table that this agent never wrote: only a failing disk changes it. */
+    /** The interval of checks for a pool table that this agent never wrote: only a failing disk changes it. */
     static final long RESTING_EVERY_NANOS = 600_000_000_000L;
 
     private final RecoverySettings settings;

@@ -1,6 +1,6 @@
 package dev.liveset.recovery.disk;
 
-/** The reads of one region: the one under way, and what the last one that helped counts for. */
+/** The reads of one region: the one under way, and the last one whose content was believed. */
 final class RegionRead {
     boolean isUnderWay;
     /** Whether the host's trailer moved since the last read was asked for. */
@@ -12,7 +12,7 @@ final class RegionRead {
     private boolean askedOut;
     private long askedTenure;
 
-    /** Whether any read helped; the rest is about the last one that did. */
+    /** Whether any read was believed; the fields below describe the last such read. */
     boolean counts;
 
     long beganNanos;

@@ -34,7 +34,7 @@ import java.util.TreeSet;
  */
 public final class AgentStart {
     public static final long RETRY_NANOS = 1_000_000_000L;
-    /** After a reboot the former manifest counts as lost after so many reads older than what the section names. */
+    /** After a reboot, the former manifest counts as lost once this many reads were older than the section names. */
     static final int MOST_STALE_READS = 3;
 
     private final RecoverySettings settings;
@@ -98,7 +98,7 @@ public final class AgentStart {
                 && !book.isOlderThanTrailer(former, settings.self());
     }
 
-    /** Whether this start has waited for this word of a person. */
+    /** Takes a person's confirmation that the former machine is off. Returns whether this start was waiting for it. */
     public boolean takesWord(PoolCommand command) {
         return !taken && former != null && formerMachine.takesWord(former.manifest(), command);
     }
@@ -130,7 +130,7 @@ public final class AgentStart {
         if (!formerMachine.isOver(former.manifest(), formerIsLost, view, actions) || refusal != null) {
             return null;
         }
-        // What came here while a life goes on is found as ever, and judged then.
+        // When a life goes on, RunningList finds the unclaimed VMs as usual, and they are judged then.
         if (settings.goesOn() || strangers.areHarmless(unclaimed(), view, actions)) {
             return take(view);
         }
@@ -340,7 +340,7 @@ public final class AgentStart {
             if (taken.called && (!runs || listFailed)) {
                 taken.mayComeUpNanos = view.nowNanos + RecoverySettings.LATE_START_NANOS;
             }
-            // Under a permit of this life it could start here while a call of the former agent still starts it.
+            // Its permit is still valid, so the VM could start here again while a start of the former agent runs.
             boolean inDoubt = settings.goesOn() && state == ClaimState.UNKNOWN;
             taken.lettingGo = claim.state() == ClaimState.STOPPING || inDoubt;
             own.add(taken);

@@ -27,7 +27,7 @@ import java.util.Map;
  * Every pass looks at all claims and at all VMs that the table gives to this host, so no change can be missed.
  */
 public final class ClaimLedger {
-    /** For so long the master may assign a VM to this host because it was seen here, although it has gone. */
+    /** For this long after a VM has gone, the master may still assign it to this host because it was seen here. */
     private static final long WANDERED_NANOS = 60_000_000_000L;
 
     private static final long TELL_MISSING_NANOS = 30_000_000_000L;
@@ -453,7 +453,7 @@ public final class ClaimLedger {
         return RuleBranch.STAYS_DOWN_AS_ITS_OWNER_WANTS;
     }
 
-    /** Does not start a VM that has gone, because it runs on that host or may run somewhere. */
+    /** Does not start a missing VM, because it runs on host {@code there} or may run elsewhere. */
     private RuleBranch letBe(LocalClaim claim, VmRecord record, int there, RecoveryView view, RecoveryActions actions) {
         if (there < 0) {
             tellMissing(claim, record, view, actions);

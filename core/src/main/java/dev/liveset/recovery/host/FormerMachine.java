@@ -12,8 +12,8 @@ import dev.liveset.recovery.disk.RegionBook;
 
 /**
  * A host that starts on another machine than before, with a copy of its disk. The former machine may hang while its VMs
- * run on. Its watchdog ends it, which takes as long as a silence. Where none ran, a person must have confirmed that it is
- * off before its claims are void (E8).
+ * run on. Its watchdog resets it within a full silence. If it had no watchdog, its claims are void only once a person
+ * has confirmed that it is off (E8).
  */
 final class FormerMachine {
     private final RecoverySettings settings;
@@ -27,8 +27,8 @@ final class FormerMachine {
     }
 
     /**
-     * Whether nothing that the former machine claimed can still run there; else asks for the tables in which a person's
-     * word would stand.
+     * Whether no VM that the former machine claimed can still run there. While a person's confirmation is needed, reads
+     * the tables in which it would stand.
      *
      * @param isLost whether the newest manifest is lost, so that neither its claims are known nor whether it was armed
      */
@@ -63,12 +63,17 @@ final class FormerMachine {
         return false;
     }
 
-    /** No claims alone prove nothing: the machine may have frozen before a claim, or late writes may hide one. */
+    /**
+     * An empty list of claims is not enough: the machine may have frozen before a claim, or late writes may hide one.
+     */
     private static boolean hasLeft(Manifest last) {
         return last.claims().isEmpty() && !last.mayClaim();
     }
 
-    /** Takes a person's word, given on this very host, that the former machine is off: perhaps there is no master. */
+    /**
+     * Takes a person's confirmation that the former machine is off. It is given on this host, as there may be no
+     * master.
+     */
     boolean takesWord(Manifest last, PoolCommand command) {
         boolean said = waitsSinceNanos != RecoveryView.NEVER
                 && command instanceof PoolCommand.ConfirmHostDead word
@@ -79,7 +84,9 @@ final class FormerMachine {
         return said;
     }
 
-    /** The manifest tells the machine since it can; before, only the section did. */
+    /**
+     * Whether the host last ran on another machine. Manifests of earlier releases name none; then the section tells.
+     */
     private boolean isOther(Manifest last, RecoveryView view) {
         return last.machine() == 0 || settings.machine() == 0
                 ? view.onOtherMachine

@@ -53,7 +53,7 @@ public final class RunningList {
     private boolean silent;
     private long silentNanos;
     private boolean toldSilent;
-    /** Since when the disk says that this host leaves, and whether it was looked since then what runs here. */
+    /** When the disk began to say that this host leaves. {@code hasLookedLast} is about a list since then. */
     private long saidNanos;
 
     private boolean hasLookedLast;
@@ -74,7 +74,7 @@ public final class RunningList {
         return takenNanos;
     }
 
-    /** Whether a list has come that was asked for after this question was first put. */
+    /** Whether a list has come that was asked for after the first call of this method for the claim. */
     boolean hasLookedSince(LocalClaim claim) {
         if (claim.lookFloor == 0) {
             claim.lookFloor = lists;
@@ -82,7 +82,7 @@ public final class RunningList {
         return takenLists > claim.lookFloor;
     }
 
-    /** When the newest list was asked for. Only lists count that the manifest on the disk shows in full. */
+    /** When the newest list was asked for. A list counts only once the manifest on the disk shows all of it. */
     public long shownNanos() {
         if (own.isDurable(takenVersion)) {
             shownNanos = takenNanos;
@@ -113,8 +113,8 @@ public final class RunningList {
     }
 
     /**
-     * Looks on while the host leaves, and once more when the disk says so: another tool may move a VM here until then. A
-     * hypervisor that does not answer takes none.
+     * Keeps listing while the host leaves, and lists once more when the leave is durable: until then another tool may
+     * move a VM here. A hypervisor that does not answer accepts no VM, so the wait for it is limited.
      */
     void pollWhileLeaving(RecoveryView view, RecoveryActions actions) {
         if (!own.isDurablyDisarmed()) {
@@ -130,7 +130,7 @@ public final class RunningList {
         wake.at(saidNanos + TELL_SILENCE_NANOS + 1);
     }
 
-    /** Whether a list that was asked for since the disk says that this host leaves shows what runs here. */
+    /** Whether a list has come that was asked for after the leave was durable, or the wait for it is over. */
     public boolean hasLookedLast() {
         return hasLookedLast;
     }
@@ -172,7 +172,7 @@ public final class RunningList {
                 self, now, "The hypervisor of host " + settings.name(self) + " " + what + "."));
     }
 
-    /** Takes an answer that tells more than that VMs run. */
+    /** Takes an answer that has the state of each VM. */
     public void onVmsSeen(Collection<VmSight> sights) {
         Set<VmId> running = new TreeSet<>();
         states.clear();

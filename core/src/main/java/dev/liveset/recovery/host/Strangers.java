@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * VMs that run on a host whose agent is just starting, by no order of the pool: a hypervisor that starts VMs at boot is the
- * usual cause. Those that a living host runs are stopped before this host joins (E8).
+ * VMs that run by no order of the pool on a host whose agent is starting. The usual cause is a hypervisor that starts
+ * VMs at boot. A VM that also runs on a living host is stopped here before this host joins (E8).
  */
 final class Strangers {
     /** How long the other hosts have to show that they live. */
@@ -41,7 +41,10 @@ final class Strangers {
         this.wake = wake;
     }
 
-    /** Whether none of these VMs is known to run on another host; else it is being stopped, or looked for. */
+    /**
+     * Whether none of these VMs runs on another host. False while that is being checked, or a second copy is being
+     * stopped.
+     */
     boolean areHarmless(Set<VmId> strangers, RecoveryView view, RecoveryActions actions) {
         if (strangers.isEmpty()) {
             return true;
@@ -65,7 +68,7 @@ final class Strangers {
                 Claim claim = book.manifest(host).claim(vm);
                 boolean runsThere = claim != null
                         && claim.state() != ClaimState.INCOMING
-                        && claim.state() != ClaimState.UNKNOWN; // that host misses it, and it may be this very one
+                        && claim.state() != ClaimState.UNKNOWN; // missing there, so this may be the only copy
                 if (runsThere && !stops.containsKey(vm)) {
                     harmless = false;
                     stop(vm, host, actions);

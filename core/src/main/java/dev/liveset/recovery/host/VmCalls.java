@@ -66,7 +66,7 @@ public final class VmCalls {
         }
     }
 
-    /** A VM that ends soon after every start is not started without a pause for ever. */
+    /** Whether the pause before the next start is over. It grows for a VM that ends soon after every start. */
     private boolean mayStartAgain(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
         if (claim.missingNanos == 0 || claim.startedNanos == 0) {
             return true;
@@ -206,7 +206,7 @@ public final class VmCalls {
         return true;
     }
 
-    /** What the hypervisor said of calls that failed since this was last asked. */
+    /** The failed calls that are not told yet; the caller clears the map. */
     Map<VmId, Trouble> troubles() {
         return troubles;
     }

@@ -24,16 +24,16 @@ public final class Whereabouts {
     /** No machine is reset and takes VMs again within this time. */
     private static final long FASTEST_BOOT_NANOS = 500_000_000L;
 
-    /** A host that lives has been heard within so many heartbeats: one to it, one back, and two that were lost. */
+    /** A living host is heard within this many heartbeats: one to it, one back, and two that were lost. */
     private static final int BEATS_TO_BE_HEARD = 4;
 
     private static final long LOOK_AGAIN_NANOS = 200_000_000L;
 
-    /** Stand for a host: no other host claims the VM, or that is not known yet. */
+    /** Results in place of a host index: no other host claims the VM, or that is not known yet. */
     static final int NOWHERE = -1;
 
     public static final int UNKNOWN = -2;
-    /** Stands for a host too: the hypervisor has moved the VM, and no host of the pool has it. */
+    /** A further such result: the hypervisor has moved the VM away, and no host of the pool has it. */
     static final int OUTSIDE = -3;
 
     private final RecoverySettings settings;
@@ -66,8 +66,8 @@ public final class Whereabouts {
     }
 
     /**
-     * Whether the destination of a moved VM claims it, if it runs there at all. A later boot of that host may have taken the VM,
-     * and knows of it only when it has listed its VMs (E6).
+     * Whether it is certain that the destination claims the moved VM if the VM runs there. A later boot of the
+     * destination may have received the VM, and knows that only once it has listed its VMs (E6).
      */
     boolean isAccountedFor(LocalClaim claim, RecoveryView view, PoolTable table) {
         int host = claim.movedTo.host();
@@ -98,7 +98,10 @@ public final class Whereabouts {
         return claimer(claim, claim.foundNanos + ARRIVAL_NANOS, true, view, actions);
     }
 
-    /** {@code listed}: whether the others must also have listed their VMs since then, for the VM may have come to them. */
+    /**
+     * The member that claims the VM with a better right, {@link #NOWHERE} or {@link #UNKNOWN}. {@code listed}: whether
+     * the members must also have listed their VMs since {@code sinceNanos}, because the VM may have come to them.
+     */
     private int claimer(LocalClaim claim, long sinceNanos, boolean listed, RecoveryView view, RecoveryActions actions) {
         if (view.nowNanos < sinceNanos) {
             wake.at(sinceNanos);
@@ -143,8 +146,8 @@ public final class Whereabouts {
     }
 
     /**
-     * Whether every member has listed its VMs since this one went away: until then its former host claims it, for it may have gone
-     * on to a host that does not know it yet.
+     * Whether the VM ended here, or every member has listed its VMs since it went away. Until then this host keeps its
+     * claim: the VM may have moved to a host that has not noticed it yet.
      */
     boolean isLookedFor(LocalClaim claim, RecoveryView view) {
         if (claim.hasEndedHere() || view.haveOthersListedSince(settings.self(), claim.missingNanos)) {

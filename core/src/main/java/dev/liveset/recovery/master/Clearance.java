@@ -78,7 +78,10 @@ final class Clearance {
         return answered ? RuleBranch.E4_PERMIT_ANSWERED : RuleBranch.E4_PERMIT_OF_A_HOST_THAT_IS_OUT;
     }
 
-    /** Whether a later agent of the host wrote the newest manifest. It takes over all claims, and no earlier permit (E8). */
+    /**
+     * Whether a later agent of the permit's host wrote the newest manifest. Such an agent takes over all claims, but
+     * accepts no earlier permit (E8).
+     */
     private boolean isOfFormerAgent(Permit permit) {
         return permit.incarnation() < book.anyManifest(permit.host()).manifest().incarnation();
     }
@@ -108,7 +111,7 @@ final class Clearance {
         return -1;
     }
 
-    /** Whether the host that moved the VM away still finds out where it runs (E6). */
+    /** Whether the host that moved the VM away is still finding out where the VM runs (E6). */
     boolean isAwaited(VmRecord record, RecoveryView view) {
         int claimer = claimer(record.vm(), view);
         Claim claim = claimer < 0 ? null : claim(claimer, record.vm(), view);
@@ -119,8 +122,8 @@ final class Clearance {
     }
 
     /**
-     * Whether every member has listed its VMs since shortly before the VM's host was removed. Another tool may have moved the
-     * VM to one of them, which may not have been able to write so.
+     * Whether every member has listed its VMs since shortly before the VM's host was removed. Another tool may have
+     * moved the VM to a member that could not write its claim yet.
      */
     boolean isKnownWhereItWent(VmRecord record, RecoveryView view) {
         Permit last = record.assignment();
@@ -134,7 +137,7 @@ final class Clearance {
     }
 
     /**
-     * Whether the claims of every other member were read since then. The host that had the VM may know its new host by
+     * Whether the claims of every other member were read since then. The VM's former host may know the new host from
      * packets that do not arrive here.
      */
     boolean areClaimsReadSince(long nanos, RecoveryView view, RecoveryActions actions) {

@@ -56,7 +56,7 @@ public final class CommandDesk {
         return null;
     }
 
-    /** Whether a host that is confirmed to be off has not started since that was said. */
+    /** False for a confirmation that a host is off when another incarnation of that host is known by now. */
     static boolean isCurrent(PoolCommand command, RecoveryView view) {
         return said(command, view) == incarnation(command, view);
     }

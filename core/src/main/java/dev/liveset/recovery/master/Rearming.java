@@ -6,8 +6,8 @@ import dev.liveset.recovery.disk.MasterTable;
 import dev.liveset.recovery.disk.WakeTime;
 
 /**
- * When HA is switched on again, the hosts arm their watchdogs one after the other. Meanwhile no VM is given a host, and no plan is
- * judged: the first armed host would get them all.
+ * When HA is switched on again, the hosts arm their watchdogs one after the other. Meanwhile no VM is assigned, because
+ * the first armed host would get them all. Overcommitment is not judged either.
  */
 final class Rearming {
     private static final long LONGEST_NANOS = 10_000_000_000L;
@@ -25,7 +25,7 @@ final class Rearming {
         this.wake = wake;
     }
 
-    /** A host whose watchdog cannot be armed holds nobody up for long. */
+    /** Whether hosts are still arming. The wait is limited, because a watchdog may fail to arm. */
     boolean isUnderWay(RecoveryView view) {
         if (table.isHaOff()) {
             wasOff = true;

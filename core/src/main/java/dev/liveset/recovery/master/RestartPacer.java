@@ -85,7 +85,7 @@ final class RestartPacer {
         return false;
     }
 
-    /** A member is about to tell of its VMs. */
+    /** Asks for another pass soon, while a VM waits for a member's list of VMs or for its preferred host. */
     void lookAgain(RecoveryView view) {
         wake.at(view.nowNanos + LOOK_AGAIN_NANOS);
     }

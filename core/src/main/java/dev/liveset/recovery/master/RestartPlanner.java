@@ -37,7 +37,7 @@ final class RestartPlanner {
     private final Map<VmId, Wish> preferred = new HashMap<>();
     /** When each VM was shut down. If another tool was moving it then, it is found on another host soon after. */
     private final Map<VmId, Long> shutDown = new HashMap<>();
-    /** Answers that a VM no longer runs, and when each was first heeded. */
+    /** By VM: the permit under which it left its host, and when this master first saw that. */
     private final Map<VmId, Heeded> heeded = new HashMap<>();
 
     private record Heeded(Permit permit, long nanos) {}
@@ -102,7 +102,7 @@ final class RestartPlanner {
         }
     }
 
-    /** Takes over what people and other tools did to a VM: an end that is to last, and a move to another host. */
+    /** Brings the table in line with what people and other tools did to a VM: a halt that is to last, or a move. */
     private VmRecord heed(VmRecord record, RecoveryView view) {
         if (!record.desiredRunning() || record.assignment() == null || record.move() != null) {
             return record;
@@ -213,7 +213,9 @@ final class RestartPlanner {
         return true;
     }
 
-    /** Right after HA is turned on, one member has armed its watchdog sooner than another. */
+    /**
+     * Whether to wait for the preferred host. Right after HA is turned on, it may arm its watchdog later than others.
+     */
     private boolean awaitsPreferredHost(VmRecord record, RecoveryView view) {
         Wish wish = preferred.get(record.vm());
         return wish != null
@@ -284,7 +286,7 @@ final class RestartPlanner {
         }
     }
 
-    /** Whether another tool may have moved the VM that its last host no longer has, to a member not read since. */
+    /** Whether another tool may have moved the VM to a member whose claims were not read since the VM left its host. */
     private boolean mayHaveMoved(VmRecord record, RecoveryView view, RecoveryActions actions) {
         if (!settings.movesRunningVms()) {
             return false;
