@@ -99,7 +99,8 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
                     "kv/range",
                     "{\"key\":\"" + blockKey(first) + "\",\"range_end\":\"" + blockKey(first + count)
                             + "\",\"revision\":\"" + at + "\"}");
-            at = seen(answer); // The rest shows the same moment.
+            long newest = seen(answer);
+            at = at == 0 ? newest : at; // The further requests show the moment of the first one.
             for (int i = 0; i < count * BLOCK; i += Long.BYTES) {
                 into.putLong(start + done * BLOCK + i, 0);
             }

@@ -1,6 +1,7 @@
 package dev.liveset.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -92,6 +93,21 @@ class EtcdVdiTest {
             assertArrayEquals(region, read(one, 5L * BLOCK, region.length));
             one.write(6L * BLOCK, ByteBuffer.allocate(BLOCK));
             assertArrayEquals(new byte[BLOCK], read(other, 6L * BLOCK, BLOCK));
+        }
+    }
+
+    @Test
+    void shouldShowOneMomentInAReadOfSeveralRequests(TestInfo test) throws Exception {
+        int blocks = 300;
+        try (SlowMember slow = SlowMember.before(servers.endpoint(0));
+                EtcdVdi reader = EtcdVdi.open(EtcdAccess.of(slow.endpoint())
+                        .withPrefix(access(test).prefix)
+                        .withTimeout(Duration.ofSeconds(30)));
+                EtcdVdi writer = EtcdVdi.open(access(test))) {
+            slow.afterEachRead(() ->
+                    assertDoesNotThrow(() -> writer.write((blocks - 1L) * BLOCK, ByteBuffer.wrap(filled(BLOCK, 7)))));
+            assertArrayEquals(new byte[blocks * BLOCK], read(reader, 0, blocks * BLOCK));
+            assertArrayEquals(filled(BLOCK, 7), read(writer, (blocks - 1L) * BLOCK, BLOCK));
         }
     }
 

@@ -35,6 +35,8 @@ final class SlowMember implements AutoCloseable {
     private final CompletableFuture<String> late = new CompletableFuture<>();
     private final AtomicReference<Mode> nextWrite = new AtomicReference<>(Mode.PASS);
 
+    private volatile Runnable afterRead = () -> {};
+
     private SlowMember(String behind) throws IOException {
         this.behind = behind;
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -67,6 +69,11 @@ final class SlowMember implements AutoCloseable {
         nextWrite.set(Mode.LOSE_ANSWER);
     }
 
+    /** Runs this after etcd has answered a read, and before the reader has the answer. */
+    void afterEachRead(Runnable action) {
+        afterRead = action;
+    }
+
     private void pass(HttpExchange exchange) throws IOException {
         boolean isWrite = exchange.getRequestURI().getPath().endsWith("/txn");
         Mode now = isWrite ? nextWrite.getAndSet(Mode.PASS) : Mode.PASS;
@@ -80,6 +87,9 @@ final class SlowMember implements AutoCloseable {
                             .POST(HttpRequest.BodyPublishers.ofByteArray(body))
                             .build(),
                     HttpResponse.BodyHandlers.ofByteArray());
+            if (exchange.getRequestURI().getPath().endsWith("/range")) {
+                afterRead.run();
+            }
             if (now == Mode.PASS) {
                 exchange.sendResponseHeaders(answer.statusCode(), answer.body().length);
                 exchange.getResponseBody().write(answer.body());
