@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -55,14 +56,21 @@ public record ControlGroup(Path directory) {
     }
 
     private List<Integer> members() {
-        try (Stream<Path> below = Files.walk(directory)) {
-            return below.filter(file -> file.endsWith(MEMBERS))
-                    .flatMap(ControlGroup::lines)
-                    .map(Integer::valueOf)
+        return members(directory).toList();
+    }
+
+    /** The processes of a group and of those below it. A group that is removed meanwhile was empty; the others still count. */
+    private static Stream<Integer> members(Path group) {
+        List<Path> below;
+        try (Stream<Path> entries = Files.list(group)) {
+            below = entries.filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
                     .toList();
         } catch (IOException | UncheckedIOException e) {
-            return List.of(); // This group or one below it was removed during the walk.
+            below = List.of();
         }
+        return Stream.concat(
+                lines(group.resolve(MEMBERS)).map(Integer::valueOf),
+                below.stream().flatMap(ControlGroup::members));
     }
 
     private static Stream<String> lines(Path file) {

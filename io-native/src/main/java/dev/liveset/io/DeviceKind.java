@@ -1,5 +1,6 @@
 package dev.liveset.io;
 
+import dev.liveset.runtime.Mount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ final class DeviceKind {
                 case SOCKET -> "a socket";
                 case BLOCK_DEVICE -> "a block device";
                 case CHARACTER_DEVICE ->
-                    otherDevice(number((long) Files.getAttribute(path, "unix:rdev")), characterDevices);
+                    otherDevice(Mount.deviceNumber((long) Files.getAttribute(path, "unix:rdev")), characterDevices);
                 default -> "";
             };
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
@@ -52,12 +53,5 @@ final class DeviceKind {
         Path real = characterDevices.resolve(number).resolve("subsystem").toRealPath();
         String subsystem = real.getFileName().toString();
         return subsystem.equals("watchdog") ? "" : "a device of another kind (" + subsystem + ")";
-    }
-
-    /** The device number as the kernel writes it, from the form in which the C library packs it. */
-    private static String number(long device) {
-        long major = device >> 8 & 0xfff | device >> 32 & ~0xfffL;
-        long minor = device & 0xff | device >> 12 & ~0xffL;
-        return major + ":" + minor;
     }
 }

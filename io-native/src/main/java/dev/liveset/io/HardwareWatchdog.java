@@ -151,6 +151,7 @@ public final class HardwareWatchdog implements Watchdog {
             return false;
         }
         try {
+            long drilledNanos = lateNanos(drill()); // First, because a damaged record must change nothing.
             WatchdogDevice left = opener.takeUp();
             if (left == null) {
                 return false;
@@ -172,7 +173,7 @@ public final class HardwareWatchdog implements Watchdog {
             latestLimitNanos = deadlineNanos;
             fedLast = false;
             trigger = openTrigger();
-            latenessNanos = Math.max(SECOND, lateNanos(drill()));
+            latenessNanos = Math.max(SECOND, drilledNanos);
             return true;
         } catch (LivesetException e) {
             return false;

@@ -267,7 +267,9 @@ public final class KeeperWatchdog implements Watchdog {
     @Override
     public synchronized void reset(String reason) {
         try {
-            send(KeeperFrame.KILL, System.nanoTime(), 0);
+            if (toKeeper != null) { // Else the keeper of a former process is not taken up yet.
+                send(KeeperFrame.KILL, System.nanoTime(), 0);
+            }
         } catch (LivesetException e) {
             // The keeper cannot be reached. The direct kill follows.
         }

@@ -23,7 +23,6 @@ public final class KernelReservation implements DiskReservation {
     private static final int REGISTRANTS_ONLY = 3;
     private static final int IGNORE_KEY = 1;
 
-    private static final int ENOTTY = 25;
     private static final int EOPNOTSUPP = 95;
 
     /**
@@ -128,7 +127,7 @@ public final class KernelReservation implements DiskReservation {
 
     private ReservationReport refused(String what, int errno) {
         return switch (errno) {
-            case ENOTTY, EOPNOTSUPP, Libc.EINVAL -> unsupported(what);
+            case Libc.ENOTTY, EOPNOTSUPP, Libc.EINVAL -> unsupported(what);
             case Libc.EPERM, Libc.EACCES -> report(Status.FAILED, what, "only for a user with CAP_SYS_ADMIN");
             default -> report(Status.FAILED, what, Libc.strerror(errno));
         };

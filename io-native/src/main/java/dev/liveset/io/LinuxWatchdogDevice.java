@@ -61,17 +61,10 @@ final class LinuxWatchdogDevice implements WatchdogDevice {
                         default -> "cannot be opened: " + Libc.strerror(errno);
                     });
         }
-        PageMemory memory = new PageMemory(64);
-        try {
-            return new LinuxWatchdogDevice(path.toString(), fd, memory);
-        } catch (RuntimeException e) {
-            Libc.close(fd);
-            memory.close();
-            throw e;
-        }
+        return of(path, fd);
     }
 
-    /** Wraps a copy of a file that another process has open too. Unlike opening the device, this does not feed it. */
+    /** Wraps an open file, such as a copy of the one that another process has open. Unlike opening the device, this does not feed it. */
     static LinuxWatchdogDevice of(Path path, int fd) {
         PageMemory memory = new PageMemory(64);
         try {

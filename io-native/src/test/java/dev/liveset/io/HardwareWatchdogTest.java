@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,6 +136,18 @@ class HardwareWatchdogTest {
         double left = driver.firesInSeconds();
         assertFalse(watchdog(trusted).takeUp(), "nothing holds the file, so the kernel has fed the timer once more");
         assertEquals(left, driver.firesInSeconds());
+    }
+
+    @Test
+    void shouldChangeNothingWhenADamagedDrillRecordKeepsItFromTakingUp() throws IOException {
+        watchdog.arm(20 * SECOND);
+        driver.killFeeder();
+        Path record = Files.writeString(directory.resolve("drill"), "no record");
+        HardwareWatchdog next = watchdog(new HardwareWatchdogConfig(
+                trusted.device(), Optional.of(record), trusted.accepted(), trusted.pretimeout()));
+        assertFalse(next.takeUp());
+        Files.delete(record);
+        assertTrue(next.takeUp());
     }
 
     @Test

@@ -107,8 +107,6 @@ final class Libvirt {
     /** Blocks as long as libvirtd hangs. */
     static native long virConnectOpen(String uri);
 
-    static native int virConnectRef(long connection);
-
     static native int virConnectClose(long connection);
 
     static native int virConnectIsAlive(long connection);

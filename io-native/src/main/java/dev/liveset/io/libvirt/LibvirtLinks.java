@@ -15,6 +15,7 @@ final class LibvirtLinks implements AutoCloseable {
     private static final int ORDERS = 4;
     private static final int MOVES = 2;
     private static final Duration ORDER_WAITS = Duration.ofSeconds(30);
+    private static final String CLOSED = "the connections to libvirtd were closed";
     private static final long ASK_AGAIN_MILLIS = 500;
 
     private final String uri;
@@ -76,12 +77,13 @@ final class LibvirtLinks implements AutoCloseable {
     private <T> T run(BlockingQueue<LibvirtLink> links, Duration wait, LibvirtLink.Work<T> work)
             throws LibvirtException, InterruptedException {
         LibvirtLink link = closed ? null : links.poll(wait.toNanos(), TimeUnit.NANOSECONDS);
-        if (closed) {
-            throw LibvirtException.notAsked("the connections to libvirtd were closed");
-        } else if (link == null) {
-            throw LibvirtException.notAsked("libvirtd at " + uri + " is busy with earlier requests");
+        if (link == null) {
+            throw LibvirtException.notAsked(closed ? CLOSED : "libvirtd at " + uri + " is busy with earlier requests");
         }
         try {
+            if (closed) {
+                throw LibvirtException.notAsked(CLOSED);
+            }
             return link.run(work);
         } finally {
             links.add(link);
