@@ -89,8 +89,9 @@ public final class PoolConfig {
                     "A pool with XenServer's daemon in it lives by XenServer's rules; choose the policy XENSERVER.");
         }
         for (int i = 1; i < sorted.size(); i++) {
-            if (sorted.get(i).id().sameOnDisk(sorted.get(i - 1).id())) {
-                throw invalid("The host id " + sorted.get(i).id() + " is configured twice; give every host its own.");
+            HostId id = sorted.get(i).id();
+            if (sorted.subList(0, i).stream().anyMatch(earlier -> id.sameOnDisk(earlier.id()))) {
+                throw invalid("The host id " + id + " is configured twice; give every host its own.");
             }
         }
     }
@@ -170,6 +171,15 @@ public final class PoolConfig {
             vacant = hosts.get(host).isVacant() ? HostSet.with(vacant, host) : vacant;
         }
         return vacant;
+    }
+
+    /** The names of a set of hosts, in the order of their indexes. A vacant place is left out. */
+    public List<String> names(long hostSet) {
+        List<String> names = new ArrayList<>();
+        for (long rest = hostSet & ~vacantPlaces(); rest != 0; rest &= rest - 1) {
+            names.add(host(HostSet.lowest(rest)).name());
+        }
+        return names;
     }
 
     /** The pool's longest watchdog timeout. While the timings change, it is the longer of the old and the new one. */

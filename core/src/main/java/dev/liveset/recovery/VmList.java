@@ -110,7 +110,7 @@ public final class VmList {
         if (nameAt < 0) {
             throw invalid("It has no 'name=' at its end; write the VM's name there.");
         }
-        String name = line.substring(nameAt + " name=".length()).translateEscapes();
+        String name = unescaped(line.substring(nameAt + " name=".length()));
         List<String> words = List.of(line.substring(0, nameAt).split("\\s+", -1));
         VmSpec.Builder vm = VmSpec.builder(VmId.parse(words.get(0)), name);
         int group = 0;
@@ -123,24 +123,40 @@ public final class VmList {
             switch (key) {
                 case "memory" -> vm.memoryMib(number(key, value));
                 case "protection" -> vm.protection(protection(value));
-                case "order" -> vm.order((int) number(key, value));
+                case "order" -> vm.order(number(key, value));
                 case "delay" -> vm.startDelay(Duration.ofMillis(number(key, value)));
                 case "hosts" -> vm.allowedHosts(hosts(value, pool));
-                case "group" -> group = (int) number(key, value);
-                case "apart" -> apart = value.equals("always");
-                case "stays-down" -> vm.haltedStaysDown(value.equals("yes"));
-                case "to-run" -> toRun = value.equals("yes");
+                case "group" -> group = number(key, value);
+                case "apart" -> apart = either(key, value, "always", "if-possible");
+                case "stays-down" -> vm.haltedStaysDown(either(key, value, "yes", "no"));
+                case "to-run" -> toRun = either(key, value, "yes", "no");
                 default -> throw invalid("'" + key + "' is unknown; " + NearestWord.hint(key, KEYS) + ".");
             }
         }
         return new Entry(vm.apartFrom(group, apart).build(), toRun);
     }
 
-    private static long number(String key, String value) {
-        if (!value.matches("-?[0-9]{1,9}")) {
-            throw invalid("'" + key + "=" + value + "' needs a whole number.");
+    private static String unescaped(String name) {
+        try {
+            return name.translateEscapes();
+        } catch (IllegalArgumentException e) {
+            throw invalid("The name has a backslash that escapes nothing; write a backslash twice.");
         }
-        return Long.parseLong(value);
+    }
+
+    private static int number(String key, String value) {
+        if (!value.matches("-?[0-9]{1,10}") || Long.parseLong(value) != (int) Long.parseLong(value)) {
+            throw invalid("'" + key + "=" + value + "' needs a whole number, at most " + Integer.MAX_VALUE + ".");
+        }
+        return Integer.parseInt(value);
+    }
+
+    /** Whether the value is the first of the two that are allowed. */
+    private static boolean either(String key, String value, String first, String second) {
+        if (!value.equals(first) && !value.equals(second)) {
+            throw invalid("'" + key + "=" + value + "' needs " + first + " or " + second + ".");
+        }
+        return value.equals(first);
     }
 
     private static Protection protection(String value) {

@@ -56,6 +56,15 @@ class VmListTest {
     }
 
     @Test
+    void shouldReadTheLongestDelayAndRefuseAnOrderThatIsNoInt() {
+        String vm = new VmId(1, 1) + " memory=5 ";
+        assertEquals(
+                Duration.ofDays(24),
+                VmList.readLine(vm + "delay=2073600000 name=web", POOL).vm().startDelay());
+        assertThrows(LivesetException.class, () -> VmList.readLine(vm + "order=4294967297 name=web", POOL));
+    }
+
+    @Test
     void shouldNameTheLineThatIsWrong() {
         String id = new VmId(1, 1).toString();
         Map<String, String> mistakes = Map.of(
@@ -72,7 +81,13 @@ class VmListTest {
                 id + " memory=5 protction=none name=web",
                 "write protection",
                 id + " memory=5 protection=full name=web",
-                "is no protection");
+                "is no protection",
+                id + " memory=5 to-run=true name=web",
+                "'to-run=true' needs yes or no",
+                id + " memory=5 group=1 apart=alwys name=web",
+                "needs always or if-possible",
+                id + " memory=5 name=C:\\web",
+                "write a backslash twice");
         mistakes.forEach((line, expected) -> {
             LivesetException refused =
                     assertThrows(LivesetException.class, () -> VmList.read(List.of("# VMs", "", line), POOL), line);
