@@ -41,6 +41,8 @@ public final class EditionVote {
     private PoolWord[] words;
     private PoolWord said;
     private boolean settled;
+    /** When this host last held the configuration that its agent lives by. */
+    private long levelNanos;
 
     /**
      * @param running the configuration by which this host's agent lives
@@ -96,6 +98,16 @@ public final class EditionVote {
      */
     public boolean isDue() {
         return settled && isAhead();
+    }
+
+    /**
+     * As {@link #isDue()}, but the switch waits for the end of a round for Tboot at most. Hosts that start have the new
+     * configuration, and give up beside an agent with the old one. By a majority, the round may need their heartbeats to end.
+     * To be asked after every read.
+     */
+    public boolean isDue(long nowNanos) {
+        levelNanos = isAhead() ? levelNanos : nowNanos;
+        return isDue() || nowNanos - levelNanos > running.timings().bootJoinTimeoutNanos();
     }
 
     /** Whether the disk shows that this host holds another configuration than its agent lives by. */

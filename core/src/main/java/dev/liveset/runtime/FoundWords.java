@@ -55,7 +55,7 @@ final class FoundWords {
     }
 
     /** Null for a code of another version, or none at all. */
-    private static VerdictCode code(String name) {
+    static VerdictCode code(String name) {
         for (VerdictCode code : VerdictCode.values()) {
             if (code.name().equals(name)) {
                 return code;

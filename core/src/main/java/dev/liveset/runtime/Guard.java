@@ -20,11 +20,6 @@ final class Guard {
 
     private final boolean vmsAreChildren;
 
-    /** With VMs that are children of this process. */
-    Guard(Watchdog port, LongSupplier machineClock, LongSupplier nanoClock) {
-        this(port, machineClock, nanoClock, true);
-    }
-
     /**
      * @param port the watchdog, null for shadow mode
      * @param vmsAreChildren whether a watchdog that kills this process and its children stops all VMs

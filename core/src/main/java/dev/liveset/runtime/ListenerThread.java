@@ -81,7 +81,7 @@ final class ListenerThread implements AutoCloseable {
                 } else {
                     listener.onNews(event.news());
                 }
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 log.error("The pool listener threw; the event counts as told.", e);
             }
         }

@@ -345,7 +345,7 @@ public final class LivesetHost implements AutoCloseable {
 
         /**
          * Lets the pool take on another configuration while this host runs (EDITIONS.md). {@code port} gets the next one,
-         * perhaps several times. When it has returned, and no VM is being started, stopped or moved, the agent of this host
+         * perhaps several times; when it throws, it is asked again. When it has returned, and no VM is being started, stopped or moved, the agent of this host
          * ends, and its watchdog and its VMs run on. After {@link LivesetHost#ended()} the embedder builds the host with that
          * configuration and starts it, at once and in the same way as before. Without this the host agrees to no change. Needs
          * {@link #goesOn}.

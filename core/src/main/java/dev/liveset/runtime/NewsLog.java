@@ -1,11 +1,9 @@
 package dev.liveset.runtime;
 
-import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.fencing.Verdict;
-import java.util.StringJoiner;
 
 /** Writes the news of the pool into the log. A status is logged only when its line differs from the last one. */
 final class NewsLog {
@@ -71,11 +69,7 @@ final class NewsLog {
     }
 
     private String names(long hosts) {
-        StringJoiner names = new StringJoiner(" ", "{", "}");
-        for (long left = hosts; left != 0; left &= left - 1) {
-            names.add(name(HostSet.lowest(left)));
-        }
-        return names.toString();
+        return "{" + String.join(" ", pool.names(hosts)) + "}";
     }
 
     private String name(int host) {

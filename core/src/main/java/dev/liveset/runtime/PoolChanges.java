@@ -13,8 +13,6 @@ import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -48,12 +46,10 @@ final class PoolChanges implements PoolWords {
     private final EditionVote vote;
     private long liveset;
 
-    /** When this host was last seen without a decided configuration that is newer than its agent's. */
-    private long levelNanos;
-
     private Asked asked;
     private boolean hasRoom;
     private boolean ended;
+    private volatile boolean toldUntaken;
     private String refused = "";
 
     /** Why the last attempt to make the disk ready failed; null when it did not. */
@@ -82,7 +78,6 @@ final class PoolChanges implements PoolWords {
         this.life = tools.machine().life();
         this.clock = given.clock;
         this.begunNanos = clock.getAsLong();
-        levelNanos = begunNanos;
         this.end = end;
         vote = new EditionVote(running, self, this::refuse, this::makesRoom);
     }
@@ -149,30 +144,30 @@ final class PoolChanges implements PoolWords {
         if (asked != null && vote.isGranted() && vote.isShown()) {
             settle(CommandResult.OK);
         }
-        if (isDue() && !ended && !life.forbidsSuccessor()) {
+        if (vote.isDue(clock.getAsLong()) && !ended && !life.forbidsSuccessor()) {
             ended = true;
             PoolConfig next = vote.held();
-            embedder.accept(() -> {
-                port.accept(next); // If this throws, no successor would start, so this agent keeps running.
-                end.accept(
-                        "The pool has taken on configuration " + next.edition().number()
-                                + "; another agent goes on with it.",
-                        this::endLater);
-            });
+            embedder.accept(() -> handOver(next));
         }
     }
 
-    /**
-     * The switch to a decided configuration waits for the end of a round, but for Tboot at most. Hosts that start have
-     * the new configuration, and give up beside an agent with the old one. In a pool that lives by a majority, the
-     * round may need those hosts in order to end.
-     */
-    private boolean isDue() {
-        long nowNanos = clock.getAsLong();
-        if (!vote.isAhead()) {
-            levelNanos = nowNanos;
+    /** The agent ends only after the embedder has taken the configuration. Otherwise no other agent would go on. */
+    private void handOver(PoolConfig next) {
+        long number = next.edition().number();
+        try {
+            port.accept(next);
+        } catch (RuntimeException | Error e) {
+            if (!toldUntaken) {
+                toldUntaken = true;
+                log.error(
+                        "This host cannot go on with configuration " + number + " of the pool yet; it keeps trying.",
+                        e);
+            }
+            endLater();
+            return;
         }
-        return vote.isDue() || nowNanos - levelNanos > running.timings().bootJoinTimeoutNanos();
+        end.accept(
+                "The pool has taken on configuration " + number + "; another agent goes on with it.", this::endLater);
     }
 
     private synchronized void endLater() {
@@ -225,17 +220,9 @@ final class PoolChanges implements PoolWords {
                     vote.missing() == 0
                             ? Objects.requireNonNullElse(
                                     unready, "The pool did not come to rest in time, so it was not changed; try again.")
-                            : names(vote.missing())
+                            : "Host " + String.join(", host ", running.names(vote.missing()))
                                     + " did not agree in time, so the pool was not changed; its log says why."));
         }
-    }
-
-    private String names(long hosts) {
-        List<String> names = new ArrayList<>();
-        for (long rest = hosts; rest != 0; rest &= rest - 1) {
-            names.add(running.host(HostSet.lowest(rest)).name());
-        }
-        return "Host " + String.join(", host ", names);
     }
 
     private void settle(CommandResult result) {

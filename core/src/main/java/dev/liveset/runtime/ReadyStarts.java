@@ -130,7 +130,7 @@ final class ReadyStarts implements AsyncHypervisor {
         boolean isReady = false;
         try {
             isReady = check.isReady(one.vm);
-        } catch (Exception e) {
+        } catch (Exception | Error e) {
             log.debug("Whether VM " + one.vm.name() + " is ready could not be told: " + e);
         }
         synchronized (this) {

@@ -45,7 +45,7 @@ final class SickHost {
             for (String line : text.lines().toList()) {
                 ToldVerdict told = VerdictLines.decode(line, hostCount);
                 if (told != null
-                        && told.toldBy() == self
+                        && VerdictNews.isOwnAndReal(told, self)
                         && isFence(told.verdict().code())) {
                     fences.add(told.wallClockMillis());
                 }

@@ -66,7 +66,8 @@ final class VerdictBook implements AutoCloseable {
         long yesterdayMillis = wallClock.getAsLong() - DAY_MILLIS;
         int resets = 0;
         for (ToldVerdict told : about(self)) {
-            boolean isOne = told.toldBy() == self && told.verdict().code() == VerdictCode.HEALTH_CHECK_FAILED;
+            boolean isOne =
+                    VerdictNews.isOwnAndReal(told, self) && told.verdict().code() == VerdictCode.HEALTH_CHECK_FAILED;
             resets += isOne && told.wallClockMillis() > yesterdayMillis ? 1 : 0;
         }
         return resets;
@@ -76,6 +77,10 @@ final class VerdictBook implements AutoCloseable {
     void add(int toldBy, Verdict verdict) {
         keep(now(toldBy, verdict));
         wish(new CountDownLatch(1));
+    }
+
+    long wallClockMillis() {
+        return wallClock.getAsLong();
     }
 
     private ToldVerdict now(int toldBy, Verdict verdict) {

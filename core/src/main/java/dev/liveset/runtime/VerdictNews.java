@@ -13,23 +13,24 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.concurrent.CountDownLatch;
 
 /** Makes a verdict of everything that is decided about a host, and keeps it in the book; on the agent's thread. */
 final class VerdictNews {
     private static final int MOST_NAMES = 5;
+    private static final Evidence IN_SHADOW = new Evidence("shadow mode", "nothing was reset");
 
     private final PoolConfig pool;
     private final int self;
     private final VerdictBook book;
-    private final VmStories vms = new VmStories();
+    private final VmStories vms;
     private PoolStatus last;
 
     VerdictNews(PoolConfig pool, int self, VerdictBook book) {
         this.pool = pool;
         this.self = self;
         this.book = book;
+        vms = new VmStories(book::wallClockMillis);
     }
 
     /** A life of the agent begins. When the former one left no verdict about its end, that is noted too. */
@@ -72,11 +73,10 @@ final class VerdictNews {
     void take(PoolNews news) {
         vms.take(news);
         if (news instanceof PoolNews.HostFenced fenced) {
-            for (VerdictCode code : VerdictCode.values()) {
-                if (code.name().equals(fenced.code()) && code.endsLife()) {
-                    Evidence said = new Evidence("its last packets", "said so");
-                    book.add(fenced.host(), new Verdict(code, fenced.host(), List.of(said)));
-                }
+            VerdictCode code = FoundWords.code(fenced.code());
+            if (code != null && code.endsLife()) {
+                Evidence said = new Evidence("its last packets", "said so");
+                book.add(fenced.host(), new Verdict(code, fenced.host(), List.of(said)));
             }
         }
     }
@@ -92,9 +92,14 @@ final class VerdictNews {
 
     /** Shadow mode: what {@link #fenced} would have been. */
     void wouldHaveFenced(Verdict verdict, String reason) {
-        List<Evidence> evidence = new ArrayList<>(List.of(new Evidence("shadow mode", "nothing was reset")));
+        List<Evidence> evidence = new ArrayList<>(List.of(IN_SHADOW));
         evidence.addAll(verdict == null ? List.of(new Evidence(name(self), reason)) : verdict.evidence());
         book.add(self, new Verdict(verdict == null ? VerdictCode.AGENT_FAILED : verdict.code(), self, evidence));
+    }
+
+    /** Whether this host told the verdict itself, and not in shadow mode, where a fence resets nothing. */
+    static boolean isOwnAndReal(ToldVerdict told, int self) {
+        return told.toldBy() == self && !told.verdict().evidence().contains(IN_SHADOW);
     }
 
     /** This host fences itself; a null verdict is a failure of the agent. The latch opens once the file has the verdict. */
@@ -171,10 +176,6 @@ final class VerdictNews {
         if (HostSet.size(hosts) > MOST_NAMES) {
             return HostSet.size(hosts) + " hosts";
         }
-        StringJoiner names = new StringJoiner(", ");
-        for (long rest = hosts; rest != 0; rest &= rest - 1) {
-            names.add(name(HostSet.lowest(rest)));
-        }
-        return names.toString();
+        return String.join(", ", pool.names(hosts));
     }
 }

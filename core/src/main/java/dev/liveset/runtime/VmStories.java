@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * This host's recent news about each VM, in memory only. Only the {@link #VMS} most recently used VMs are kept.
@@ -27,6 +28,13 @@ final class VmStories {
         }
     };
 
+    private final LongSupplier wallClock;
+
+    /** @param wallClock milliseconds since 1970 */
+    VmStories(LongSupplier wallClock) {
+        this.wallClock = wallClock;
+    }
+
     void take(PoolEvent event) {
         if (event instanceof PoolEvent.RestartFailed failed) {
             add(failed.vm(), "It could not be restarted: " + failed.why() + ".");
@@ -41,7 +49,7 @@ final class VmStories {
 
     private synchronized void add(VmId vm, String sentence) {
         Deque<ToldOfVm> story = stories.computeIfAbsent(vm, any -> new ArrayDeque<>());
-        story.addFirst(new ToldOfVm(System.currentTimeMillis(), sentence));
+        story.addFirst(new ToldOfVm(wallClock.getAsLong(), sentence));
         if (story.size() > PER_VM) {
             story.removeLast();
         }

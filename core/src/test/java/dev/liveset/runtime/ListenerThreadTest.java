@@ -28,13 +28,18 @@ class ListenerThreadTest {
     void shouldTellEventsInOrderAndGoOnAfterAListenerThatThrows() throws Exception {
         PoolListener listener = event -> {
             heard.add(host(event));
+            if (host(event) == 2) {
+                throw new NoClassDefFoundError("a jar of the embedder is missing");
+            }
             throw new IllegalStateException("a bug of the embedder");
         };
         try (ListenerThread thread = new ListenerThread(listener, 1_000, log, DaemonThreads.pool("lab1", 1, 1))) {
             thread.tell(new PoolEvent.HostJoined(1));
             thread.tell(new PoolEvent.HostJoined(2));
-            assertEquals(1, heard.poll(10, TimeUnit.SECONDS));
-            assertEquals(2, heard.poll(10, TimeUnit.SECONDS));
+            thread.tell(new PoolEvent.HostJoined(3));
+            for (int host = 1; host <= 3; host++) {
+                assertEquals(host, heard.poll(10, TimeUnit.SECONDS));
+            }
         }
     }
 

@@ -13,6 +13,7 @@ import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
+import dev.liveset.PoolSteps;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.agent.Command;
@@ -131,6 +132,28 @@ class LivesetHostTest {
         assertEquals(
                 CommandResult.Status.REFUSED,
                 get(host.submit(new Command.SetWeight(1))).status());
+    }
+
+    @Test
+    void shouldOfferTheNextConfigurationAgainWhenTheEmbedderCouldNotTakeIt(@TempDir Path memory) throws Exception {
+        List<PoolConfig> offered = new CopyOnWriteArrayList<>();
+        LivesetHost host = builder()
+                .watchdog(watchdog)
+                .goesOn(memory)
+                .changes(next -> {
+                    offered.add(next);
+                    if (offered.size() == 1) {
+                        throw new IllegalStateException("No space left on device");
+                    }
+                })
+                .build();
+        assertInstanceOf(StartResult.Joined.class, get(host.start()));
+        PoolConfig step = PoolSteps.between(pool, pool.withPolicy(PoolConfig.Policy.MAJORITY))
+                .get(0);
+        assertEquals(CommandResult.OK, get(host.change(step, Duration.ofSeconds(20))));
+        assertInstanceOf(HostEnd.Stopped.class, get(host.ended()));
+        assertTrue(offered.size() >= 2, offered::toString);
+        assertEquals(1, offered.get(1).edition().number());
     }
 
     @Test

@@ -45,10 +45,16 @@ class ReadyStartsTest {
     private final List<Runnable> checks = new ArrayList<>();
     private final List<String> ended = new ArrayList<>();
     private boolean isReady;
+    private boolean checkFails;
 
     private final ReadyStarts starts = new ReadyStarts(
             new BlockingHypervisor(vms),
-            vm -> isReady,
+            vm -> {
+                if (checkFails) {
+                    throw new AssertionError("a bug of the embedder");
+                }
+                return isReady;
+            },
             LIMIT_NANOS,
             wanted::contains,
             body -> {}, // This test looks by itself.
@@ -63,6 +69,16 @@ class ReadyStartsTest {
     private void check() {
         List.copyOf(checks).forEach(Runnable::run);
         checks.clear();
+    }
+
+    @Test
+    void shouldAskAgainAfterACheckThatEndedInAnError() {
+        start();
+        checkFails = true;
+        assertTrue(starts.look());
+        check();
+        assertTrue(starts.look());
+        assertEquals(1, checks.size());
     }
 
     @Test

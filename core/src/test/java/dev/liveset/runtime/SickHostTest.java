@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.liveset.LivesetException;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
+import dev.liveset.sim.SimPools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +67,24 @@ class SickHostTest {
             ends(end, VerdictCode.STATEFILE_LOST, 2);
         }
         assertDoesNotThrow(() -> check(6));
+    }
+
+    @Test
+    void shouldNotCountWhatAHostInShadowModeWouldHaveDone() throws IOException {
+        try (StateFiles files = StateDirectory.open(directory)) {
+            VerdictBook book = new VerdictBook(
+                    files, 3, BoundedLog.unread(), () -> BEGAN, DaemonThreads.pool("book", 1, VerdictBook.MAX_WAITING));
+            VerdictNews news = new VerdictNews(SimPools.fast(3), 1, book);
+            for (int end = 0; end < 5; end++) {
+                news.wouldHaveFenced(new Verdict(VerdictCode.HEALTH_CHECK_FAILED, 1, List.of()), "");
+            }
+            assertEquals(0, book.healthResets(1));
+            book.about(1).forEach(told -> lines.add(VerdictLines.encode(told)));
+            book.close();
+        }
+        assertEquals(5, lines.size());
+        Files.write(directory.resolve("verdicts"), lines);
+        assertDoesNotThrow(() -> check(1));
     }
 
     @Test

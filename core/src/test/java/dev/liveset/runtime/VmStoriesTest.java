@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class VmStoriesTest {
     private static final VmId DB = new VmId(0, 1);
 
-    private final VmStories stories = new VmStories();
+    private final VmStories stories = new VmStories(() -> 1_234);
 
     private List<String> told(VmId vm) {
         return stories.about(vm).stream().map(ToldOfVm::sentence).toList();
@@ -29,6 +29,7 @@ class VmStoriesTest {
                         "VM db on host h1 could not be started: no such disk"),
                 told(DB));
         assertEquals(List.of(), told(new VmId(0, 2)));
+        assertEquals(1_234, stories.about(DB).get(0).wallClockMillis());
     }
 
     @Test
