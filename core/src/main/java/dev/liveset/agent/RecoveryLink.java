@@ -37,6 +37,7 @@ final class RecoveryLink implements RecoveryActions {
         allHosts = config.pool().allHosts();
         view.self = config.self();
         view.hostCount = config.pool().hostCount();
+        view.vacant = config.pool().vacantPlaces();
         view.timings = config.pool().timings();
     }
 

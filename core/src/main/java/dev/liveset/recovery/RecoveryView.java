@@ -16,6 +16,8 @@ public final class RecoveryView {
     public int self;
 
     public int hostCount;
+    /** Places whose hosts have left the pool for good. */
+    public long vacant;
     /** Whether this host is in its own current liveset, started, and not fenced. */
     public boolean online;
     /**

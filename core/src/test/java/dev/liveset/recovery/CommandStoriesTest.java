@@ -45,6 +45,14 @@ class CommandStoriesTest {
     }
 
     @Test
+    void shouldNotCountThePlaceOfARemovedHostAmongTheFailuresToTolerate() {
+        RecoveryDesk desk = MasterDesk.acting(3);
+        desk.view.vacant = 0b100;
+        assertSays("2 hosts can tolerate 0 to 1", refused(desk, new PoolCommand.SetHostFailuresToTolerate(2)));
+        done(desk, new PoolCommand.SetHostFailuresToTolerate(1));
+    }
+
+    @Test
     void shouldDefineOnlyAVmThatCanBeKept() {
         RecoveryDesk desk = MasterDesk.acting(2);
         assertSays("'' has 0", refused(desk, new PoolCommand.DefineVm(named(ONE, "", 1, 0))));

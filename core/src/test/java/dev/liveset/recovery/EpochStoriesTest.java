@@ -110,6 +110,9 @@ class EpochStoriesTest {
         desk.command(new PoolCommand.ConfirmHostDead(2, 4));
         desk.pass(500);
         assertTrue(desk.ownTable.sequence() < 900, "somebody said it before the host started again");
+        desk.command(new PoolCommand.ConfirmHostDead(64 + 2));
+        desk.pass(500);
+        assertTrue(desk.ownTable.sequence() < 900, "that is no host");
         desk.command(new PoolCommand.ConfirmHostDead(2));
         desk.pass(500);
         assertTrue(desk.ownTable.sequence() > 900, "the other's table may show up again and must not be the newest");

@@ -73,6 +73,8 @@ public final class MasterSide {
         if (acts
                 && !taker.isTaken()
                 && command instanceof PoolCommand.ConfirmHostDead confirm
+                && confirm.host() >= 0
+                && confirm.host() < view.hostCount
                 && CommandDesk.isCurrent(confirm, view)
                 && !HostSet.contains(view.writing, confirm.host())) {
             taker.excuse(confirm.host());

@@ -37,7 +37,7 @@ final class TableEditor {
             table.enableHa(enable.enabled());
             return null;
         } else if (command instanceof PoolCommand.SetHostFailuresToTolerate tolerate) {
-            return tolerate(tolerate.target());
+            return tolerate(tolerate.target(), view);
         } else if (command instanceof PoolCommand.DefineVm define) {
             return define(define.vm(), view);
         } else if (command instanceof PoolCommand.RemoveVm remove) {
@@ -54,10 +54,11 @@ final class TableEditor {
         return "This command is not known.";
     }
 
-    private String tolerate(int target) {
-        if (target < 0 || target >= settings.hostCount()) {
-            return "A pool of " + settings.hostCount() + " hosts can tolerate 0 to " + (settings.hostCount() - 1)
-                    + " host failures; " + target + " was asked for.";
+    private String tolerate(int target, RecoveryView view) {
+        int hosts = settings.hostCount() - HostSet.size(view.vacant);
+        if (target < 0 || target >= hosts) {
+            return "A pool of " + hosts + " hosts can tolerate 0 to " + (hosts - 1) + " host failures; " + target
+                    + " was asked for.";
         }
         table.tolerate(target);
         return null;

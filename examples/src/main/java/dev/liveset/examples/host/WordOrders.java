@@ -1,7 +1,6 @@
 package dev.liveset.examples.host;
 
 import dev.liveset.HostConfig;
-import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.NearestWord;
@@ -86,7 +85,7 @@ final class WordOrders {
             }
             case "ha" -> {
                 if (words.length == 3 && words[1].equals("tolerate") && words[2].matches("[0-9]{1,2}")) {
-                    yield pool(new PoolCommand.SetHostFailuresToTolerate(tolerable(Integer.parseInt(words[2]))));
+                    yield pool(new PoolCommand.SetHostFailuresToTolerate(Integer.parseInt(words[2])));
                 }
                 require(words, 2, 2, "ha on, or ha off, or ha tolerate N with a number");
                 if (!words[1].equals("on") && !words[1].equals("off")) {
@@ -103,15 +102,6 @@ final class WordOrders {
             }
             default -> throw invalid("There is no order '" + verb + "'; 'help' lists all.");
         };
-    }
-
-    /** Refuses what only passes the master's check because that counts the places of removed hosts too. */
-    private int tolerable(int failures) {
-        int hosts = pool.hostCount() - HostSet.size(pool.vacantPlaces());
-        if (failures >= hosts && failures < pool.hostCount()) {
-            throw invalid("A pool of " + hosts + " hosts can tolerate 0 to " + (hosts - 1) + " host failures.");
-        }
-        return failures;
     }
 
     /** Throws when adding this VM would change one that the pool has. To add the same again does no harm. */
@@ -131,10 +121,7 @@ final class WordOrders {
 
     /** The host's index, by its name or id. */
     int host(String name) {
-        List<String> names = pool.hosts().stream()
-                .filter(host -> !host.isVacant())
-                .map(HostConfig::name)
-                .toList();
+        List<String> names = pool.names(pool.allHosts());
         for (int host = 0; host < pool.hostCount(); host++) {
             if (isNamed(pool.host(host), name)) {
                 return host;
