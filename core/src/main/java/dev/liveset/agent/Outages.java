@@ -123,13 +123,14 @@ final class Outages {
         }
     }
 
-    /** Whether one of these hosts had no gap noted within the last hour. Notes one now for all of them. */
+    /** Whether nothing was told of one of these hosts within the last hour. All of them then count as told. */
     private boolean isNew(long nowNanos, long hosts) {
         boolean isNew = false;
         for (long rest = hosts; rest != 0; rest &= rest - 1) {
-            int host = HostSet.lowest(rest);
-            isNew |= nowNanos - toldNanos[host] > TOLD_AGAIN_NANOS;
-            toldNanos[host] = nowNanos;
+            isNew |= nowNanos - toldNanos[HostSet.lowest(rest)] > TOLD_AGAIN_NANOS;
+        }
+        for (long rest = isNew ? hosts : 0; rest != 0; rest &= rest - 1) {
+            toldNanos[HostSet.lowest(rest)] = nowNanos;
         }
         return isNew;
     }

@@ -80,9 +80,12 @@ class OutagesTest {
         assertEquals(1, told().size());
         hearsAfter(1_500);
         assertEquals(List.of(), told());
-        desk.now += 3_600_001;
+        desk.now += 1_800_000;
         hearsAfter(1_500);
-        assertEquals(1, told().size());
+        assertEquals(List.of(), told());
+        desk.now += 1_800_000;
+        hearsAfter(1_500);
+        assertEquals(1, told().size(), "a trouble that goes on is not forgotten");
     }
 
     @Test
