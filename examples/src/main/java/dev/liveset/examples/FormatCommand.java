@@ -79,7 +79,7 @@ public final class FormatCommand implements Callable<Integer> {
         Path statefile;
         int room;
         if (source.config == null) {
-            PoolFile file = PoolFile.read(source.pool);
+            PoolFile file = HostFile.pool(source.pool);
             pool = file.pool();
             statefile = StatefileDisk.locate(file.statefile());
             room = file.maxVms();

@@ -5,6 +5,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.NearestWord;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -105,6 +106,18 @@ public record HostFile(PoolFile pool, Map<String, String> options) {
         }
     }
 
+    /** As {@link PoolFile#read}, but a file with mistakes is refused with all of them. */
+    static PoolFile pool(Path file) {
+        try {
+            return PoolFile.read(file);
+        } catch (LivesetException first) {
+            if (Files.isReadable(file)) {
+                HostFile unused = read(file, (option, value) -> Optional.empty());
+            }
+            throw first;
+        }
+    }
+
     private static HostFile read(
             Path file,
             SettingsFile settings,
@@ -155,10 +168,7 @@ public record HostFile(PoolFile pool, Map<String, String> options) {
     /** Checks one entry of the pool among valid ones, so that no mistake hides another. */
     private static Optional<String> alone(Path file, SettingsFile settings, String key) {
         String small = key.toLowerCase(Locale.ROOT);
-        SettingsFile one = settings.only(key::equals);
-        for (Map.Entry<String, String> sound : SOUND.entrySet()) {
-            one = small.equals(sound.getKey()) ? one : one.or(sound.getKey(), sound.getValue());
-        }
+        SettingsFile one = filled(settings.only(key::equals), small);
         if (!small.startsWith(PoolFileReader.HOST)) {
             one = one.or(SOUND_HOST, SOUND_HOST_ID);
         }
@@ -182,16 +192,22 @@ public record HostFile(PoolFile pool, Map<String, String> options) {
 
     /** Checks hosts that are valid one by one against each other: two may have the same id or address. */
     private static Optional<String> together(Path file, SettingsFile hosts) {
-        SettingsFile all = hosts.or("timings", "balanced");
-        for (Map.Entry<String, String> sound : SOUND.entrySet()) {
-            all = all.or(sound.getKey(), sound.getValue());
-        }
+        SettingsFile all = filled(hosts.or("timings", "balanced"), "");
         try {
             PoolFile unused = new PoolFileReader(all).read(file);
             return Optional.empty();
         } catch (LivesetException e) {
             return Optional.of(e.getMessage()).filter(sentence -> sentence.startsWith(file + ", line "));
         }
+    }
+
+    /** With a valid value for every entry that a pool needs, except the one that is being checked. */
+    private static SettingsFile filled(SettingsFile some, String checked) {
+        SettingsFile all = some;
+        for (Map.Entry<String, String> sound : SOUND.entrySet()) {
+            all = checked.equals(sound.getKey()) ? all : all.or(sound.getKey(), sound.getValue());
+        }
+        return all;
     }
 
     private static List<String> missing(SettingsFile pool) {

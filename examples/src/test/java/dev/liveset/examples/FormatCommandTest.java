@@ -15,6 +15,16 @@ class FormatCommandTest {
     Path directory;
 
     @Test
+    void shouldNameEveryMistakeOfThePoolsFile() throws Exception {
+        PoolOfOne pool = new PoolOfOne(directory);
+        Files.writeString(pool.file, Files.readString(pool.file) + "\npolcy = majority\nwitnes = 10.0.0.1:53\n");
+        CommandRun command = new CommandRun();
+        assertEquals(1, command.run("format", "--pool", pool.file.toString(), "--force"));
+        assertTrue(command.err.toString().contains("'polcy'"), command.err::toString);
+        assertTrue(command.err.toString().contains("'witnes'"), command.err::toString);
+    }
+
+    @Test
     void shouldFormatWhatHoldsAFileSystemOnlyWhenThatIsSaidToo() throws Exception {
         PoolOfOne pool = new PoolOfOne(directory);
         byte[] fileSystem = Arrays.copyOf("XFSB".getBytes(StandardCharsets.US_ASCII), 100_000);

@@ -10,6 +10,7 @@ final class Folding {
     static final int COLUMNS = 80;
 
     private static final String INDENT = "  ";
+    private static final String BEFORE_COMMAND = ": liveset ";
 
     private Folding() {}
 
@@ -22,7 +23,7 @@ final class Folding {
         }
     }
 
-    /** Further lines of a sentence are indented. Rows of tables, and words that are too long, stay as they are. */
+    /** Further lines of a sentence are indented. Rows of tables, commands, and words that are too long stay whole. */
     static String of(String text) {
         return text.lines().map(Folding::line).collect(Collectors.joining("\n"));
     }
@@ -36,12 +37,22 @@ final class Folding {
         while (rest.length() > COLUMNS) {
             int gap = rest.lastIndexOf(' ', COLUMNS);
             gap = gap > INDENT.length() ? gap : rest.indexOf(' ', COLUMNS);
+            int command = rest.lastIndexOf(BEFORE_COMMAND, gap);
+            gap = command >= 0 && isLast(rest, command) ? command + 1 : gap;
             if (gap < 0) {
                 break;
             }
             folded.append(rest, 0, gap).append('\n');
             rest = INDENT + rest.substring(gap + 1);
+            if (gap == command + 1) {
+                break;
+            }
         }
         return folded.append(rest).toString();
+    }
+
+    /** Whether the command that follows this colon ends the line, so that an operator can copy it as one line. */
+    private static boolean isLast(String line, int colon) {
+        return !line.substring(colon).contains(". ");
     }
 }

@@ -1,6 +1,5 @@
 package dev.liveset.examples.host;
 
-import dev.liveset.HostConfig;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.Command;
@@ -145,13 +144,7 @@ final class ControlDesk {
             }
             case "host off" -> request.told(off(words, current));
             case "host name" -> Reply.done(name());
-            case "host names" ->
-                Reply.done(String.join(
-                        "\n",
-                        pool.hosts().stream()
-                                .filter(one -> !one.isVacant())
-                                .map(HostConfig::name)
-                                .toList()));
+            case "host names" -> Reply.done(String.join("\n", pool.names(pool.allHosts())));
             case "host may-restart" -> RollingCheck.of(picture(), orders.host(words.get(words.size() - 1)));
             case "vm export" -> {
                 String list = VmList.write(status.table(), pool);

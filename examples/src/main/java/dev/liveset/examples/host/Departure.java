@@ -66,8 +66,11 @@ final class Departure {
                 ? null
                 : look.get().brokenWithout(host.status().host());
         if (broken != null) {
+            String orElse = host.status().table().hostFailuresToTolerate() == 0
+                    ? "shut VMs down."
+                    : "ask for less until this one is back: liveset ha tolerate N";
             return Reply.refused("HA_OPERATION_WOULD_BREAK_FAILOVER_PLAN: " + PlainText.of(broken)
-                    + "\nBring other hosts back first, or ask for less until this one is back: liveset ha tolerate N");
+                    + "\nBring other hosts back first, or " + orElse);
         }
         List<String> here = here();
         if (!here.isEmpty() && vms == Vms.KEEP) {

@@ -338,12 +338,7 @@ public final class HostCommand implements Callable<Integer> {
         throw new LivesetException(
                 Code.INVALID_CONFIG,
                 "The pool has no host named " + names.get(0) + "; say by 'name' which of its hosts this machine is: "
-                        + String.join(
-                                ", ",
-                                among.hosts().stream()
-                                        .filter(host -> !host.isVacant())
-                                        .map(HostConfig::name)
-                                        .toList())
+                        + String.join(", ", among.names(among.allHosts()))
                         + ".");
     }
 

@@ -83,8 +83,11 @@ record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests)
     /** Whether nothing runs on a host that is out: its watchdog has reset it, or a person has seen it without power. */
     boolean isDead(int host) {
         Manifest manifest = manifest(host);
-        boolean isConfirmed = status.table().confirmedDead().stream().anyMatch(dead -> dead.host() == host);
-        return !isIn(host) && (isConfirmed || manifest != null && manifest.armed());
+        return !isIn(host) && (isConfirmedDead(host) || manifest != null && manifest.armed());
+    }
+
+    boolean isConfirmedDead(int host) {
+        return status.table().confirmedDead().stream().anyMatch(dead -> dead.host() == host);
     }
 
     boolean hasDisk() {
@@ -217,9 +220,11 @@ record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests)
         if (promise.tolerate() >= target) {
             return null;
         }
-        return "Without " + name(host) + " the pool can take only "
-                + Trouble.failures(Math.max(0, promise.tolerate())) + ", and is to take " + target
-                + promise.simultaneous().counterExample().map(this::words).orElse("") + ".";
+        String broken = target == 0
+                ? "The pool cannot do without " + name(host)
+                : "Without " + name(host) + " the pool can take only "
+                        + Trouble.failures(Math.max(0, promise.tolerate())) + ", and is to take " + target;
+        return broken + promise.simultaneous().counterExample().map(this::words).orElse("") + ".";
     }
 
     private String words(CounterExample broken) {

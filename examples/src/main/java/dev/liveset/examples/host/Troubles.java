@@ -143,7 +143,7 @@ final class Troubles {
         boolean unfenced = manifest != null
                 && !manifest.armed()
                 && manifest.claims().stream().anyMatch(claim -> claim.state() != ClaimState.INCOMING)
-                && status.table().confirmedDead().stream().noneMatch(dead -> dead.host() == host);
+                && !picture.isConfirmedDead(host);
         add(
                 "host " + name,
                 "HA_HOST_FAILED",

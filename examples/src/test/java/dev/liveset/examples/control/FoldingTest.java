@@ -15,6 +15,15 @@ class FoldingTest {
     }
 
     @Test
+    void shouldKeepASuggestedCommandOnOneLine() {
+        String advice = "Its watchdog was not armed, so its VMs wait. Make sure of that, and say so:";
+        String command = "liveset confirm-dead " + "a-long-name-".repeat(6) + " --yes";
+        assertEquals(advice + "\n  " + command, Folding.of(advice + " " + command));
+        assertEquals("Say so:\n  " + command, Folding.of("Say so: " + command));
+        assertEquals("Say so: liveset ha on", Folding.of("Say so: liveset ha on"));
+    }
+
+    @Test
     void shouldLeaveRowsOfTablesAndLongWordsWhole() {
         String row = "web  runs  " + "beta ".repeat(20) + " 64 MiB";
         assertEquals(row, Folding.of(row));

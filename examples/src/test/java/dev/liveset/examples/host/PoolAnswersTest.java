@@ -209,6 +209,20 @@ class PoolAnswersTest {
     }
 
     @Test
+    void shouldSayThatAVmHasNoPlaceWithoutItsHostWhereNothingIsPromised() {
+        vm(WEB, "web", 600, 0);
+        vm(DB, "db", 600, 1);
+        host(0, true, runs(WEB, 0));
+        host(1, true, runs(DB, 1));
+        VmId mail = new VmId(0, 9);
+        vm(mail, "mail", 600, 2);
+        host(2, true, runs(mail, 2));
+        assertEquals(
+                "The pool cannot do without h1: there is no place for web.",
+                picture().brokenWithout(0));
+    }
+
+    @Test
     void shouldNameTheLackOfRoomForAVmWhoseHostIsKnownToBeReset() {
         vm(WEB, "web", 600, 0);
         vm(MAIL, "mail", 600, 1);
