@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /**
  * The branches of the rules in PROTOCOL.md and RECOVERY.md: a rule returns the one that it took, as its reason. A
- * {@link RuleTally} counts them, because a branch that no simulation takes is untested. <i>Not drawn</i> marks a branch
+ * {@link RuleTally} counts them, because a branch that no simulation takes is untested. "Not drawn" marks a branch
  * that random schedules need not take. Names begin with the rule, or with its subject.
  */
 public enum RuleBranch {

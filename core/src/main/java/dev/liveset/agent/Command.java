@@ -60,7 +60,7 @@ public sealed interface Command {
         }
     }
 
-    /** What the operator adds to this host's weight, 0 to 10,000. */
+    /** What the operator adds to this host's weight, 0 to 10,000. A number beyond a limit counts as that limit. */
     record SetWeight(int extra) implements Command {
         @Override
         public void giveTo(Taker taker) {

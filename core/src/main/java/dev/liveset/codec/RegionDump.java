@@ -53,7 +53,7 @@ final class RegionDump {
 
     private StatefileDump.Part slotPart(Geometry geometry, int host, RegionKind kind, int slot) {
         int slotBytes = geometry.slotBytes(kind);
-        long offset = geometry.regionOffset(host, kind) + (long) slot * slotBytes;
+        long offset = geometry.slotOffset(host, kind, slot);
         String name = String.format(
                 Locale.ROOT, "host[%2d].%s.slot[%d]", host, kind.name().toLowerCase(Locale.ROOT), slot);
         try {

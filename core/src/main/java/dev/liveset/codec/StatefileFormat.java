@@ -93,11 +93,8 @@ public final class StatefileFormat {
     }
 
     private static void formatArea(StatefileVdi vdi, PoolCodec codec, Geometry geometry) throws IOException {
-        int largest = Geometry.toPages(SlotLayout.CONTENT + LastWordsCodec.MAX_BYTES);
-        try (CheckedMemory memory = CheckedMemory.allocate(largest)) {
-            for (int host = 0; host < geometry.hosts(); host++) {
-                formatRegions(vdi, codec, geometry, host, memory);
-            }
+        addRegions(vdi, codec, geometry, 0);
+        try (CheckedMemory memory = CheckedMemory.allocate(CheckedMemory.PAGE_BYTES)) {
             codec.area.encode(geometry, memory, 0);
             vdi.write(Geometry.AREA, memory.buffer(0, CheckedMemory.PAGE_BYTES));
         }

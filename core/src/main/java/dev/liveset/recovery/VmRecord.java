@@ -83,6 +83,11 @@ public record VmRecord(
         return new VmRecord(vm, name, memoryMib, protection, 0, 0, -1L, 0, false, false, null, null);
     }
 
+    /** Whether the assignment has changed to the destination of the move: the source lets go of the VM (E6, step 2). */
+    public boolean hasMoveTurned() {
+        return move != null && move.equals(assignment);
+    }
+
     public VmRecord withDesired(boolean running) {
         return with(running, assignment, move);
     }

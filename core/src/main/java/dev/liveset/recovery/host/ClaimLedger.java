@@ -289,8 +289,8 @@ public final class ClaimLedger {
         if (own.evacuates()) {
             return isLastInOrder(claim, record) ? Wish.STOP : Wish.STAY;
         }
-        boolean flipped = isFlipped(record);
-        Permit given = flipped ? null : record.assignment();
+        boolean turned = record.hasMoveTurned();
+        Permit given = turned ? null : record.assignment();
         if (given != null && given.host() == settings.self() && usable) {
             rules.hit(adopt(claim, given, record.desiredRunning(), mayClaim));
         }
@@ -311,7 +311,7 @@ public final class ClaimLedger {
         if (!elsewhere || !record.assignment().notOlderThan(claim.permit)) {
             return Wish.STAY;
         }
-        if (flipped && settings.movesRunningVms() && !claim.missing && claim.held) {
+        if (turned && settings.movesRunningVms() && !claim.missing && claim.held) {
             int to = record.assignment().host();
             // A newer incarnation of that host has no claim: the master would not know that the VM runs there.
             boolean isThere = HostSet.contains(view.liveset, to)
@@ -486,7 +486,7 @@ public final class ClaimLedger {
     }
 
     private void takeUp(VmRecord record, boolean mayClaim, RecoveryView view) {
-        Permit given = isFlipped(record) ? null : record.assignment();
+        Permit given = record.hasMoveTurned() ? null : record.assignment();
         if (given != null && given.host() == settings.self()) {
             rules.hit(takeUp(record, given, ClaimState.CLAIMED, mayClaim, view));
         }
@@ -522,10 +522,5 @@ public final class ClaimLedger {
         RuleBranch reason = PermitCheck.judge(settings, permit, own.promisedEpoch(), answer, mayClaim);
         rules.hit(reason);
         return reason == RuleBranch.PERMIT_ACCEPTED;
-    }
-
-    /** Whether a move has turned: the source lets go and the destination waits for its permit to start (E6). */
-    private static boolean isFlipped(VmRecord record) {
-        return record.move() != null && record.move().equals(record.assignment());
     }
 }

@@ -28,7 +28,7 @@ final class MoveDriver {
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
             if (record.move() != null) {
-                rules.hit(StartNeeds.isFlipped(record) ? finish(record, view) : begin(record, view));
+                rules.hit(record.hasMoveTurned() ? finish(record, view) : begin(record, view));
             }
         }
     }

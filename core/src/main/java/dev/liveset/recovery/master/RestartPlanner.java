@@ -199,7 +199,7 @@ final class RestartPlanner {
             return false;
         }
         int host = wish.host();
-        if (StartNeeds.isFlipped(record) && mayHaveMoved(record, view, actions)
+        if (record.hasMoveTurned() && mayHaveMoved(record, view, actions)
                 || !clearance.isReceiving(host, view)
                 || !HostSet.contains(record.allowedHosts(), host)
                 || !clearance.isClear(record.vm(), host, view)) {
@@ -273,7 +273,7 @@ final class RestartPlanner {
             return;
         }
         Answer answer = record.assignment() == null ? null : clearance.answer(record.vm(), record.assignment());
-        boolean isGone = answer != null && answer.kind() == Answer.Kind.STOPPED || StartNeeds.isFlipped(record);
+        boolean isGone = answer != null && answer.kind() == Answer.Kind.STOPPED || record.hasMoveTurned();
         if (isGone && mayHaveMoved(record, view, actions)) {
             return;
         }

@@ -51,20 +51,16 @@ final class StartNeeds {
         avoided.remove(vm);
     }
 
-    /** Whether the assignment has changed to the destination of the move (E6, step 2). */
-    static boolean isFlipped(VmRecord record) {
-        return record.move() != null && record.move().equals(record.assignment());
-    }
-
     boolean isNeeded(VmRecord record, RecoveryView view) {
         Permit last = record.assignment();
-        if (!record.desiredRunning() || record.move() != null && !isFlipped(record)) {
+        if (!record.desiredRunning() || record.move() != null && !record.hasMoveTurned()) {
             return false;
         }
         if (last == null) {
             return true;
         }
-        if (!clearance.isEnded(record.vm(), last, view) || isFlipped(record) && clearance.isAwaited(record, view)) {
+        if (!clearance.isEnded(record.vm(), last, view)
+                || record.hasMoveTurned() && clearance.isAwaited(record, view)) {
             return false;
         }
         boolean protectedNow = record.protection() == VmRecord.Protection.RESTART && table.isHaEnabled();
@@ -72,9 +68,9 @@ final class StartNeeds {
         if (answer == null || answer.kind() == Answer.Kind.REFUSED && isOfFormerAgent(last, view)) {
             return protectedNow
                     || record.protection() == VmRecord.Protection.BEST_EFFORT && table.isHaEnabled()
-                    || isFlipped(record);
+                    || record.hasMoveTurned();
         }
-        return protectedNow || answer.kind() == Answer.Kind.REFUSED || isFlipped(record);
+        return protectedNow || answer.kind() == Answer.Kind.REFUSED || record.hasMoveTurned();
     }
 
     boolean diedBestEffort(VmRecord record, RecoveryView view) {
