@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutorService;
 
 /**
  * What a host takes from the machine on which it runs, beside the ports of its embedder: time, threads and files. The
- * simulator has machines of its own, so that {@link HostParts} puts its hosts together too.
+ * simulator has machines of its own, so that {@link Assembly} puts its hosts together too.
  */
 interface Machine {
     /** The clock of {@link System#nanoTime}, by which a watchdog counts. */

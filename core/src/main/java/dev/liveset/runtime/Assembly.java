@@ -1,0 +1,326 @@
+package dev.liveset.runtime;
+
+import dev.liveset.HostConfig;
+import dev.liveset.LivesetException;
+import dev.liveset.PoolConfig;
+import dev.liveset.Timings;
+import dev.liveset.VmId;
+import dev.liveset.agent.AgentConfig;
+import dev.liveset.agent.Event;
+import dev.liveset.agent.PoolEvent;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.codec.PoolCodec;
+import dev.liveset.codec.StatefileStore;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.VmRecord;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
+
+/** Puts the parts of a host together when it starts, and takes them apart at its end. */
+final class Assembly {
+    private static final long LISTENER_DEADLINE_NANOS = 10_000_000_000L;
+
+    /** How many checks whether a VM is ready may be under way at once. */
+    private static final int READY_CHECKS = 4;
+
+    final BoundedLog log;
+    final VerdictBook verdicts;
+    final VmStories vms;
+    final AgentDuty duty;
+
+    private final LivesetHost.Builder given;
+    private final Machine machine;
+    private final int self;
+    private final String name;
+    private final EventQueue queue;
+    private final HostPromises promises;
+    private final UUID bootId;
+    private final StateFiles files;
+    private final IncarnationFile incarnations;
+    private final Succession succession;
+    private final IncarnationFile.Start start;
+    private final ListenerThread listener;
+    private final Guard guard;
+    private final EmbedderCalls calls;
+    private final HealthCalls health;
+    private final PowerCalls power;
+    private final PoolCodec codec;
+    private final StatefileWork statefile;
+    private final KeptRegions kept;
+    /** Null in a pool that passes no orders to its master. */
+    private final PassedOrders orders;
+    /** Null in a pool without a witness. */
+    private final WitnessMonitor witness;
+
+    /** Throws {@link LivesetException} when the host may not start. */
+    Assembly(
+            LivesetHost.Builder given,
+            Machine machine,
+            int self,
+            EventQueue queue,
+            HostPromises promises,
+            Figures figures,
+            HostRequests requests,
+            HostDisks disks) {
+        this.given = given;
+        this.machine = machine;
+        this.self = self;
+        this.queue = queue;
+        this.promises = promises;
+        PoolConfig pool = given.pool;
+        int hosts = pool.hostCount();
+        name = pool.host(self).name();
+
+        bootId = machine.bootId();
+        files = machine.stateFiles();
+        incarnations = new IncarnationFile(files);
+        succession = succeed();
+        start = succession.start();
+        log = machine.log(pool.name(), name);
+        HostTools tools = new HostTools(machine, given.clock, log, figures);
+
+        // The embedder's ports.
+        listener = new ListenerThread(given.listener, LISTENER_DEADLINE_NANOS, log, thread("liveset-listener-"));
+        guard = guard();
+        calls = hypervisorCalls();
+        health = new HealthCalls(given.healthProbe, queue::put, thread("liveset-health-"));
+        power = new PowerCalls(
+                pool.hosts(), given.powerFencer, queue::put, machine.threads("liveset-power-" + name, hosts, hosts));
+
+        // The heartbeat disk.
+        codec = new PoolCodec(pool, self, given.keys);
+        StatefileStore store = new StatefileStore(codec.forHost(self), start.incarnation(), disks.statefile());
+        NewsLog newsLog = new NewsLog(pool, log);
+        statefile = statefileWork(store, disks, newsLog, figures);
+        kept = new KeptRegions(
+                files,
+                () -> new PoolCodec(pool, self, given.keys),
+                self,
+                succession,
+                machine.threads("liveset-regions-" + name, 1, KeptRegions.FILES));
+        statefile.keepRegionsIn(kept);
+
+        // What the host tells.
+        verdicts = new VerdictBook(
+                files,
+                hosts,
+                log,
+                machine::wallClockMillis,
+                machine.threads("liveset-verdicts-" + name, 1, VerdictBook.MAX_WAITING));
+        VerdictNews verdictNews = new VerdictNews(pool, self, verdicts);
+        vms = verdictNews.vms();
+        if (!succession.goesOn()) {
+            verdictNews.started(start.incarnation());
+        }
+        FoundWords found = new FoundWords(pool, self, verdicts, statefile);
+        found.lookFor(self, start.former());
+        machine.start("liveset-statefile-" + name, statefile);
+        News news = new News(newsLog, verdictNews, found, promises, listener);
+
+        // The agent, and what is asked of it.
+        HeartbeatSender heartbeats = new HeartbeatSender(codec, given.heartbeat);
+        EffectRunner effects =
+                new EffectRunner(tools, guard, heartbeats, statefile, calls, health, power, news, promises);
+        boolean isStrict = pool.mode() == PoolConfig.Mode.STRICT;
+        orders = isStrict && machine.passesOrders()
+                ? new PassedOrders(pool, self, start.process(), given.keys, given.heartbeat, requests, given.clock, log)
+                : null;
+        PoolChanges changes = null;
+        if (isStrict) {
+            changes = new PoolChanges(given, self, store, disks, tools, effects::leaveToNext, promises::call);
+            store.talkOfPool(changes);
+        }
+        requests.begin(
+                effects,
+                orders,
+                new VmWaits(pool, this::status, statefile::findManifest, promises::answer, given.clock),
+                changes);
+        duty = new AgentDuty(
+                agent(),
+                orders == null ? given.heartbeat : orders.channel(),
+                new DatagramReader(
+                        codec, log, figures, given.clock, pool.timings().heartbeatIntervalNanos()),
+                queue,
+                effects,
+                given.clock,
+                pool.paceNanos(Timings::tickNanos));
+        witness = witness();
+        log.info(succession.sentence());
+    }
+
+    /** After the agent has ended. */
+    void takeApart() {
+        if (witness != null) {
+            witness.close();
+        }
+        statefile.close();
+        if (orders != null) {
+            orders.close();
+        }
+        given.heartbeat.close();
+        guard.close();
+        kept.close();
+        // The directory is free only after the last call, so that the next agent finds what that has done.
+        calls.close(files::close);
+        promises.released(); // Before the parts that a hanging local disk may hold up.
+        health.close();
+        power.close();
+        listener.close();
+        verdicts.close();
+        codec.close();
+        log.close();
+    }
+
+    private Succession succeed() {
+        try {
+            return Succession.begin(given, machine, files, incarnations, bootId);
+        } catch (LivesetException e) {
+            files.close();
+            throw e;
+        }
+    }
+
+    private Guard guard() {
+        Guard made = new Guard(given.watchdog, given.clock, machine::nanoTime, given.hypervisor.runsVmsAsChildren());
+        if (succession.goesOn()) {
+            made.goOn(succession.former().deadlineNanos, given.pool.timings().watchdogTimeoutNanos());
+        }
+        return made;
+    }
+
+    private EmbedderCalls hypervisorCalls() {
+        return new EmbedderCalls(
+                given.readiness == null ? machine.hypervisor(given.hypervisor) : readyStarts(),
+                given.readiness == null ? given.vmDeadlines : given.vmDeadlines.withLongerStart(given.readyLimit),
+                given.pool.hosts(),
+                machine.threads("liveset-vm-" + name, given.hypervisorCalls, EmbedderCalls.MAX_PENDING),
+                thread("liveset-vms-"),
+                queue::put,
+                guard::overdue);
+    }
+
+    private StatefileWork statefileWork(StatefileStore store, HostDisks disks, NewsLog newsLog, Figures figures) {
+        Consumer<Event> events = new LaterStart(self, start.process(), this::skipTo, queue::put);
+        Consumer<PoolEvent> news = event -> {
+            newsLog.tell(event);
+            listener.tell(event);
+        };
+        Runnable release = () -> {
+            store.close();
+            disks.close();
+        };
+        return new StatefileWork(
+                given.pool.hostCount(),
+                store,
+                release,
+                copyNotice(store, news).andThen(events),
+                log,
+                given.clock,
+                figures,
+                news);
+    }
+
+    /** Null before the first status, and after the end. */
+    private PoolStatus status() {
+        return promises.over() ? null : promises.status();
+    }
+
+    private Consumer<Event> copyNotice(StatefileStore store, Consumer<PoolEvent> news) {
+        String known = given.pool.mode() == PoolConfig.Mode.STRICT ? machine.name() : null;
+        return known == null
+                ? event -> {}
+                : new CopyNotice(
+                        given.pool.host(self),
+                        self,
+                        start.incarnation(),
+                        known,
+                        store,
+                        text -> news.accept(new PoolEvent.Warning(text)));
+    }
+
+    private AsyncHypervisor readyStarts() {
+        return new ReadyStarts(
+                machine.hypervisor(given.hypervisor),
+                given.readiness,
+                given.readyLimit.toNanos(),
+                this::isToRunHere,
+                body -> DaemonThreads.start("liveset-ready-" + name, body),
+                machine.threads("liveset-ready-check-" + name, READY_CHECKS, EmbedderCalls.MAX_PENDING),
+                given.clock,
+                log);
+    }
+
+    private boolean isToRunHere(VmId vm) {
+        PoolStatus status = status();
+        VmRecord record =
+                status == null || !status.online() ? null : status.table().find(vm);
+        return record != null
+                && record.desiredRunning()
+                && record.move() == null
+                && record.assignment() != null
+                && record.assignment().host() == self;
+    }
+
+    /** A failure is only logged: a full disk costs at most one more refused start. */
+    private void skipTo(long incarnation) {
+        try {
+            incarnations.skipTo(incarnation, bootId);
+        } catch (LivesetException e) {
+            log.warn(e.getMessage());
+        }
+    }
+
+    /** One thread, for which one task may wait. */
+    private ExecutorService thread(String name) {
+        return machine.threads(name + this.name, 1, 1);
+    }
+
+    /** Tells the loss of the witness within T1/2: after two failed looks, each with a pause after it. */
+    private WitnessMonitor witness() {
+        if (given.witness == null) {
+            return null;
+        }
+        List<InetAddress> own = given.pool.host(self).addresses().stream()
+                .map(InetSocketAddress::getAddress)
+                .toList();
+        int lookMillis = (int) (given.pool.timings().heartbeatTimeoutNanos() / 8 / 1_000_000);
+        WitnessProbe probe = new WitnessProbe(given.witness, own, lookMillis);
+        return new WitnessMonitor(name, probe::reached, lookMillis, queue::put);
+    }
+
+    private AgentDuty.Steps agent() {
+        RecoverySettings settings = new RecoverySettings(
+                self,
+                given.pool.hosts().stream().map(HostConfig::name).toList(),
+                start.incarnation(),
+                bootId.getMostSignificantBits(),
+                bootId.getLeastSignificantBits(),
+                given.memoryMib,
+                Math.max(given.maxVms, given.pool.edition().statefile().maxVms()),
+                given.acceptsUnarmed,
+                start.firstOfBoot(),
+                given.hypervisor.movesRunningVms(),
+                machine.number(),
+                succession.formerRegion());
+        AgentConfig config = new AgentConfig(
+                given.pool,
+                self,
+                start.incarnation(),
+                given.asksForMaster,
+                given.health,
+                given.powerDeadline.toNanos(),
+                machine.number(),
+                start.former(),
+                verdicts.healthResets(self),
+                succession.former());
+        AgentDuty.Steps agent = machine.agent(config, settings);
+        return (nowNanos, event) -> {
+            machine.life().note(event);
+            return agent.step(nowNanos, event);
+        };
+    }
+}
