@@ -19,9 +19,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A step of the master's agent in a pool at rest: a heartbeat of a peer, a tick, a read of the statefile in which every
- * section moved with the write that follows, and all of them as they come, in virtual time. The baseline is what stands
- * before every heartbeat's step: its decoding.
+ * One step of the master's agent in a pool at rest, in virtual time. The cases are a heartbeat of a peer, a tick, a
+ * statefile read with the write that follows, and a mix of all. In each read every section has changed. The baseline is
+ * the decoding of a heartbeat, which precedes its step.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

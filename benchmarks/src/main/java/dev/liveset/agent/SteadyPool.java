@@ -47,7 +47,7 @@ final class SteadyPool {
     private boolean readPending;
     private boolean writtenPending;
     private boolean listPending;
-    /** What a check of the own regions finds, and which one is open. */
+    /** The answers to host 0's reads of its own regions. {@link #checkPending} is the answer that is due. */
     private Event.RegionRead ownManifest;
 
     private Event.RegionRead ownTable;

@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * What a step costs in one version beside another. Both take turns of a millisecond on one thread, so a machine whose speed
- * wavers treats them alike.
+ * Compares the cost of a step in two versions. They take turns of a millisecond on one thread, so changes in the
+ * machine's speed affect both alike.
  *
  * <p>Arguments: the {@code benchmarks.jar} of the former version, that of the new one, and the number of hosts.
  */

@@ -3,7 +3,7 @@ package dev.liveset.codec;
 import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Agrona with its bounds checks, as it comes. */
+/** Agrona with its default settings, which check bounds. */
 final class AgronaSection extends PlainSection {
     private final UnsafeBuffer buffer = new UnsafeBuffer(owner);
 

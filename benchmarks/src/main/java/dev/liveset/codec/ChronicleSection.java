@@ -4,7 +4,7 @@ import net.openhft.chronicle.bytes.BytesStore;
 import net.openhft.chronicle.bytes.PointerBytesStore;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Chronicle Bytes as it comes. It checks no bounds. */
+/** Chronicle Bytes with its default settings. It checks no bounds. */
 final class ChronicleSection extends PlainSection {
     private final PointerBytesStore store = BytesStore.nativePointer();
 

@@ -25,9 +25,11 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
- * Prints the table of host sections, every contender beside C: in each round the C program runs right before each
- * contender's fork. A time is the least of the short iterations of all rounds, the one that nobody disturbed; the first
- * ratio is that of these times, the second the median over the rounds of the ratio within a round.
+ * Prints a table that compares every contender with a C program. In each round the C program runs right before each
+ * contender's fork.
+ *
+ * <p>A time is the minimum over the short iterations of all rounds, because that iteration was least disturbed. The
+ * first ratio compares these times. The second is the median of the ratios within each round.
  */
 final class CodecRatios {
     private static final List<String> WORK = List.of("encodeOne", "decodeOne", "decodePool");

@@ -117,7 +117,7 @@ public class CycleBenchmark {
         }
     }
 
-    /** The one or the other of two files. */
+    /** A statefile that alternates between two files. */
     private final class Turns implements StatefileVdi {
         @Override
         public long sizeBytes() throws IOException {

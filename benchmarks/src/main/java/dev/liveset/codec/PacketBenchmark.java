@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Heartbeats through the public codec, datagram buffer to message and back, and what CRC and HMAC are of it. */
+/** Encodes and decodes heartbeats through the public codec. Also measures the CRC and the HMAC of a section alone. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

@@ -40,7 +40,7 @@ import java.nio.ByteOrder;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
-/** The same work written down once for the APIs that are compared with; only one of them is loaded in a measured JVM. */
+/** The encoding and decoding that the compared buffer APIs share. A measured JVM loads only one subclass. */
 abstract class PlainSection implements SectionContender {
     private static final int WORDS = 4;
 
@@ -79,7 +79,7 @@ abstract class PlainSection implements SectionContender {
 
     abstract void putLong(int offset, long value);
 
-    /** Whether HotSpot makes vector code of three streams of ints; before that, pairs of words are faster. */
+    /** Whether HotSpot vectorizes a sum over three streams of ints. Where it does not, pairs of words are faster. */
     boolean sumsInStreams() {
         return Runtime.version().feature() >= 21;
     }
@@ -88,7 +88,7 @@ abstract class PlainSection implements SectionContender {
         return streams ? sumInStreams(from, to) : sumInPairs(from, to);
     }
 
-    /** Two words at a time: the carries of the low words are lost with the upper half of their sum. */
+    /** Sums two words at a time. Carries out of the low words do no harm, because the cast to int drops them. */
     private int sumInPairs(int from, int to) {
         long low = 0;
         long high = 0;

@@ -14,7 +14,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Host sections with their trailers: one is written, one is proven and read, and so are all of a pool. */
+/** Host sections with their trailers: encodes one, validates and decodes one, and decodes all of a pool. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -43,7 +43,7 @@ public class SectionBenchmark {
                 throw new IllegalStateException(contender + " does not read what it wrote");
             }
         }
-        // The twins are held equal by tests; loading both here would cost each the JIT's knowledge that it is alone.
+        // Tests check that both memories agree. Loading both here would stop the JIT from assuming a single one.
         if (!(section instanceof CodecSection)) {
             SectionContender codec = SectionContender.of("codec");
             codec.encode(1, from[1]);

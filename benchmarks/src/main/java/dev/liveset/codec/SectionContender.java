@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * One way of writing host sections, and of proving and reading them: CRC32C, every check that the codec makes, and every
- * field. The ages stay in place.
+ * One way to encode, validate and decode host sections: CRC32C, every check that the codec makes, and every field. The
+ * ages are not copied out of the buffer.
  */
 interface SectionContender {
     /** Hosts of the pool that is measured: all a pool can have. */

@@ -111,7 +111,7 @@ public class StoreBenchmark {
         return snapshot;
     }
 
-    /** What of the two reads above is the copy from the disk. */
+    /** Only the copy from the disk, which {@link #readAllMoved} and {@link #readNoneMoved} include. */
     @Benchmark
     public ByteBuffer copyOnly() {
         target.clear();

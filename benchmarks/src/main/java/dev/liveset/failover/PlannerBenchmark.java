@@ -15,8 +15,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The planner's three questions on a large pool, with the worst-fit planner as the twin of the restart plan, and the
- * check of a change that follows another.
+ * The planner's three questions on a large pool, and the admission check of one change after another. The worst-fit
+ * planner is the baseline for the restart plan.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

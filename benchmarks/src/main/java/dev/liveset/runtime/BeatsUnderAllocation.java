@@ -27,12 +27,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * How late the agents of real hosts in this JVM come to their work, and what they allocate, while threads of an embedder
- * allocate as hard as they can. A round of the agent's lane lasts one tick at most: what it takes longer is the
- * lateness of every beat that is due in it.
+ * How late the agents of real hosts in this JVM run, and what they allocate, while threads of an embedder allocate as
+ * fast as they can. A round of the agent's lane should last one tick at most. Any excess delays every heartbeat that is
+ * due in that round.
  *
- * <p>Arguments: seconds to measure, allocating threads (0 for the baseline), MiB that the embedder keeps alive, hosts (2),
- * how many of them die before it is measured (0): their sockets are closed, so that the kernel answers every beat to them.
+ * <p>Arguments: seconds to measure, allocating threads (0 for the baseline), MiB that the embedder keeps alive, hosts
+ * (2), hosts that die before the measurement (0). The sockets of dead hosts are closed, so that the kernel answers
+ * every heartbeat to them.
  */
 final class BeatsUnderAllocation {
     private static final long SECOND = 1_000_000_000L;

@@ -29,8 +29,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 
 /**
- * How long it takes from the round of the agent that decides to fence to the call that resets, last words in between, on a
- * disk that works and on one that hangs. Arguments: how many lives of a host.
+ * The time from the agent's step that decides to fence until the call that resets the host. It includes writing the
+ * last words, on a disk that works and on one that hangs. Argument: how many lives of a host are measured.
  */
 final class FenceLatency {
     private static final VmId VM = new VmId(0, 1);

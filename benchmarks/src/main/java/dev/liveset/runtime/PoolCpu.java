@@ -248,7 +248,7 @@ final class PoolCpu {
         }
     }
 
-    /** A watchdog that nobody needs: what is fed here resets nothing. */
+    /** A dummy watchdog: it never expires. */
     private static final class Unfed implements Watchdog {
         @Override
         public long arm(long timeoutNanos) {

@@ -18,10 +18,12 @@ import java.util.Locale;
 import jdk.jfr.Recording;
 
 /**
- * What recording costs the agent's thread. Two pools of real hosts run in this JVM, on loopback and with a statefile each:
- * one records what its agents take in, the other does not. In every second round the JVM's own flight recorder runs. The
- * result is the CPU time of the agents of the first pool with both recorders over that of the second one with neither, as
- * the median of all pairs of rounds, and what the agents' threads allocated.
+ * What recording costs the agent's thread. Two pools of real hosts run in this JVM, on loopback and with a statefile
+ * each. One pool records the input of its agents, the other does not. In every second round the JVM's own flight
+ * recorder runs too.
+ *
+ * <p>The result is a ratio of the agents' CPU times: the first pool with both recorders over the second pool with
+ * neither. It is the median of all pairs of rounds. The bytes that the agents' threads allocated are printed too.
  *
  * <p>Arguments: hosts of each pool (3), pairs of rounds (10).
  */

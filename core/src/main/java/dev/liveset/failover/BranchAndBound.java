@@ -35,7 +35,7 @@ final class BranchAndBound {
         this.nodeLimit = nodeLimit;
     }
 
-    /** Limits each of the next searches to this part of the nodes. */
+    /** Limits each of the next searches to the full node limit divided by {@code parts}. */
     void divideLimitBy(int parts) {
         nodeLimit = fullLimit / parts;
     }

@@ -34,7 +34,7 @@ public final class FailoverPlan {
         return hostOf[vm];
     }
 
-    /** What to start where: waves in restart order, within a wave the largest first. */
+    /** What to start where: waves in restart order. Within a wave protected VMs come first, then the largest. */
     public List<RestartWave> waves() {
         PoolArrays arrays = pool.arrays();
         Integer[] placed = java.util.stream.IntStream.range(0, hostOf.length)
@@ -74,8 +74,8 @@ public final class FailoverPlan {
     }
 
     /**
-     * Whether the plan places every protected VM that still has an enabled host on which it may run. A promise covers
-     * exactly this.
+     * Whether the plan places every protected VM that is not stranded. A promise covers exactly this. An agile VM is
+     * never stranded, even when no host is left.
      */
     public boolean isKept() {
         return leftOver.stream()

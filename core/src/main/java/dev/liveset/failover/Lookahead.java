@@ -43,8 +43,8 @@ final class Lookahead {
     }
 
     /**
-     * Whether the true number is certainly no larger than the last {@link #number}. At 0 it is enough that no packing
-     * test proves more.
+     * Whether the state certainly survives no more losses than the last {@link #number} returned. If that was 0, it is
+     * enough that no packing test proves more.
      */
     boolean isCertain() {
         return certain;

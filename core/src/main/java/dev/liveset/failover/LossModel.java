@@ -125,8 +125,8 @@ final class LossModel {
     }
 
     /**
-     * Whether {@link #after} gives the model of the changed pool. It does not when the change may decide anew by which
-     * rule plans place VMs.
+     * Whether {@link #after} gives the model of the changed pool. False when the change may switch the {@link FitRule}
+     * by which plans place VMs.
      */
     boolean isKnownAfter(VmDelta delta) {
         return !delta.mayDivide() && !(keepsSlots && delta.addsSize());

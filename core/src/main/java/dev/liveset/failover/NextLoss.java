@@ -3,9 +3,9 @@ package dev.liveset.failover;
 /**
  * Looks for a placement that survives every single further loss (lemma 11 of PLANNER.md).
  *
- * <p>It remembers the hosts whose loss broke a placement, because their loss probably breaks the next one too. It tries
- * them already while VMs are still to be placed. VMs that wait count as lost in the same moment; so if the state surely
- * does not survive a loss, no placement of these VMs survives it.
+ * <p>The search remembers the hosts whose loss broke a placement, because their loss probably breaks the next one too.
+ * It tries these losses on partial placements, and plans the VMs that still wait together with the lost ones. If that
+ * surely fails, no placement of the waiting VMs survives the loss.
  */
 final class NextLoss {
 

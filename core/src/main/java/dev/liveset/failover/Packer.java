@@ -48,7 +48,7 @@ final class Packer {
         return steps;
     }
 
-    /** Limits each of the next searches to this part of the nodes; 1 allows all of them. */
+    /** Limits each of the next searches to the node limit divided by {@code parts}; 1 allows all nodes. */
     void divideSearchBy(int parts) {
         if (search != null) {
             search.divideLimitBy(parts);
@@ -97,7 +97,10 @@ final class Packer {
         return found;
     }
 
-    /** Fixes one VM on one host, places the others by a rule, and does so for every VM, host and rule. */
+    /**
+     * Fixes one VM on one host and places the others by a rule. Tries every VM, host and rule until {@code accept}
+     * agrees.
+     */
     boolean startVariants(Survivors state, int[] vms, int count, BooleanSupplier accept) {
         for (FitRule rule : rules) {
             for (int forced = 0; forced < count; forced++) {

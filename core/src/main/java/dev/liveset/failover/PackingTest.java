@@ -11,7 +11,9 @@ interface PackingTest {
         return model == null ? RuledProof.atOnce(state) : new SimultaneousProof(model);
     }
 
-    /** How many losses in sequence are proven. In this state no protected VM may wait that has a place. */
+    /**
+     * How many losses in sequence are proven. Every protected VM that has a place must already be placed in the state.
+     */
     static int inSequence(Survivors state) {
         LossModel model = LossModel.of(state);
         if (model != null) {

@@ -26,7 +26,7 @@ public final class PlannerSession {
 
     private boolean isModelled;
 
-    /** The last change that was asked about; below, the answer. */
+    /** The last change that {@link #admit} was asked about; {@link #answered} is its verdict. */
     private PoolChange asked;
 
     private Admission.Verdict answered;
@@ -100,7 +100,7 @@ public final class PlannerSession {
         return holds;
     }
 
-    /** The packing model after the change, or null if it takes the changed pool to know it. */
+    /** The packing model after the change, or null if it can only be built from the changed pool. */
     private LossModel modelAfter(PoolChange change) {
         if (!isModelled) {
             model = LossModel.of(new Survivors(pool.arrays()));

@@ -95,8 +95,8 @@ final class PoolArrays {
     }
 
     /**
-     * Whether memory decides what fits (lemma 7): for its memory, no VM needs more of another resource than every host
-     * has free for its own free memory.
+     * Whether memory decides what fits (lemma 7): per MiB, no VM needs more of another resource than any receiving host
+     * has free per free MiB.
      */
     private boolean memoryDecides() {
         for (int i = vmCount; i < need.length; i++) {

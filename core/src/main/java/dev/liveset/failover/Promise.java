@@ -104,7 +104,7 @@ final class Promise {
         return Admission.refused(broken.isPresent() ? Admission.Verdict.BREAKS : Admission.Verdict.NOT_PROVEN, broken);
     }
 
-    /** Where the search ends at its limit, it tries again in the pool without its spare hosts (lemma 8). */
+    /** If the number stays below its upper bound, searches again in the pool without its spare hosts (lemma 8). */
     private PromisedLosses simultaneous(int bound, int enough) {
         PromisedLosses best = simultaneous(now, bound, enough);
         if (best.promised() == best.upperBound()) {
@@ -148,12 +148,13 @@ final class Promise {
 
     /**
      * The packing tests give a number that never drops when the pool grows. What the search adds must not drop either,
-     * so it is limited in two ways.
+     * so the search is limited in two ways.
      *
      * <p>It searches only as many losses as have few enough orders to try them all. Otherwise it could end at its limit
-     * in a large pool and find an answer in a smaller one. Beyond two losses, as far as plans look ahead, it also needs
-     * one more loss that is survived at once. Without that reserve it would be luck whether the chosen placements
-     * suffice.
+     * in a large pool and find an answer in a smaller one.
+     *
+     * <p>Plans look only two losses ahead. So more than two losses are searched only if the pool survives one more loss
+     * than that at once. Without that reserve it would be luck whether the chosen placements suffice.
      */
     private PromisedLosses sequential(Survivors settled, PromisedLosses atOnce, int enough) {
         int promised = PackingTest.inSequence(settled);

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Plans one loss on a {@link Survivors} picture and carries it out there. Protected VMs are placed all together if they
- * fit, else by restart order. Best-effort VMs get what is left.
+ * Plans one loss and carries it out in a {@link Survivors} state. Protected VMs are placed all together if they fit,
+ * else by restart order. Best-effort VMs get what is left.
  */
 final class RestartPlanning {
 
     /**
-     * When not all VMs fit, VMs may be packed anew to let a single one in. This limits how many are packed anew in all;
-     * a few attempts are always made.
+     * When not all VMs fit, the placed VMs may be repacked to let one more in. This limits the total number of VMs that
+     * are repacked; a few attempts are always allowed.
      */
     private static final int REPACKED_VMS = 4_096;
 
@@ -90,7 +90,7 @@ final class RestartPlanning {
         boolean[] keepsFirst = {false};
         BooleanSupplier wellPrepared = () -> {
             int number = lookahead.number(state, goal);
-            // The packing tests assume the first placement. So it is left only for one that is surely better.
+            // The packing tests assume the first placement. So only a surely better one replaces it.
             keepsFirst[0] |= seen[0] == 0 && !lookahead.isCertain();
             if (number > bestNumber[0]) {
                 bestNumber[0] = number;

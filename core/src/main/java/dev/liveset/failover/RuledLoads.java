@@ -1,9 +1,9 @@
 package dev.liveset.failover;
 
 /**
- * Lower bounds for lemma 9: how much of one <i>kind</i> the VMs hold at least that hold a given amount of a resource.
- * Kinds are each resource and the number of VMs; in pools of several resources also their sum, in which scarce
- * resources weigh more. The bounds cover the VMs taken in so far.
+ * Lower bounds for lemma 9: if VMs hold a given amount of a resource, they hold at least so much of a <i>kind</i>. The
+ * kinds are each resource and the number of VMs. Pools of several resources have one more kind: a weighted sum, in
+ * which scarce resources weigh more. The bounds cover the VMs passed to {@link #take} so far.
  */
 final class RuledLoads {
 
@@ -19,7 +19,7 @@ final class RuledLoads {
     private final int resources;
     private final long[] weight;
 
-    /** By resource: the largest need of a VM; below, the greatest common divisor of all needs. */
+    /** By resource: the largest need of a VM. {@link #gcd} holds the greatest common divisor of all needs. */
     private final long[] most;
 
     private final long[] gcd;

@@ -56,7 +56,7 @@ final class RuledProof implements PackingTest {
         return new RuledProof(state, false);
     }
 
-    /** The test for losses in sequence. In this state no protected VM may wait that has a place. */
+    /** The test for losses in sequence. Every protected VM that has a place must already be placed in the state. */
     static RuledProof inSequence(Survivors state) {
         return new RuledProof(state, true);
     }

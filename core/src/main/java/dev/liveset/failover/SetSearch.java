@@ -121,8 +121,8 @@ final class SetSearch {
     }
 
     /**
-     * Whether a row suspects the chosen set and no earlier row did, because the search has then judged that set
-     * already.
+     * Whether the chosen set must be planned: the current row suspects it, and no earlier row did. A set that an
+     * earlier row suspects has been planned already.
      */
     private boolean isDue() {
         if (rowIndex == EVERY) {

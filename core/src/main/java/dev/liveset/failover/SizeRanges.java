@@ -35,7 +35,7 @@ final class SizeRanges {
     private final LastLoss[] byPart = new LastLoss[CloserTest.PARTS];
     private int losses;
 
-    /** A range of rows from size {@code low}, row {@code last}, up to size {@code high}. */
+    /** A test of the sizes from that of row {@code last} up to {@code high}. */
     private interface Test {
         boolean proves(long high, int last);
     }

@@ -14,7 +14,7 @@ final class SpareHosts {
 
     private SpareHosts() {}
 
-    /** All ways to leave out at least one spare host of this picture. */
+    /** All ways to leave out at least one spare host of this state. */
     static List<int[]> choices(Survivors now) {
         int[] spare = new int[MOST];
         int count = 0;
@@ -33,7 +33,7 @@ final class SpareHosts {
         return choices;
     }
 
-    /** The picture without those hosts. */
+    /** A copy of the state without those hosts. */
     static Survivors without(Survivors whole, int[] spare) {
         Survivors smaller = new Survivors(whole.pool);
         smaller.copyFrom(whole);

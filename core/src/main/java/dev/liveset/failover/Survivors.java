@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * The pool while losses are planned: what the survivors have free, and which VM is where. It is the only mutable
- * picture of a pool, so that the same code plans one loss and a long sequence of them.
+ * The state of a pool while losses are planned: what the survivors have free, and which VM is where. It is the only
+ * mutable form of a pool, so that the same code plans one loss and a long sequence of them.
  */
 final class Survivors {
 
@@ -50,7 +50,7 @@ final class Survivors {
         }
     }
 
-    /** Makes this picture equal to {@code other}, which must be of the same pool. */
+    /** Makes this state equal to {@code other}, which must be of the same pool. */
     void copyFrom(Survivors other) {
         System.arraycopy(other.free, 0, free, 0, free.length);
         System.arraycopy(other.gone, 0, gone, 0, gone.length);
@@ -145,7 +145,8 @@ final class Survivors {
     }
 
     /**
-     * Whether the VM may not run on any host that is left. No plan could place it, so the promise does not cover it.
+     * Whether the VM is not agile and may not run on any host that is left. No plan could place it, so the promise does
+     * not cover it.
      */
     boolean isStranded(int vm) {
         return pool.allowed[vm] != null && !isReachable(vm);

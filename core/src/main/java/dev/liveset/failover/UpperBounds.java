@@ -51,8 +51,7 @@ final class UpperBounds {
     }
 
     /**
-     * One host more than {@link #losses}, whose loss at once no planner survives; empty if the pool survives every
-     * loss.
+     * A set of {@link #losses} + 1 hosts whose loss at once no planner survives; empty if the bound is all live hosts.
      */
     static List<Integer> breaking(PoolArrays pool) {
         UpperBounds bounds = new UpperBounds(pool);

@@ -10,7 +10,10 @@ final class WorstLosses {
 
     private WorstLosses() {}
 
-    /** The largest n whose n largest keys sum to less than {@code threshold}; -1 if not even 0 is. Sorts the keys. */
+    /**
+     * The largest n whose n largest keys sum to less than {@code threshold}; -1 if the threshold is 0 or less. Sorts
+     * the keys.
+     */
     static int below(long[] keys, int count, long threshold) {
         Arrays.sort(keys, 0, count);
         long left = threshold;

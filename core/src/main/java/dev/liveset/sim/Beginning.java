@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** How scenarios begin that are about a pool at rest: everybody is online, h1 is master, and VMs run. */
+/** The first lines of a scenario that starts from a pool at rest: every host is online, h1 is master, and VMs run. */
 final class Beginning {
     /** When the pool is at rest. */
     static final double SECONDS = 19.5;
 
-    /** More are not started in that time. */
+    /** The most VMs that the pool starts in that time. */
     static final int MAX_VMS = 8;
 
     private Beginning() {}
@@ -19,7 +19,7 @@ final class Beginning {
         for (int host = 1; host <= hosts; host++) {
             add(lines, "0 power-on h%d", host);
         }
-        // Whoever holds the master lock for now gives it up for h1.
+        // The host that holds the master lock gives it up, so that h1 gets it.
         for (int host = 2; host <= hosts; host++) {
             add(lines, "5.5 yield-master h%d", host);
             add(lines, "8 ask-for-master h%d", host);

@@ -26,14 +26,14 @@ import java.util.stream.Stream;
  */
 final class BrokenClasses extends ClassLoader {
     private static final String OURS = "dev.liveset.";
-    /** Values that pass between the usual classes and these, beside those of the base package. */
+    /** Classes whose objects pass between the normal class loader and this one. The base package is shared too. */
     private static final Set<String> SHARED = Set.of(
             SimSettings.class.getName(),
             RunReport.class.getName(),
             Violation.class.getName(),
             Coverage.class.getName());
 
-    /** Those that were made last: many schedules are run with one bug. */
+    /** The loader that was made last. It is kept because many schedules run with the same bug. */
     private static BrokenClasses last;
 
     private final PlantedBug bug;

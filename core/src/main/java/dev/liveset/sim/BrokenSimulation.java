@@ -8,7 +8,7 @@ import java.util.List;
 final class BrokenSimulation {
     private final Object simulation;
 
-    /** @param kinds the methods of {@link Simulation} that make it what it is, without arguments */
+    /** @param kinds names of the methods of {@link Simulation} that set its options; none takes an argument */
     BrokenSimulation(PlantedBug bug, PoolConfig pool, SimSettings settings, List<String> kinds) {
         try {
             Object plain = BrokenClasses.of(bug)

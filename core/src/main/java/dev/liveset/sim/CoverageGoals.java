@@ -17,10 +17,13 @@ public final class CoverageGoals {
     /** Only pools of at least so many hosts can take every branch: ties between partitions, and views that must be merged. */
     public static final int HOSTS_FOR_ALL = 5;
 
-    /** A configuration that is wrong, and one with another policy, are given to a host only in a scenario. */
+    /** Only scenarios give a host an invalid configuration, or one with another policy. */
     private static final Set<Code> NOT_DRAWN = EnumSet.of(Code.INVALID_CONFIG, Code.POOL_POLICY_MISMATCH);
 
-    /** Why hosts fence themselves; a statefile that is replaced while they are online has a scenario. */
+    /**
+     * The reasons to fence that random schedules must reach. A scenario covers a statefile that is replaced while hosts
+     * are online.
+     */
     private static final Set<VerdictCode> FENCES = EnumSet.of(
             VerdictCode.STATEFILE_LOST,
             VerdictCode.NETWORK_LOST,
@@ -33,7 +36,10 @@ public final class CoverageGoals {
             VerdictCode.HEALTH_CHECK_FAILED,
             VerdictCode.OPERATOR);
 
-    /** Only hypervisors that move running VMs, and people who touch VMs beside the pool, lead there. */
+    /**
+     * Branches that only {@link Simulation#withOtherHands} reaches: by live migration, or by people who act on VMs
+     * without telling the pool.
+     */
     private static final Set<RuleBranch> BY_OTHER_HANDS = EnumSet.of(
             RuleBranch.MOVED_BY_OTHERS,
             RuleBranch.MOVED_BY_OTHERS_TO_NOBODY,

@@ -3,21 +3,23 @@ package dev.liveset.sim;
 import dev.liveset.TimingProof;
 
 /**
- * What a {@link FailoverMeasurement} saw. Nanoseconds from the moment at which a host stopped; 0 when there was none.
+ * The results of a {@link FailoverMeasurement}. Times are nanoseconds from the moment at which a host stopped; 0 when
+ * no such case was measured.
  *
- * @param failures hosts that were stopped
+ * @param failures how many hosts were stopped
  * @param ofMasters how many of them were master
- * @param removal the longest until the last survivor had the host out of its liveset
- * @param failover the longest until the master decided where its VMs start, when it was not the master
- * @param failoverOfMaster the same when it was
- * @param trouble the first thing that was not as it must be, empty when all was
+ * @param removal the longest time until the last survivor had removed the host from its liveset
+ * @param failover the longest time until the master decided where the VMs of a stopped host start, for hosts that were
+ *     not master
+ * @param failoverOfMaster the same for hosts that were master
+ * @param trouble the first thing that went wrong; empty when nothing did
  */
 public record FailoverFigures(
         long failures, long ofMasters, long removal, long failover, long failoverOfMaster, String trouble) {
     /** The figures before the first failure. */
     public static final FailoverFigures NONE = new FailoverFigures(0, 0, 0, 0, 0, "");
 
-    /** These figures and others as one. */
+    /** Combines these figures with {@code other}. */
     public FailoverFigures and(FailoverFigures other) {
         return new FailoverFigures(
                 failures + other.failures,

@@ -21,10 +21,11 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * Stops hosts of a simulated pool one after the other, at any moment of their cycles, and measures how long removal and
- * failover take beside what {@link TimingProof} proves. The world is as bad as the proof allows: every I/O takes up to
- * its bound, datagrams up to a tick, the clocks' rates differ by the drift; nothing else is broken. The same seed gives the
- * same figures.
+ * Stops hosts of a simulated pool one after the other, at random moments of their cycles. Measures how long removal and
+ * failover take, and compares that with the bounds of {@link TimingProof}.
+ *
+ * <p>The world is as bad as the proof allows: every I/O takes up to its bound, datagrams take up to a tick, and the
+ * clocks' rates differ by the drift. Nothing else is broken. The same seed gives the same figures.
  */
 public final class FailoverMeasurement {
     private static final long SECOND = 1_000_000_000L;
@@ -99,7 +100,7 @@ public final class FailoverMeasurement {
         return figures.trouble().isEmpty();
     }
 
-    /** Tells the lock holder what there is to run, again and again, until all of it runs. */
+    /** Powers the hosts on, and repeats the commands that define and start the VMs until every VM runs. */
     private void begin() {
         pool.hosts().forEach(SimHost::powerOn);
         long pause = 20 * pool.config().timings().statefileIntervalNanos() + 5 * SECOND;
@@ -166,7 +167,7 @@ public final class FailoverMeasurement {
         figures = figures.and(new FailoverFigures(0, 0, 0, 0, 0, what));
     }
 
-    /** Stops any host, at any moment of its cycles. */
+    /** Stops a random host at a random moment of its cycles. */
     private void stopOneHost() {
         Timings timings = pool.config().timings();
         long cycle = 2 * Math.max(timings.heartbeatIntervalNanos(), timings.statefileIntervalNanos());

@@ -35,18 +35,18 @@ public enum PlantedBug {
             edit("quorum/RemovalWait", "if (!late) {", "if (true) {")),
     /** A section that cannot be read is overwritten with the same bytes each time. */
     OVERWRITTEN_ALWAYS_ALIKE(edit("agent/BadBlockDesk", "++attempts", "1")),
-    /** What a host writes is no sign of its life. */
+    /** A host's writes do not count as signs of life. */
     SIGN_OF_LIFE_IGNORED(
             edit("quorum/Sightings", "if (landed) {", "if (false) {"),
             edit("quorum/Sightings", "if (inOwn && (moved || first) || entering) {", "if (false) {")),
-    /** The watchdog is fed for a write that only begins. */
+    /** The watchdog is fed when a write begins, before it has succeeded. */
     FED_BEFORE_SUCCESS(
             edit(
                     "agent/Lease",
                     "void writeBegins(HostSection section) {",
                     "void writeBegins(long nowNanos, HostSection section) { deadMan.sectionWritten(nowNanos);"),
             edit("agent/BeatLane", "lease.writeBegins(", "lease.writeBegins(nowNanos, ")),
-    /** The watchdog is fed for a write that nobody has read back, and a stale read proves silence. */
+    /** The watchdog is fed for a write that was not read back, and a stale read proves silence. */
     FED_WITHOUT_READ_BACK(
             edit(
                     "agent/Lease",
@@ -55,10 +55,10 @@ public enum PlantedBug {
             edit("agent/Lease", "boolean shown = readBack.isShownBy(snapshot);", "boolean shown = true;"),
             edit("agent/StatefileLoop", "readDue = true;", "readDue = false;"),
             edit("agent/StatefileLoop", "writeDue = writing && readable;", "writeDue = false;")),
-    /** A round without a verdict feeds on. */
+    /** The watchdog is fed for as long as a round has no verdict. */
     FED_WITHOUT_CAP(
             edit("quorum/FaultHandler", "return state.pool.mode() == PoolConfig.Mode.INTEROP ?", "return false ?")),
-    /** Rule 2 excuses the statefile whether or not anybody hears the host. */
+    /** Rule 2 lets a host live without the statefile even when no other host hears it. */
     RULE_2_EXCUSES_ALL(edit(
             "agent/Lease",
             "deadMan.statefileExcused(heardByAllNanos(nowNanos))",
@@ -67,7 +67,7 @@ public enum PlantedBug {
     ROUNDS_UNLIMITED(
             edit("quorum/FaultHandler", "return rendezvous == Rendezvous.THIRD", "return false"),
             edit("quorum/FaultHandler", "if (rendezvous == null || fenced) {", "if (true) {")),
-    /** Only the two phases of a rendezvous pass it. */
+    /** A host passes a rendezvous only while it is in one of two phases; a host in a later phase blocks it. */
     LATER_PHASE_BLOCKS(edit(
             "quorum/Rendezvous",
             "boolean out =",
@@ -85,7 +85,7 @@ public enum PlantedBug {
                     "quorum/ViewMerge",
                     "if (score <= lowestScore) {",
                     "score = score / 256 * 256 + (host == view.self ? 1 : 0); if (score <= lowestScore) {")),
-    /** A host that can only read wins. */
+    /** A host that can read the statefile but not write it survives the round. */
     WINNER_OUTSIDE_ITS_RESULT(edit("quorum/SurvivalRules", "if (!inResult) {", "if (false) {")),
     /** Joiners are acked during fault handling. */
     JOIN_ACKED_IN_FAULT_HANDLING(
@@ -95,7 +95,7 @@ public enum PlantedBug {
             edit("quorum/Domains", "boolean mayEnter = !state.joinBlock;", "boolean mayEnter = true;")),
     /** A host that is in its own liveset is taken back at once. */
     THIRD_JOIN_RULE_UNGUARDED(edit("quorum/Joining", "isVouchedFor(host, seen.heardCurrent)", "true")),
-    /** Of two hosts that joined at once without a link neither learns of the other. */
+    /** Two hosts that joined at the same time and have no link to each other never learn of each other. */
     JOINERS_WITHOUT_A_LINK_STAY_STRANGERS(
             edit("quorum/Joining", "if (notOurs == 0 || !state.online()) {", "if (true) {"),
             edit("quorum/Joining", "isVouchedFor(host, seen.heardProposed)", "false")),
@@ -121,14 +121,14 @@ public enum PlantedBug {
                     "claimed.add(claim.claim());",
                     "if (claim.state.ordinal() > 0) { claimed.add(claim.claim()); }"),
             edit("recovery/host/ClaimLedger", "if (!own.isDurable(claim.claimedStamp)) {", "if (false) {")),
-    /** A late write counts as the newest one: of an earlier boot, or one that was overtaken. */
+    /** A late write counts as the newest one, although it is from an earlier boot or a later write overtook it. */
     LATE_WRITE_BELIEVED(
             edit("quorum/Sightings", "if (!first && older) {", "if (false) {"),
             edit("recovery/disk/RegionBook", "known == null || isOlderThanTrailer(known, host)", "known == null"),
             edit("recovery/disk/RegionBook", "return isOlderThanTrailer(read, host) ?", "return false ?"),
             edit("recovery/disk/RegionBook", "former != null && read.isBefore(", "false && read.isBefore("),
             edit("recovery/master/Clearance", "known.manifest().incarnation() == view.incarnation[host]", "true")),
-    /** A manifest older than its section names is believed. */
+    /** A manifest is believed although its host's section names a newer one. */
     STALE_READ_BELIEVED(
             edit("recovery/disk/RegionBook", "known == null || isOlderThanTrailer(known, host)", "known == null"),
             edit("recovery/disk/RegionBook", "return isOlderThanTrailer(read, host) ?", "return false ?")),
@@ -207,14 +207,14 @@ public enum PlantedBug {
             "recovery/host/FormerMachine",
             "return view.nowNanos - waitsSinceNanos",
             "return true || view.nowNanos - waitsSinceNanos")),
-    /** Nobody minds that a host has another list of hosts or other timings. */
+    /** A host with another list of hosts or other timings may join. */
     OTHER_CONFIGURATION_JOINS(
             edit(
                     "agent/Startup",
                     "String trouble = otherConfig.trouble(nowNanos, snapshot, joins());",
                     "String trouble = null;"),
             edit("agent/Startup", "? otherConfig.trouble(beat)", "? null")),
-    /** Nobody minds that a host has another list of hosts. */
+    /** A host with another list of hosts may join. */
     OTHER_HOSTS_JOIN(
             edit("agent/OtherConfig", "section.hostsDigest != 0 && section.hostsDigest != hosts", "false"),
             edit("agent/OtherConfig", "String stranger = snapshot.strangers[place];", "String stranger = null;"),
@@ -222,14 +222,14 @@ public enum PlantedBug {
     /** The last words of all lost hosts are read before the sections of those that live. */
     LAST_WORDS_READ_FIRST(edit(
             "runtime/StatefileWork", "if (hasTimeForWishes && !ending && requests.isEmpty()) {", "if (!ending) {")),
-    /** A VM is taken into the table for which the heartbeat disk has no room. */
+    /** A VM is added to the pool table although the heartbeat disk has no room for it. */
     ROOM_ON_THE_DISK_NOT_ASKED(edit(
             "recovery/RecoveryView",
             "return diskVms > 0 ? Math.min(diskVms, settings.maxVms()) : settings.maxVms();",
             "return settings.maxVms();")),
-    /** A second agent that is refused gives the lock of the first one's state directory back. */
+    /** A second agent, when it is refused, releases the first agent's lock on the state directory. */
     LOCK_GIVEN_BACK(edit("runtime/StateDirectory", "if (!TAKEN.add(real)) {", "if (!TAKEN.add(real) && false) {")),
-    /** A pause between two looks at the clocks shortens every later deadline of the watchdog. */
+    /** A pause between two clock readings shortens every later deadline of the watchdog. */
     PAUSE_KEPT(edit(
             "runtime/DeadlineWatch",
             "return Math.max(aheadNanos, machine - before);",
@@ -238,7 +238,7 @@ public enum PlantedBug {
     LOST_ANSWER_TAKEN_FOR_A_FAILURE(edit("runtime/EmbedderCalls", "call.starts && mayComeUp(trouble)", "false")),
     /** The source of a live move lets go of the VM, whichever boot of the destination has taken it. */
     DESTINATION_NOT_AWAITED(edit("recovery/host/Whereabouts", "if (isKnown ||", "if (true ||")),
-    /** An agent gives a VM away that a start of the former one may still bring up. */
+    /** An agent gives up a VM although a start by the former agent may still bring it up. */
     FORMER_START_FORGOTTEN(
             edit("recovery/host/AgentStart", "if (taken.called && (!runs || listFailed)) {", "if (false) {")),
     /** An agent goes on after the former one has fenced the host. */
@@ -250,13 +250,13 @@ public enum PlantedBug {
                     "agent/Arming",
                     "deadMan.goOn(note.deadlineNanos);",
                     "deadMan.arm(nowNanos, nowNanos + timings.watchdogTimeoutNanos() / 2);")),
-    /** An agent that goes on with other timings takes what the former one had shown for newer than it is. */
+    /** An agent that goes on with other timings overestimates how recent the former agent's last write is. */
     FORMER_TIMINGS_FORGOTTEN(edit("fencing/DeadManSwitch", "inherited ? beganNanos :", "")),
     /** A host that was installed anew does not keep the higher incarnation that it needs. */
     LATER_START_FORGOTTEN(edit("runtime/LaterStart", "skipTo.accept(known);", "")),
-    /** Where a majority counts: a host with the statefile removes a host that others still hear. */
+    /** Under the majority policy, a host with the statefile removes a host that others still hear. */
     MAJORITY_NOT_ASKED(edit("quorum/SilenceRule", "majority.isProven(host, readNanos, needed)", "true")),
-    /** What a power fencer says is believed although the host can be seen. */
+    /** A power fencer's report that a host is off is believed although the host shows signs of life. */
     POWER_FENCER_BELIEVED(
             edit("quorum/PowerProof", "return newest && silent ?", "return newest ?"),
             edit("quorum/PowerProof", "return askedNanos[host] -", "return true || askedNanos[host] -"),
@@ -283,7 +283,10 @@ public enum PlantedBug {
             LATER_PHASE_BLOCKS.edits,
             ROUNDS_UNLIMITED.edits,
             FED_WITHOUT_CAP.edits),
-    /** Hole of the original, <i>late loser</i>: the wait is a fixed time, and a round feeds on while it has no verdict. */
+    /**
+     * Hole of the original, <i>late loser</i>: the wait is a fixed time, and the watchdog is fed for as long as a round
+     * has no verdict.
+     */
     LATE_LOSER(Original.FIXED_WAIT, FED_WITHOUT_READ_BACK.edits, FED_WITHOUT_CAP.edits);
 
     private static final class Original {
@@ -307,7 +310,7 @@ public enum PlantedBug {
         this.edits = Stream.of(parts).flatMap(List::stream).toList();
     }
 
-    /** What makes the bug, in this order; nothing for {@link #NONE}. */
+    /** The edits that plant the bug, in the order in which they are applied; none for {@link #NONE}. */
     List<SourceEdit> edits() {
         return edits;
     }

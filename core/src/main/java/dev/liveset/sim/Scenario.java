@@ -9,16 +9,16 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * One story of a pool that somebody wrote: a pool, a timeline with what is expected of it, and the rule that is broken on
- * purpose, if any. A folder of setup and timeline may describe several, see {@link #of}.
+ * A hand-written simulation: a pool, a timeline with expectations, and optionally a rule that is broken on purpose. A
+ * folder with a setup and a timeline may describe several scenarios, see {@link #of}.
  *
- * @param name what tells it from the others of its folder; empty when it is the only one
+ * @param name distinguishes the scenario from the others of its folder; empty when it is the only one
  * @param pool the pool
  * @param seed decides what the timeline leaves open, such as how long a boot takes
  * @param bug the rule that every host breaks
- * @param brokenBy the checkers of which one must see that; empty when every rule must hold
- * @param timeline its lines
- * @param beginSeconds when the story begins that the timeline is about
+ * @param brokenBy the checkers of which one must detect the bug; empty when every rule must hold
+ * @param timeline the lines of the timeline
+ * @param beginSeconds when the hand-written part of the timeline begins
  */
 public record Scenario(
         String name,
@@ -37,19 +37,30 @@ public record Scenario(
     }
 
     /**
-     * Reads a folder. Setup: {@code hosts} (one number or several: a scenario for each), {@code seed}, {@code vms} (so many
-     * VMs run from the beginning, vm1 on h1 and so on, or {@code each} for one a host; h1 is master; without it the timeline
-     * begins with hosts that are off), {@code networks}, {@code late-writes} (so many seconds
-     * later a delayed write lands at most), {@code timings} ({@code fast}, or the {@code original}'s defaults), {@code policy}
-     * ({@code xenserver}, {@code majority}, or both: a scenario for each), {@code power} ({@code none}, or {@code fenced}: every host has a power fencer), {@code each.NAME} (values for {@code $NAME} in the timeline,
-     * between commas or blanks: a scenario for each), {@code rule} with {@code broken-by} (a further scenario in which every host breaks this rule and
-     * one of these checkers must see it). Throws {@link LivesetException} that says what cannot be understood.
+     * Makes the scenarios of a folder from its setup and timeline. The keys of the setup are:
+     *
+     * <ul>
+     *   <li>{@code hosts}: the number of hosts. Several numbers give a scenario each.
+     *   <li>{@code seed}, {@code networks}: the seed, and the number of networks.
+     *   <li>{@code vms}: how many VMs run from the beginning, vm1 on h1 and so on; {@code each} for one per host. Then
+     *       h1 is master. Without this key the timeline begins with hosts that are off.
+     *   <li>{@code late-writes}: the longest delay of a late write, in seconds.
+     *   <li>{@code timings}: {@code fast}, or {@code original} for the defaults of the original.
+     *   <li>{@code policy}: {@code xenserver} or {@code majority}. Both together give a scenario each.
+     *   <li>{@code power}: {@code none}, or {@code fenced} for a power fencer on every host.
+     *   <li>{@code each.NAME}: values for {@code $NAME} in the timeline, separated by commas or blanks. Each value
+     *       gives a scenario.
+     *   <li>{@code rule} with {@code broken-by}: adds a scenario in which every host breaks this rule. One of the
+     *       checkers in {@code broken-by} must detect it.
+     * </ul>
+     *
+     * <p>Throws a {@link LivesetException} that says what cannot be understood.
      */
     public static List<Scenario> of(Map<String, String> setup, List<String> timeline) {
         return of(setup, timeline, key -> "In the setup, ");
     }
 
-    /** The same; {@code place} tells of a key where it stands, to begin the complaint with. */
+    /** The same; {@code place} returns where a key stands, as the first words of an error message. */
     public static List<Scenario> of(Map<String, String> setup, List<String> timeline, UnaryOperator<String> place) {
         return new ScenarioReader(setup, timeline, place).scenarios();
     }
@@ -59,7 +70,7 @@ public record Scenario(
         return new Scenario(other, pool, settings, seed, planted, checkers, timeline, beginSeconds);
     }
 
-    /** Plays it; the report's violation tells the first rule or expectation that did not hold. */
+    /** Plays the scenario. The report's violation is the first rule or expectation that did not hold. */
     public RunReport play() {
         return new Simulation(pool, settings).withBug(bug).play(timeline, seed);
     }
@@ -70,7 +81,7 @@ public record Scenario(
         return brokenBy.isEmpty() ? violation == null : violation != null && brokenBy.contains(violation.checker());
     }
 
-    /** The turns of the story, short enough to be read; more so for many hosts. */
+    /** The turning points of the story, few enough to read. Pools of many hosts get a shorter form. */
     public List<String> history(RunReport report) {
         return Story.turns(report.story(), beginSeconds, pool.hostCount() > MANY_HOSTS);
     }

@@ -63,7 +63,7 @@ final class ScenarioReader {
         int vmCount = vms == null ? 0 : vms.equals("each") ? hosts : number("vms", vms, 0, Beginning.MAX_VMS);
         List<String> written =
                 timeline.stream().map(line -> filledIn(line, choice)).toList();
-        // Now, while the lines still have the numbers that their author knows.
+        // Parse before the beginning is put in front, so that errors name the author's line numbers.
         if (Timeline.parse(written, hosts).isEmpty()) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
@@ -117,7 +117,7 @@ final class ScenarioReader {
         return choices;
     }
 
-    /** The values of what has several. */
+    /** The name of a scenario: its values of the variables, and of the settings that have several values. */
     private String name(Map<String, String> choice) {
         List<String> words = new ArrayList<>();
         choice.forEach((key, value) -> {

@@ -50,7 +50,7 @@ public final class SimPools {
         return of(hosts, timings, PoolConfig.Mode.INTEROP);
     }
 
-    /** The same with timings in whole seconds for which every relation is proven. */
+    /** An interop pool with timings in whole seconds for which every relation is proven. */
     public static PoolConfig provenInterop(int hosts) {
         Timings timings = onQuickDisk()
                 .channels(Duration.ofSeconds(1), Duration.ofSeconds(4))
@@ -62,7 +62,7 @@ public final class SimPools {
         return interop(hosts, timings);
     }
 
-    /** What the simulated disks and watchdogs keep to, and pauses of half a second. */
+    /** The bounds that simulated disks and watchdogs keep, and a pause budget of half a second. */
     static Timings.Builder onQuickDisk() {
         return Timings.builder()
                 .watchdogGranularity(Duration.ofMillis(50))

@@ -61,8 +61,8 @@ public record SimSettings(
     }
 
     /**
-     * As {@link #rough}, for mixed pools. UDP's own checksum drops corrupted packets, because those of the original
-     * have no other. The toolstack's calls do not fail, because nobody judges them.
+     * As {@link #rough}, for mixed pools. No corrupted packet arrives: UDP's checksum drops them, and packets of the
+     * original have no other checksum. The toolstack's calls do not fail, because no checker judges them.
      */
     public static SimSettings roughMixed() {
         SimSettings rough = rough();
@@ -90,7 +90,7 @@ public record SimSettings(
         return toBuilder().networks(count).build();
     }
 
-    /** The same with writes that land at most so much later when they land late. */
+    /** The same with another longest delay of a late write. */
     public SimSettings withLateWrites(Duration delay) {
         return toBuilder().lateWrites(lateWrite, delay).build();
     }

@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Simulates a pool: by random schedules, each decided by its seed alone, or by a timeline that somebody wrote.
- * Immutable; each run has a world of its own, so runs may go on in several threads at once.
+ * Simulates a pool: by random schedules, each decided by its seed alone, or by a hand-written timeline. Immutable; each
+ * run has a world of its own, so several threads may run simulations at once.
  */
 public final class Simulation {
     private final PoolConfig pool;
@@ -65,10 +65,11 @@ public final class Simulation {
     }
 
     /**
-     * The same with a model of XenServer's own daemon on at least one host and ours on at least one other, as the seed
-     * decides, and a toolstack above them that restarts VMs. Only what a host of ours may be blamed for is a violation
-     * then; what the original breaks by itself is counted in the coverage, as {@code ORIGINAL …}. The pool is an interop
-     * pool with timings in whole seconds.
+     * The same with a model of xhad on at least one host and this library on at least one other, as the seed decides. A
+     * toolstack above them restarts VMs. The pool must be an interop pool with timings in whole seconds.
+     *
+     * <p>A broken rule is a violation only if a host of this library may have caused it. What xhad breaks by itself is
+     * counted in the coverage, as {@code ORIGINAL …}.
      */
     public Simulation besideXhad() {
         return new Simulation(pool, settings, bug, true, false, false, false, false);
@@ -131,8 +132,8 @@ public final class Simulation {
     }
 
     /**
-     * Tells a failure: runs the seed's schedule again, drops what is not needed for the same rule to be broken, and
-     * returns the lines that are left and then the story. Empty when the schedule does not fail.
+     * Explains a failure. Runs the seed's schedule again and drops every action that is not needed to break the same
+     * rule. Returns the remaining actions and then the story; empty when the schedule does not fail.
      */
     public List<String> explain(long seed) {
         if (bug != PlantedBug.NONE) {
@@ -158,8 +159,8 @@ public final class Simulation {
     }
 
     /**
-     * Plays a timeline to its last line and returns the story with it; what it expects and does not find is a violation.
-     * Throws {@link dev.liveset.LivesetException} that names a line it cannot understand.
+     * Plays a timeline to its last line and returns a report with the story. An expectation that is not met is a
+     * violation. Throws a {@link dev.liveset.LivesetException} that names a line that cannot be understood.
      */
     public RunReport play(List<String> timeline, long seed) {
         if (bug != PlantedBug.NONE) {

@@ -6,11 +6,11 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A planted bug, or a part of one: in a copy of this source, a text that stands there exactly once becomes another.
+ * A planted bug, or a part of one: replaces a text in a copy of a source file. The text must occur exactly once.
  *
- * @param file the source below {@code dev/liveset}, without its ending
- * @param text what the rule says
- * @param replacement what it says with the bug
+ * @param file the source file below {@code dev/liveset}, without {@code .java}
+ * @param text the correct code
+ * @param replacement the code with the bug
  */
 record SourceEdit(String file, String text, String replacement) {
     /** Where the jar has the sources of the rules; {@code core/pom.xml} puts them there. */
