@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** A person's word that a host is off. */
+/** Reports that a person has seen a host without power. */
 @Command(
         name = "confirm-dead",
         description = {

@@ -21,8 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Takes questions and orders by a UNIX domain socket that only its owner may use. A request is one line of words between
- * tabs. The reply is a line with its code, and then its text. Each connection has a thread, for an order may take long.
+ * Takes questions and orders on a UNIX domain socket that only its owner may use. A request is one line of words,
+ * separated by tabs. The reply is a line with its code, and then its text. Each connection has its own thread, because
+ * an order may take long.
  */
 public final class ControlSocket implements AutoCloseable {
     /** Name of the socket in the state directory. */
@@ -78,7 +79,7 @@ public final class ControlSocket implements AutoCloseable {
         }
     }
 
-    /** Nobody else can connect before the socket has its mode: until then it lies in a directory of its own. */
+    /** Binds in a private directory first, so that no other user can connect before the socket has its permissions. */
     private static ServerSocketChannel bind(Path socket) throws IOException {
         Path own = socket.resolveSibling("c");
         Files.createDirectories(own);
@@ -137,7 +138,7 @@ public final class ControlSocket implements AutoCloseable {
                 client.write(text);
             }
         } catch (IOException e) {
-            // Whoever asked has gone.
+            // The client has gone.
         } finally {
             free.release();
         }

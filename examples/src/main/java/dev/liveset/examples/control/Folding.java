@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 
-/** Breaks sentences between their words, which a terminal does not. */
+/** Wraps long lines between words, which a terminal does not do. */
 final class Folding {
     static final int COLUMNS = 80;
 

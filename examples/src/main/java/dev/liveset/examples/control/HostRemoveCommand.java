@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Lets go of a host for good. */
+/** Removes a host from the pool for good. */
 @Command(
         name = "remove",
         description = {

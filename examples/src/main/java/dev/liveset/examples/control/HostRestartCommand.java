@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Restarts the agent of a host under its VMs. */
+/** Restarts the agent of a host while its VMs run on. */
 @Command(
         name = "restart",
         description = {
@@ -52,7 +52,7 @@ public final class HostRestartCommand implements Callable<Integer> {
         }
         long former = host.processId();
         if (by.equals(BY_SYSTEMD) && !new SystemdUnit(UNIT).isProcess(former)) {
-            // Otherwise a host that somebody only tries out would restart the real one of this machine.
+            // Otherwise a command meant for a trial host would restart the real host of this machine.
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
                     "This host, process " + former + ", is not the process of the systemd unit " + UNIT
@@ -81,7 +81,7 @@ public final class HostRestartCommand implements Callable<Integer> {
         return host.refuse("The new process is not in the pool yet. See 'liveset status' and 'journalctl -u liveset'.");
     }
 
-    /** 0 while none answers. */
+    /** The id of the host's process; 0 while no process answers. */
     private long process() {
         try {
             return host.processId();

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Ends this machine's host as its systemd unit wants it. */
+/** The stop command of the systemd unit: hands the host over at a restart, else takes it out of the pool. */
 @Command(
         name = "stop",
         description = {
@@ -36,7 +36,7 @@ public final class HostStopCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         SystemdUnit systemd = new SystemdUnit(unit);
         if (System.getenv("INVOCATION_ID") != null && !awaitMainProcess()) {
-            // It has ended by itself. Another one may have the host, and keeps it unless the unit is to stay down.
+            // The main process is gone. Another process may run the host; it goes on unless the unit is being stopped.
             boolean isLeftOver = systemd.job().equals("stop") && ControlClient.isAnswered(host.directory());
             return isLeftOver ? leave() : 0;
         }
@@ -53,7 +53,10 @@ public final class HostStopCommand implements Callable<Integer> {
         return host.ask("host", "off", "reboot");
     }
 
-    /** A process that has just begun would take the host over in the middle of its leave. Returns whether the unit has one. */
+    /**
+     * Waits until the unit's main process runs the host. A process that has just begun would otherwise take the host
+     * over while the host leaves. Returns whether the unit has a main process.
+     */
     private boolean awaitMainProcess() throws InterruptedException {
         String pid = System.getenv("MAINPID");
         ProcessHandle main =
@@ -61,7 +64,7 @@ public final class HostStopCommand implements Callable<Integer> {
         return main != null && awaitHost(main, START_NANOS);
     }
 
-    /** Waits until this process is the host, or the time is over. Returns false when it has ended instead. */
+    /** Waits until the given process runs the host, or the time is over. Returns false when that process has ended. */
     private boolean awaitHost(ProcessHandle process, long patienceNanos) throws InterruptedException {
         long begun = System.nanoTime();
         while (process.isAlive() && !isServedBy(process) && System.nanoTime() - begun < patienceNanos) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         },
         mixinStandardHelpOptions = true)
 public final class PoolSwitchCommand implements Callable<Integer> {
-    /** The exit code for another host that asks, when no VM waits here. */
+    /** The exit code that tells a calling host that no VM waits here. */
     private static final int NONE_WAITS = 3;
 
     enum Position {

@@ -15,10 +15,10 @@ public final class Reach {
 
     private static final String BY_SSH = "ssh root@" + HOST;
 
-    /** Set for a command that came from another machine. It goes no further, so that none runs in a circle. */
+    /** Set for a command that came from another machine. Such a command is not passed on again, to prevent loops. */
     private static final String PASSED_ON = "LIVESET_PASSED_ON";
 
-    /** What ssh ends with when it did not get there. */
+    /** The exit code of ssh when it cannot reach the machine. */
     private static final int NOT_REACHED = 255;
 
     private static final Path NOTHING = Path.of("/dev/null");
@@ -31,7 +31,7 @@ public final class Reach {
                     + " default.")
     private String reach;
 
-    /** Gives an order on the machine of the host that it is for. */
+    /** Gives the order to the local host. */
     interface Here {
         int order() throws IOException, InterruptedException;
     }
@@ -40,7 +40,10 @@ public final class Reach {
         return System.getenv(PASSED_ON) != null;
     }
 
-    /** Hosts that somebody only tries out may have the names of real machines, so ssh is for this machine's own host only. */
+    /**
+     * Whether the command may be passed on to another machine. Trial hosts may have the names of real machines, so the
+     * default ssh is used only from this machine's real host.
+     */
     boolean leadsOn(RunningHost from) {
         return !wasPassedOn() && (from.isOfThisMachine() || !reach.equals(BY_SSH));
     }
@@ -48,9 +51,9 @@ public final class Reach {
     /**
      * Has an order carried out by the host that it names, and returns the exit code.
      *
-     * @param name of that host, or its id; null for the one that is asked
-     * @param typed the order as it is typed behind {@code liveset}, with that name
-     * @param here what to do when the host is the one that is asked, or cannot be reached; it refuses an order for another host
+     * @param name that host's name or id; null for the local host
+     * @param typed the order as it is typed after {@code liveset}, with that name
+     * @param here runs when the order is not passed on; it refuses an order for another host
      */
     int order(RunningHost from, String name, Here here, String... typed) throws IOException, InterruptedException {
         Reply other = name == null || !leadsOn(from) ? null : from.reply("host", "other", name);
@@ -69,7 +72,7 @@ public final class Reach {
                 + ", or was cut off. See 'liveset status', and type it there: liveset " + String.join(" ", typed);
     }
 
-    /** Types a command of this tool on another machine, and returns its answer. Complaints go to standard error at once. */
+    /** Runs a {@code liveset} command on another machine, and returns its answer. Standard error is passed through. */
     Reply type(String name, List<String> typed) throws IOException, InterruptedException {
         String words = typed.stream().map(Reach::quoted).collect(Collectors.joining(" "));
         return run(shellOn(name), PASSED_ON + "=1 liveset " + words, null);
@@ -79,7 +82,7 @@ public final class Reach {
         return "'" + word.replace("'", "'\\''") + "'";
     }
 
-    /** What runs a script on the machine of that host. */
+    /** The command that runs a script on that host's machine. */
     List<String> shellOn(String name) {
         return List.of(reach.split(" ", -1)).stream()
                 .map(word -> word.replace(HOST, name))

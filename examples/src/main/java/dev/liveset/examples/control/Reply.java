@@ -19,7 +19,7 @@ public record Reply(int code, String text) {
         return new Reply(1, text);
     }
 
-    /** A reply in words, as programs get the answer to every order. */
+    /** Wraps a reply in sentences into the JSON that programs get for every order. */
     public Reply inJson() {
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("status", code == 0 ? "DONE" : "REFUSED");

@@ -41,7 +41,7 @@ public final class RunningHost {
 
     private boolean exact;
 
-    /** The answer is to be read in again, so its lines stay whole on a terminal too. */
+    /** Turns off line wrapping on a terminal, for an answer that a program will read in again. */
     RunningHost exactly() {
         exact = true;
         return this;
@@ -91,7 +91,7 @@ public final class RunningHost {
         return print(json ? Reply.refused(sentence).inJson() : Reply.refused(sentence));
     }
 
-    /** Returns its exit code. */
+    /** Prints the reply, and returns its exit code. */
     int print(Reply reply) {
         var out = reply.code() == 0 || json
                 ? command.commandLine().getOut()
@@ -101,7 +101,7 @@ public final class RunningHost {
         return reply.code();
     }
 
-    /** An order that only the host of this name may carry out; null for whichever is asked. */
+    /** Sends an order that only the named host may carry out. With a null name, any host may. */
     int askAs(String name, String... words) {
         List<String> all = new ArrayList<>(List.of(words));
         if (name != null) {
@@ -110,7 +110,7 @@ public final class RunningHost {
         return ask(all);
     }
 
-    /** These words, and the options that say how to answer. */
+    /** Appends {@code --json} to the words if this command has that option. */
     List<String> withOptions(List<String> typed) {
         List<String> words = new ArrayList<>(typed);
         if (json) {
@@ -119,17 +119,17 @@ public final class RunningHost {
         return words;
     }
 
-    /** Whether it is the host that this machine was set up with. */
+    /** Whether the command is for this machine's real host: the default file, and no {@code --state-dir}. */
     boolean isOfThisMachine() {
         return config.equals(CONFIG) && stateDirectory == null;
     }
 
-    /** What the host says to these words, for another command. */
+    /** Returns the host's reply to these words without printing it. */
     Reply reply(String... words) {
         return ControlClient.ask(directory(), List.of(words));
     }
 
-    /** The same where only one answer is right; throws {@link LivesetException} with any other. */
+    /** Returns the text of the host's reply; throws {@link LivesetException} unless the reply's code is 0. */
     String answer(String... words) {
         Reply reply = reply(words);
         if (reply.code() != 0) {
@@ -147,7 +147,7 @@ public final class RunningHost {
         return reply("status").code() == 0;
     }
 
-    /** Where a command tells how far it is. A program reads only its answer on standard output. */
+    /** The stream for progress messages. With {@code --json}, standard output is kept for the answer alone. */
     PrintWriter progress() {
         return json ? command.commandLine().getErr() : command.commandLine().getOut();
     }

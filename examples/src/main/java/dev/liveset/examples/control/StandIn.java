@@ -35,7 +35,10 @@ public final class StandIn {
                 .toHandle();
     }
 
-    /** Takes the host out and ends this process once the unit is stopped. systemd does not know of it, and would leave it running. */
+    /**
+     * Once the unit is stopped, takes the host out and ends this process. systemd does not know of this process, and
+     * would leave it running.
+     */
     public static void endWith(String unit, Path stateDirectory) {
         Thread watch = new Thread(() -> watch(new SystemdUnit(unit), stateDirectory), "stand-in");
         watch.setDaemon(true);

@@ -8,8 +8,8 @@ import java.util.List;
 /** What systemd does with the unit of a host. */
 record SystemdUnit(String name) {
     /**
-     * Such as {@code stop} or {@code restart}; empty when nothing was asked for. While a unit is stopped to be started again, its
-     * job is still called a restart.
+     * The unit's present job, such as {@code stop} or {@code restart}; empty for none. The job is {@code restart}
+     * during the stop phase of a restart too.
      */
     String job() throws IOException, InterruptedException {
         return systemctl("list-jobs", "--no-legend", "--no-pager", "--plain")
@@ -21,14 +21,14 @@ record SystemdUnit(String name) {
                 .orElse("");
     }
 
-    /** Whether it is down, and nothing is about to start it. False when systemd does not answer. */
+    /** Whether the unit is down, and no job is about to start it. False when systemd does not answer. */
     boolean isStopped() throws IOException, InterruptedException {
         List<String> told =
                 systemctl("show", "--property=ActiveState,Job").lines().toList();
         return told.contains("Job=") && (told.contains("ActiveState=inactive") || told.contains("ActiveState=failed"));
     }
 
-    /** Whether this is its main process. False where there is no systemd. */
+    /** Whether this is the unit's main process. False where there is no systemd. */
     boolean isProcess(long process) throws InterruptedException {
         try {
             return systemctl("show", "--property=MainPID").strip().equals("MainPID=" + process);

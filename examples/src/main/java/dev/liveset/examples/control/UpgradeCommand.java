@@ -62,7 +62,7 @@ public final class UpgradeCommand implements Callable<Integer> {
         List<String> hosts =
                 new ArrayList<>(host.answer("host", "names").lines().toList());
         hosts.remove(here);
-        hosts.add(here); // Last, so that this command sees to the others with one version.
+        hosts.add(here); // Last, so that one version of the local agent checks all other hosts.
         for (String name : hosts) {
             if (done.contains(name)) {
                 say(name + " is done already.");
@@ -106,7 +106,9 @@ public final class UpgradeCommand implements Callable<Integer> {
         return jar == null ? "restart" : Files.size(jar) + " " + Files.getLastModifiedTime(jar);
     }
 
-    /** The hosts that an earlier run of the same has done. */
+    /**
+     * The hosts that an earlier, unfinished run of the same upgrade has done. Without such a run, begins a new note.
+     */
     private static List<String> done(Path note, String what) throws IOException {
         List<String> lines = Files.exists(note) ? Files.readAllLines(note) : List.of();
         if (!lines.isEmpty() && lines.get(0).equals(what)) {

@@ -42,7 +42,7 @@ final class XeWords {
 
     private XeWords() {}
 
-    /** Throws {@link LivesetException} with a sentence for whoever typed it. */
+    /** Throws {@link LivesetException} with a sentence for the operator. */
     static List<String> translate(List<String> typed) {
         Map<String, String> given = new LinkedHashMap<>();
         String subject = null;

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Looks for troubles, and tells each in the journal and to a program of the operator's: those of the pool while this host is
- * master, and always those that only this host knows.
+ * Looks for troubles, and reports each to the journal and to the operator's alert program. Troubles of the pool are
+ * reported only while this host is master; this host's own troubles always.
  */
 final class AlertWatch {
     private static final long LOOK_SECONDS = 10;
@@ -27,8 +27,8 @@ final class AlertWatch {
     private final Thread thread = new Thread(this::run, "alerts");
 
     /**
-     * @param troubles what is wrong now; empty while another host is to tell
-     * @param own what only this host knows
+     * @param troubles the pool's present troubles; empty while this host is not master
+     * @param own the troubles that only this host knows
      * @param program is run with CODE, raised or over, and a sentence; null for none
      */
     AlertWatch(Supplier<Optional<List<Trouble>>> troubles, Supplier<List<Trouble>> own, Path program, HostVoice voice) {
@@ -43,7 +43,7 @@ final class AlertWatch {
         thread.start();
     }
 
-    /** Tells nothing any more. */
+    /** Stops the reports. */
     void close() {
         thread.interrupt();
     }

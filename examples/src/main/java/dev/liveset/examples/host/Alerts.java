@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Makes one alert of each trouble, and tells when it is over. A trouble counts from the second look on, because most
- * VMs that do not run are about to start.
+ * Raises one alert for each trouble, and another when the trouble is over. A trouble counts only when two looks in a
+ * row find it, because most VMs that do not run are about to start.
  */
 final class Alerts {
     /** @param isOver whether the trouble has ended */
@@ -19,7 +19,7 @@ final class Alerts {
     private final Map<String, Trouble> told = new HashMap<>();
     private Set<String> former = Set.of();
 
-    /** What is to be told after a look that has found these troubles. */
+    /** Returns the alerts to report, given the troubles that the latest look found. */
     List<Alert> look(List<Trouble> troubles) {
         List<Alert> alerts = new ArrayList<>();
         Set<String> now = new HashSet<>();
@@ -41,7 +41,7 @@ final class Alerts {
         return alerts;
     }
 
-    /** Forgets all troubles, because another host tells them from now on. */
+    /** Forgets all troubles, because another host reports them from now on. */
     void forget() {
         told.clear();
         former = Set.of();

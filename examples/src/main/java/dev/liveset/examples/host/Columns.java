@@ -25,7 +25,7 @@ final class Columns {
         rows.add(cells);
     }
 
-    /** The table, each line with its end. */
+    /** The table, with a line break after each row. */
     @Override
     public String toString() {
         int[] width = new int[rows.get(0).length];

@@ -53,7 +53,7 @@ final class ControlDesk {
     private final HandingOver handingOver;
 
     /**
-     * @param host the host of the moment, null before the first
+     * @param host supplies the present host; null before the first start
      * @param whyNot why the last attempt to join failed; empty when none did
      */
     ControlDesk(
@@ -82,7 +82,7 @@ final class ControlDesk {
         return List.of("host off", "host " + HandingOver.READY).contains(request.verb());
     }
 
-    /** On a thread of the socket's, so it may wait for the pool. */
+    /** Runs on the connection's own thread, so it may wait for the pool. */
     Reply answer(Request request) {
         if (request.verb().isBlank()) {
             return new Reply(2, "Nothing was asked.");
@@ -194,7 +194,7 @@ final class ControlDesk {
         return new PoolAnswers(picture(), System.currentTimeMillis());
     }
 
-    /** What is wrong with the pool. Empty unless this host is master, because only the master tells it. */
+    /** The pool's troubles. Empty unless this host is master, because only the master raises their alerts. */
     Optional<List<Trouble>> alarming() {
         LivesetHost current = host.get();
         PoolStatus status = current == null || current.ended().isDone() ? null : current.status();
@@ -235,7 +235,7 @@ final class ControlDesk {
                 json ? answers.statusJson(troubles) : answers.status(troubles).stripTrailing());
     }
 
-    /** What the agent last saw of each host; empty when it does not tell at once. */
+    /** What the agent last saw of each host; empty when the agent does not answer at once. */
     private List<HostReport> ages() {
         return host.get()
                 .report()
@@ -259,7 +259,7 @@ final class ControlDesk {
                 : "Not known now: the heartbeat disk does not answer.";
     }
 
-    /** A parameter by XenServer's name, bare, for scripts. */
+    /** The bare value of a pool parameter, for scripts. Parameters have XenServer's names. */
     private Reply get(List<String> words) {
         PoolPicture picture = picture();
         PoolTable table = picture.status().table();
@@ -308,7 +308,7 @@ final class ControlDesk {
         }
     }
 
-    /** The line of a list of VMs that follows the verb. */
+    /** Parses the words after the verb as one line of a VM list. */
     private VmList.Entry entry(List<String> words) {
         return VmList.readLine(String.join(" ", words.subList(2, words.size())).strip(), pool);
     }
@@ -326,7 +326,7 @@ final class ControlDesk {
                 : Reply.refused(PlainText.of(name + ": " + result.sentence()));
     }
 
-    /** An order that can be awaited until it is carried out. */
+    /** Submits an order for a VM, and returns a handle by which to wait until it is carried out. */
     private VmOrder awaitable(LivesetHost current, Command command) {
         PoolOrders vms = current.orders();
         PoolCommand order = command instanceof Command.ForPool forPool ? forPool.command() : null;
@@ -364,7 +364,7 @@ final class ControlDesk {
         return reply(result, result.status() == Status.DONE ? vm.name() + done : result.sentence(), json);
     }
 
-    /** The answer for a VM that is to run and fits nowhere; null for any other. Its order stands. */
+    /** The answer for a VM that is to run and fits nowhere; null for any other VM. The start order stays in force. */
     private CommandResult withoutPlace(String name) {
         PoolPicture picture = picture();
         VmRecord record = WordOrders.known(name, picture.status().table());

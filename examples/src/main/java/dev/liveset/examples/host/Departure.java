@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 final class Departure {
     /** What happens to VMs that run here. */
     enum Vms {
-        /** The host stays. */
+        /** The VMs stay, so the host refuses to leave while any runs. */
         KEEP,
         /** They move to other hosts. */
         MOVE,
@@ -36,7 +36,7 @@ final class Departure {
     private static final long LOOK_MILLIS = 200;
     private static final Duration LIMIT = Duration.ofMinutes(15);
     private static final Duration ASKING = Duration.ofSeconds(10);
-    /** A VM may arrive just when the host asks to leave. A machine that shuts down asks again. */
+    /** A VM may arrive just when the host asks to leave. Before a reboot the host then asks again, up to this limit. */
     private static final int MOST_REFUSALS = 50;
 
     private static final int MOST_NAMED = 8;
@@ -48,7 +48,7 @@ final class Departure {
     /** How the move of each VM ends. */
     private final Map<VmId, CompletableFuture<CommandResult>> moves = new LinkedHashMap<>();
 
-    /** The VMs whose move the master has taken. */
+    /** The VMs whose move order the master has accepted. */
     private final Set<VmId> ordered = new HashSet<>();
 
     /** @param look a new picture of the pool */
@@ -99,7 +99,10 @@ final class Departure {
                 .toList();
     }
 
-    /** The master refuses a move while the VM still starts, or its destination joins. That passes, so it is asked again. */
+    /**
+     * Orders the moves, and repeats refused orders for a while: the master refuses a move while the VM still starts or
+     * the destination joins. Returns null, or why no move can be planned.
+     */
     private String orderMoves() throws InterruptedException {
         long begun = System.nanoTime();
         PoolPicture picture = look.get();
@@ -164,9 +167,9 @@ final class Departure {
         return "These VMs are still here: " + Columns.few(here()) + ". See 'liveset vm list'.";
     }
 
-    /** The VMs that will not go by themselves: their move has failed, or they came from another host that leaves too. */
+    /** The VMs that will not go by themselves: their move failed, or they came from another host that leaves too. */
     private List<VmRecord> staying() {
-        // Asked first: a picture from before the end of a move would still show its VM here.
+        // Read before the status: a status from before the end of a move would still show the VM here.
         List<VmId> moving =
                 moves.keySet().stream().filter(vm -> !moves.get(vm).isDone()).toList();
         PoolStatus status = host.status();

@@ -16,9 +16,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Remembers since when everything is as it is. The pool's status has no times. Thread-safe. */
+/** Remembers when each part of the pool's status last changed, because the status has no times. Thread-safe. */
 final class Diary implements PoolListener {
-    /** The host remembers failed starts of so many VMs at most. */
+    /** The most VMs whose failed starts are remembered. */
     private static final int MOST_VMS = 1000;
 
     private final PoolListener next;
@@ -37,7 +37,7 @@ final class Diary implements PoolListener {
 
     /**
      * @param self this host's index
-     * @param next hears everything too
+     * @param next receives all events and news too
      */
     Diary(int self, PoolListener next, LongSupplier wallClockMillis) {
         own = new OwnTroubles(self, wallClockMillis);
@@ -74,12 +74,12 @@ final class Diary implements PoolListener {
         return networkMillis;
     }
 
-    /** What only this host can tell. */
+    /** The troubles that only this host knows. */
     List<Trouble> own() {
         return Stream.concat(own.now().stream(), ofWatchdog.get().stream()).toList();
     }
 
-    /** These count among the host's own troubles too. */
+    /** Adds the watchdog's troubles to this host's own. */
     void watch(Supplier<List<Trouble>> watchdog) {
         ofWatchdog = watchdog;
     }
@@ -125,7 +125,7 @@ final class Diary implements PoolListener {
         return diskMillis;
     }
 
-    /** The alert that the pool can take too few host failures, null when there is none, or this host is not master. */
+    /** The present alert that the pool can take too few host failures; null for none. Only a master raises it. */
     synchronized PoolEvent.Overcommitted overcommitted() {
         return overcommitted;
     }
@@ -134,12 +134,12 @@ final class Diary implements PoolListener {
         return overcommittedMillis;
     }
 
-    /** Why a VM could not be restarted, null when nothing was told. */
+    /** Why a VM could not be restarted; null when no failure was reported. */
     synchronized ToldOfVm notStarted(VmId vm) {
         return notStarted.get(vm);
     }
 
-    /** The VM runs, so what was told is over. */
+    /** Forgets the VM's failed start, because the VM no longer counts as missing. */
     synchronized void runs(VmId vm) {
         notStarted.remove(vm);
     }

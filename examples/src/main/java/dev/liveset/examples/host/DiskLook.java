@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Reads what every host says of its VMs on the heartbeat disk, for a person who asks. A disk that hangs holds up one
- * thread and no answer.
+ * Reads the manifests of all hosts from the heartbeat disk, to answer an operator. A disk that hangs blocks one thread,
+ * but the answer still comes.
  */
 final class DiskLook {
     private static final long LIMIT_MILLIS = 2_000;
@@ -50,7 +50,7 @@ final class DiskLook {
         }
     }
 
-    /** The look that is under way, or a new one: several people may ask at once. */
+    /** Returns the read under way, or starts one. Requests that come at the same time share a read. */
     private synchronized CompletableFuture<List<Manifest>> look() {
         if (underWay == null || underWay.isDone()) {
             CompletableFuture<List<Manifest>> next = new CompletableFuture<>();

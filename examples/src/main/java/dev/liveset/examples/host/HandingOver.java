@@ -15,17 +15,17 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends this process under running VMs for another one that goes on (RECOVERY.md, <i>A life that goes on</i>). That one asks
- * twice: whether this host is ready, and, once it is ready itself, for the end.
+ * Ends this process so that a successor goes on with the running VMs (RECOVERY.md, <i>A life that goes on</i>). The
+ * successor first asks whether this process is ready to end, and then tells it to end.
  */
 final class HandingOver {
-    /** What another process asks. */
+    /** The successor's first request; {@link #NOW} is its second. */
     static final String READY = "hand-over";
 
     static final String NOW = "end-now";
     private static final long LOOK_MILLIS = 20;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
-    /** For so long the other process may get ready, before this host asks for the master lock again. */
+    /** How long the successor has between its two requests. Then this host asks for the master lock again. */
     private static final long GRACE_SECONDS = 30;
 
     private final PoolConfig pool;
@@ -42,9 +42,10 @@ final class HandingOver {
     }
 
     /**
-     * Answers with this process's id when it may end, else with the reason why not.
+     * Answers {@link #READY} with this process's id when the process may end, else with the reason why not. On
+     * {@link #NOW} after that, the process halts without an answer.
      *
-     * @param host null while none was ever started
+     * @param host null before the first start
      */
     Reply answer(List<String> words, LivesetHost host) throws InterruptedException {
         if (words.get(1).equals(NOW)) {
@@ -67,7 +68,10 @@ final class HandingOver {
         return Reply.done(Long.toString(ProcessHandle.current().pid()));
     }
 
-    /** A master that ends is missed until another one is elected; one that gives up the lock first is not. */
+    /**
+     * Gives up the master lock first, so that the pool has a master while this process is replaced. Returns null when
+     * the process may end, else the reason why not.
+     */
     private String prepare(LivesetHost host) throws InterruptedException {
         boolean hasHeir = HostSet.size(host.status().liveset()) > 1;
         if (hasHeir && host.status().master() == host.status().host()) {

@@ -284,7 +284,7 @@ public final class HostCommand implements Callable<Integer> {
         return code;
     }
 
-    /** Reads the file that has everything, or the pool file beside the options. */
+    /** Reads the file of {@code --config}, or else that of {@code --pool}. */
     private PoolFile settings() {
         if (config == null) {
             require(pool, "--pool FILE, or --config FILE");
@@ -312,7 +312,7 @@ public final class HostCommand implements Callable<Integer> {
     }
 
     /**
-     * This host's id: what was said, or that of the host with this machine's name.
+     * This host's id: the given one, or that of the host with the given name or this machine's name.
      *
      * @param written the pool as the file has it
      */

@@ -25,17 +25,18 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /**
- * What resets a host: the machine's own watchdog, or a keeper that kills this process and its VMs. A host that has a whole
- * machine also keeps its process from pausing; what the kernel refuses of that is told once, and done without.
+ * Sets up what resets a host: the machine's watchdog, or a keeper process that kills this process and its VMs. With the
+ * machine's watchdog, the host also asks the kernel to protect this process from pauses. If the kernel refuses, the
+ * host says so once and goes on.
  */
 final class HostGuard {
     private static final int OUTLIVES_OTHERS = -900;
-    /** Where the keeper is found again. */
+    /** Name of the file by which a later process finds the keeper. */
     private static final String NOTE = "keeper";
 
     private final HardwareWatchdogConfig hardware;
     private final boolean reachesVms;
-    /** Where a later process of this host looks for what this one leaves; null when none is to go on. */
+    /** The directory in which this process leaves notes for its successor; null when no successor is to go on. */
     private final Path memory;
 
     private final HostVoice voice;
@@ -48,7 +49,7 @@ final class HostGuard {
     /**
      * @param hardware the machine's watchdog, null for a keeper
      * @param reachesVms whether all VMs end with this process's group, so that a keeper is a watchdog for them
-     * @param memory a directory in which a later process finds what this one leaves, null when none is to go on
+     * @param memory the directory for notes to a successor; null when no successor is to go on
      */
     HostGuard(HardwareWatchdogConfig hardware, boolean reachesVms, Path memory, HostVoice voice) {
         this.hardware = hardware;
@@ -85,7 +86,7 @@ final class HostGuard {
                 .onAgentThread(() -> tell(ProcessCare.runFirst(1)));
     }
 
-    /** What is amiss with the process that holds the hardware watchdog. Without it every failover of the pool takes longer. */
+    /** Troubles of the process that holds the hardware watchdog. Without that process every failover takes longer. */
     List<Trouble> troubles() {
         HardwareWatchdog armed = device;
         List<Trouble> troubles = new ArrayList<>();
@@ -103,7 +104,10 @@ final class HostGuard {
         return memory == null ? KeeperWatchdog.start(config) : KeeperWatchdog.start(config, memory.resolve(NOTE));
     }
 
-    /** All VMs of this host end with its processes. So when nothing is left of those, that is a reboot to the pool. */
+    /**
+     * Returns the boot id, a new one once the former keeper is gone. All VMs of this host end with its processes, so
+     * the pool may take the end of those processes for a reboot.
+     */
     private UUID boot() throws IOException {
         Path file = memory.resolve("boot");
         if (KeeperWatchdog.isOver(memory.resolve(NOTE)) || !Files.exists(file)) {

@@ -44,7 +44,7 @@ final class HostOrders {
     private volatile CompletableFuture<Void> lastAnswer = CompletableFuture.completedFuture(null);
 
     /**
-     * @param host the host of the moment, null before the first
+     * @param host supplies the present host; null before the first start
      * @param view what a lab's page shows
      */
     HostOrders(
@@ -76,12 +76,12 @@ final class HostOrders {
         reader.start();
     }
 
-    /** Waits briefly until the last order in words is answered. After an order to leave, the process ends. */
+    /** Waits briefly until the last typed order is answered, because the process ends after an order to leave. */
     void settle() throws InterruptedException {
         try {
             lastAnswer.get(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            // Then it ends without the answer.
+            // The process ends without the answer.
         }
     }
 
@@ -95,7 +95,7 @@ final class HostOrders {
                 }
             }
         } catch (IOException e) {
-            // Whoever gave the orders is gone. The end of the input says the same.
+            // The sender of the orders is gone. That counts as the end of the input.
         }
     }
 

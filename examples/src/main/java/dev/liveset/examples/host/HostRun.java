@@ -32,7 +32,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** One host's process: starts the agent, again and again if told so, until it has left cleanly or is fenced. */
+/**
+ * Runs one host under one configuration of the pool. Starts the agent, with retries if the options ask for them, until
+ * the host has left cleanly or is fenced.
+ */
 final class HostRun {
     /** Returned by {@link #run} when the host is to begin again at once, because the pool has changed. */
     static final int CHANGED = -1;
@@ -65,9 +68,9 @@ final class HostRun {
     /**
      * How people learn what the host does.
      *
-     * @param alertProgram hears of every trouble, null for none
+     * @param alertProgram is run for every trouble, null for none
      * @param page the port of the pool's page, null for none
-     * @param recorder what is recorded of what the agent takes in
+     * @param recorder how much of the agent's input is recorded
      */
     record Telling(Path alertProgram, Integer page, HostRecorder.Mode recorder) {}
 
@@ -91,7 +94,7 @@ final class HostRun {
     private volatile String whyNot = "";
     private volatile boolean leaving;
 
-    /** @param former the run before the pool changed, null for none. Its hypervisor goes on, with its connections and locks */
+    /** @param former the run before the pool changed, or null. Its hypervisor is reused, with connections and locks */
     HostRun(Options options, PoolNow now, Cables cables, Outbox outbox, HostVoice voice, HostRun former)
             throws IOException {
         this.options = options;
@@ -99,7 +102,7 @@ final class HostRun {
         this.cables = cables;
         this.voice = voice;
         PoolFile file = options.file();
-        // A machine of the lab ends with this process, whoever has started its VMs.
+        // In the lab, even libvirt's VMs end with this process.
         guard = new HostGuard(options.hardware(), options.vms().libvirt() == null || options.inLab(), memory(), voice);
         self = file.pool().indexOf(options.self());
         String name = file.pool().host(self).name();
@@ -117,7 +120,7 @@ final class HostRun {
         desk = new ControlDesk(file.pool(), self, () -> host, () -> whyNot, disk, diary, words, wanted, again);
     }
 
-    /** A machine of the lab ends with its process, and nobody goes on there. */
+    /** The directory for notes to a successor. Null in the lab, where a machine ends with its process. */
     private Path memory() {
         Path directory = options.hardware() == null
                 ? options.stateDirectory()
@@ -125,7 +128,7 @@ final class HostRun {
         return options.inLab() ? null : directory;
     }
 
-    /** Beside a statefile that is a file, all hosts share them. */
+    /** The directory of the shell VMs' disks. When the statefile is a file, they lie beside it, shared by all hosts. */
     private Path shellDisks() {
         Path statefile = now.disk(StatefilePlace.GIVEN.disk());
         boolean shared = StatefileDisk.isFile(statefile) && statefile.isAbsolute();
@@ -139,7 +142,7 @@ final class HostRun {
         Signals.onTermination(this::onSignal);
         if (now.host() == null) {
             voice.began(ProcessHandle.current().pid());
-            // A lab that was killed leaves nothing behind.
+            // The input ends when the lab is killed. The host and its VMs must then end too.
             orders.follow(() -> {
                 if (options.inLab()) {
                     ProcessGroup.lead().kill();
@@ -172,7 +175,7 @@ final class HostRun {
 
     private Reply answer(Request request, PoolOrders changes) {
         if (ControlDesk.endsTheAgent(request) && !wanted.isOff()) {
-            // An agent that goes on under running VMs does not know of them before it has joined.
+            // An agent that took over running VMs does not know of them until it has joined.
             firstStart
                     .copy()
                     .completeOnTimeout(null, JOIN_SECONDS, TimeUnit.SECONDS)
@@ -188,7 +191,7 @@ final class HostRun {
         return page;
     }
 
-    /** One life of the agent after the other. */
+    /** Starts one agent after another. Returns the exit code, or {@link #CHANGED}. */
     private int live() throws Exception {
         while (true) {
             wanted.awaitOn();
@@ -217,14 +220,14 @@ final class HostRun {
         }
     }
 
-    /** Reports a statefile that does not fit at once. Trying again would not help. */
+    /** Throws when the statefile does not fit the pool. Trying again would not help. */
     static void inspect(Options options) throws IOException {
         try (StatefileVdi vdi = StatefileDisk.open(options.file().statefile())) {
             StatefileFormat.inspect(vdi, options.file().pool(), options.keys());
         }
     }
 
-    /** One life of the agent: why it failed, or null when it left cleanly. */
+    /** Runs one agent until it ends. Returns why it failed, or null when it left cleanly. */
     private String attempt() throws Exception {
         try {
             host = build();
@@ -248,7 +251,7 @@ final class HostRun {
         return stopped.code() == null ? null : stopped.sentence();
     }
 
-    /** On a thread of its own, because the pool may have no master yet. */
+    /** Starts the VMs that wait for this host's return. On a new thread, because the pool may have no master yet. */
     private void startAgain(LivesetHost joined) {
         Thread thread = new Thread(() -> orderStarts(joined), "start-again");
         thread.setDaemon(true);
@@ -302,7 +305,7 @@ final class HostRun {
         }
     }
 
-    /** The first signal asks to leave; one more, when protected VMs forbid that, fences the host. */
+    /** The first signal asks the host to leave. If protected VMs forbid that, a second signal fences the host. */
     private void onSignal() {
         boolean again = leaving;
         leaving = true; // First, so that an agent that ends just now ends this process too.

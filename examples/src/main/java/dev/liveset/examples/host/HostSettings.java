@@ -20,7 +20,7 @@ final class HostSettings {
     private static final List<String> NO = List.of("no", "false", "off");
 
     private final Map<String, Object> values = new LinkedHashMap<>();
-    /** Made once, for it takes a while. */
+    /** Built once, because building it is slow. */
     private final CommandLine probe = new CommandLine(new HostCommand());
 
     /** Looks at one setting and keeps its value; returns what is wrong with it. */
@@ -52,7 +52,7 @@ final class HostSettings {
         }
     }
 
-    /** Gives the settings to a command; what its own command line says counts more. */
+    /** Applies the settings to a command. An option on the command line wins over the file. */
     void apply(CommandLine command) {
         ParseResult said = command.getParseResult();
         values.forEach((name, value) -> {

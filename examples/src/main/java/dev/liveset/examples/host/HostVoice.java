@@ -10,13 +10,13 @@ interface HostVoice extends PoolListener {
     /** The host has joined its liveset. */
     void joined();
 
-    /** The host could not join, or has stopped since; returns when that is out, or after a moment. */
+    /** The host could not join, or has stopped since. Waits briefly until the line is written. */
     void stopped(String why);
 
-    /** The host has left the pool cleanly; returns when that is out, or after a moment. */
+    /** The host has left the pool cleanly. Waits briefly until the line is written. */
     void left();
 
-    /** The host is about to be reset; returns when that is out, or after a moment. */
+    /** The host is about to be reset. Waits briefly until the line is written. */
     void fencing(String reason);
 
     /** Something happened to a VM on this host; for example, it started. */

@@ -32,7 +32,7 @@ public record Message(String verb, Map<String, String> fields) {
         return new Message(parts[0], fields);
     }
 
-    /** The line, without its end. */
+    /** The message as one line, without a line break. */
     public String line() {
         StringBuilder line = new StringBuilder(verb);
         fields.forEach((key, value) -> line.append('\t')
@@ -47,7 +47,7 @@ public record Message(String verb, Map<String, String> fields) {
         return fields.getOrDefault(key, "");
     }
 
-    /** The field as a number; -1 when it is none. */
+    /** The field as a number; -1 when it is missing or not a number. */
     public long number(String key) {
         try {
             return Long.parseLong(text(key));

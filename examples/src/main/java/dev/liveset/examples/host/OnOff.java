@@ -22,12 +22,12 @@ final class OnOff {
         return off;
     }
 
-    /** Whether it stays out after a reboot too. */
+    /** Whether the host stays out after a reboot too. */
     boolean lasts() {
         return Files.exists(file);
     }
 
-    /** @param lasting whether it stays off after the next start of this process */
+    /** @param lasting whether the host stays out after a restart of this process too */
     synchronized void off(boolean lasting) {
         if (lasting) {
             write(true);

@@ -9,7 +9,7 @@ import dev.liveset.recovery.VmRecord;
 final class Orders {
     private Orders() {}
 
-    /** The command, or null when the verb is none; throws {@link dev.liveset.LivesetException} for an id that is none. */
+    /** Returns null for an unknown verb. Throws {@link dev.liveset.LivesetException} for a malformed id. */
     static Command parse(Message order) {
         return switch (order.verb()) {
             case "ha" -> pool(new PoolCommand.EnableHa(order.isTrue("enabled")));

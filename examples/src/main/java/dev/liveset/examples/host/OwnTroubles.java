@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Troubles that only this host can tell, by the news that its agent gives. A trouble lasts until the agent says that it is
- * over. Where the agent never does, it lasts until it was not told again for a good hour. Thread-safe.
+ * Troubles that only this host knows, from its agent's news. A trouble lasts until the agent reports its end. Kinds of
+ * trouble whose end is never reported expire 65 minutes after the last report. Thread-safe.
  */
 final class OwnTroubles {
     private static final long FOR_NOW = Long.MAX_VALUE;
@@ -40,14 +40,14 @@ final class OwnTroubles {
             put("ends of " + news.vm(), "HA_PROTECTED_VM_RESTART_FAILED", news);
         } else if (news instanceof PoolNews.ManagementIll) {
             put("management agent of this host", "HA_XAPI_HEALTHCHECK_APPROACHING_TIMEOUT", news);
-        } else if (news instanceof PoolNews.LimitNear near && near.host() >= self) { // Of two hosts one tells.
+        } else if (news instanceof PoolNews.LimitNear near && near.host() >= self) { // The lower index reports.
             boolean isDisk = near.host() == self && news.sentence().startsWith("The heartbeat disk");
             String code = isDisk ? "HA_STATEFILE_APPROACHING_TIMEOUT" : "HA_HEARTBEAT_APPROACHING_TIMEOUT";
             put((isDisk ? "answers of the disk, host " : "packets of host ") + near.host(), code, news);
         }
     }
 
-    /** One that lasts for as long as it is said. */
+    /** Adds or removes a trouble whose end the agent reports. */
     private void put(boolean isThere, String about, String code, PoolNews news, String toDo) {
         if (isThere) {
             put(about, code, news, toDo, FOR_NOW);
@@ -65,7 +65,7 @@ final class OwnTroubles {
                 wallClockMillis.getAsLong() + HOUR_MILLIS);
     }
 
-    /** The last sentence of news says mostly what to do. */
+    /** The last sentence of the news usually says what to do. News of one sentence gets {@code otherwise} as advice. */
     private void put(String about, String code, PoolNews news, String otherwise, long untilMillis) {
         String all = news.sentence();
         int last = all.lastIndexOf(". ");

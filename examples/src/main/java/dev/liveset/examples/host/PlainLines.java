@@ -22,7 +22,7 @@ final class PlainLines implements HostVoice {
     /** Where the lines go. */
     @FunctionalInterface
     interface Paper {
-        /** @param waitMillis how long to wait until the line is out, because the process may end then; 0 for not at all */
+        /** @param waitMillis how long to wait for the write, because the process may end next; 0 for no wait */
         void take(String line, long waitMillis);
     }
 

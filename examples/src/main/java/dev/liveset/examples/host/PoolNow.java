@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The pool as it is now. It may have taken on another configuration since this host's file was written, and it may do so while
- * this process runs: then the host begins again with that one, in the same process and under its VMs.
+ * The pool's present configuration, which may be newer than this host's file. When the configuration changes while this
+ * process runs, the host starts a new agent in the same process. Its VMs run on.
  */
 final class PoolNow {
     private final PoolFile file;
@@ -29,7 +29,7 @@ final class PoolNow {
         this.pool = newest();
     }
 
-    /** The host's file, with the configuration that counts. */
+    /** The host's file, with the present configuration in place of the written one. */
     PoolFile file() {
         return file.with(pool);
     }
@@ -47,7 +47,7 @@ final class PoolNow {
         return pool;
     }
 
-    /** The host of the moment, null before the first. */
+    /** The present host; null before the first start. */
     LivesetHost host() {
         return host;
     }
@@ -56,12 +56,12 @@ final class PoolNow {
         host = now;
     }
 
-    /** The pool takes on this configuration, and the host's agent is about to end. */
+    /** Notes the pool's new configuration. The host's agent is about to end. */
     void take(PoolConfig changed) {
         next = changed;
     }
 
-    /** Whether the host is to begin again with another configuration; from then on that one counts. */
+    /** Switches to the new configuration if one waits, and returns whether one did. The host must then begin again. */
     boolean isChanged() {
         if (next == null) {
             return false;
@@ -85,7 +85,7 @@ final class PoolNow {
         return PoolEditions.follow(pool == null ? file.pool() : pool, this::newestOn);
     }
 
-    /** A disk that cannot be read tells nothing; then the start fails by itself. */
+    /** Null when the disk cannot be read. The start then fails and reports that. */
     private PoolConfig newestOn(String name) {
         try (StatefileVdi disk = StatefileDisk.open(disk(name))) {
             PoolEditions first = PoolEditions.read(disk, file.pool(), keys);

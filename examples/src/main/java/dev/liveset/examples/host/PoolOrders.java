@@ -41,7 +41,7 @@ final class PoolOrders {
         this.now = now;
     }
 
-    /** Whether this class carries it out. Without a further word, the verbs of {@code ha} only ask. */
+    /** Whether this class carries out the request. An {@code ha} verb without a value is only a question. */
     static boolean takes(Request request) {
         return request.words().size() > 2 && VERBS.contains(request.verb());
     }
@@ -147,7 +147,7 @@ final class PoolOrders {
         return moved;
     }
 
-    /** One step after the other; after each, this host goes on with it before the next is asked for. */
+    /** Changes the pool step by step. Each step waits until this host is back in the pool after the step before. */
     private Reply take(PoolConfig wanted, String done) throws IOException, InterruptedException {
         if (now.host() == null || now.host().ended().isDone()) {
             return Reply.refused("This host is not in the pool; say it on one that is.");
@@ -179,7 +179,10 @@ final class PoolOrders {
         return status != null && status.online() && status.master() >= 0;
     }
 
-    /** Waits for a host that has just left: the others let go of it when its watchdog must have fired. */
+    /**
+     * Throws unless the host is out of the liveset. Waits for a host that has just left, because the others remove it
+     * only when its watchdog must have fired.
+     */
     private void requireOut(int place, String name, String how) throws InterruptedException {
         long begun = System.nanoTime();
         long patience = SWITCH_NANOS + 2 * now.pool().longestWatchdogNanos();

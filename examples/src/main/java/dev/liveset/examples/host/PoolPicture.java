@@ -28,8 +28,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The whole pool at a moment, as any of its hosts can tell it: its own status, and what all hosts say on the heartbeat
- * disk.
+ * The whole pool at one moment, as one host sees it: that host's status, and all manifests on the heartbeat disk.
  *
  * @param manifests by host index, null where one cannot be read; empty without the disk
  */
@@ -80,7 +79,7 @@ record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests)
         return HostSet.contains(status.excluded(), host);
     }
 
-    /** Whether nothing runs on a host that is out: its watchdog has reset it, or a person has seen it without power. */
+    /** Whether the host is out and surely runs nothing: its watchdog has reset it, or it is confirmed off. */
     boolean isDead(int host) {
         Manifest manifest = manifest(host);
         return !isIn(host) && (isConfirmedDead(host) || manifest != null && manifest.armed());
@@ -163,7 +162,7 @@ record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests)
                 : -1;
     }
 
-    /** Why no host can take a VM that is to run and does not; null when one can. */
+    /** Why no host can take this VM, which is to run but is down; null when a host can. */
     LeftOver withoutPlace(VmRecord record) {
         int place = status.table().vms().indexOf(record);
         PlannerPool all = planned();
@@ -177,7 +176,7 @@ record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests)
                         .orElse(null);
     }
 
-    /** For each VM on this host the host that would take it, -1 for none. */
+    /** For each VM on the given host, the host that would take it; -1 for none. */
     Map<VmRecord, Integer> placesWithout(int host) {
         PlannerPool all = planned();
         PlannerPool.Builder moving = all.toBuilder();
@@ -199,8 +198,8 @@ record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests)
     }
 
     /**
-     * What would break the pool's promise once this host is out and its VMs have moved, as a sentence; null when the
-     * promise stays, or does not hold now either.
+     * Says in a sentence why the pool could take too few host failures once the given host is out and its VMs have
+     * moved. Null when the pool could still take enough, takes too few already, or has HA off.
      */
     String brokenWithout(int host) {
         int target = status.table().hostFailuresToTolerate();

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /** Shuts down all VMs of the pool before its machines are switched off, and starts the same ones again. */
 final class PoolSwitch {
     private static final Duration STOP_LIMIT = Duration.ofMinutes(10);
-    /** A host takes only so many orders at once, and people may give some too. */
+    /** A host accepts only a limited number of orders at once. This leaves room for those of operators. */
     private static final int AT_ONCE = 100;
 
     private final LivesetHost host;
@@ -24,7 +24,7 @@ final class PoolSwitch {
         this.again = again;
     }
 
-    /** The last start group goes first, and each waits for the one before it. */
+    /** Shuts down one start group after another, the last group first. */
     Reply off(PoolPicture picture) {
         List<VmRecord> running = host.status().table().vms().stream()
                 .filter(VmRecord::desiredRunning)
@@ -52,7 +52,7 @@ final class PoolSwitch {
                 + "What ran starts again when this host is back, or by 'liveset pool on'.");
     }
 
-    /** Nothing would have started such a VM again. */
+    /** Whether the VM is down and the pool would not restart it. Then {@code pool on} must not start it either. */
     private static boolean hasHalted(VmRecord vm, PoolPicture picture) {
         return vm.protection() != VmRecord.Protection.RESTART
                 && picture.hasDisk()

@@ -18,9 +18,10 @@ final class Predecessor {
     private Predecessor() {}
 
     /**
-     * Ends it under its VMs. Returns whether there was one. Throws {@link LivesetException} with the reason when it goes on.
+     * Ends the running process of this host, and leaves its VMs running. Returns whether there was such a process.
+     * Throws {@link LivesetException} with the reason when that process does not end.
      *
-     * @param prepare what this process does before, so that the pause is short; its failure leaves the other one alone
+     * @param prepare runs first, so that the pause is short; if it fails, the running process is left alone
      */
     static boolean end(Path stateDirectory, PoolConfig pool, Preparation prepare)
             throws IOException, InterruptedException {
@@ -36,7 +37,7 @@ final class Predecessor {
         try {
             ControlClient.ask(stateDirectory, List.of("host", HandingOver.NOW));
         } catch (LivesetException e) {
-            // It has ended without an answer, as it should.
+            // The process has ended without an answer, as it should.
         }
         long begun = System.nanoTime();
         while (life != null && life.goesOn()) {
@@ -49,7 +50,7 @@ final class Predecessor {
         return true;
     }
 
-    /** Something that can fail. */
+    /** Work to be done before the running process is ended. */
     interface Preparation {
         void run() throws IOException;
     }

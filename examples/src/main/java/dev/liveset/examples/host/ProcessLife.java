@@ -15,7 +15,7 @@ import java.nio.file.Path;
 record ProcessLife(long pid, long startTicks) {
     private static final Path PROC = Path.of("/proc");
     private static final long LOOK_MILLIS = 5;
-    /** Fields of {@code /proc/PID/stat}, counted from the one behind the program's name, which may hold anything. */
+    /** Fields of {@code /proc/PID/stat}, counted from behind the program's name, because that name may hold spaces. */
     private static final int STATE = 0;
 
     private static final int START_TIME = 19;

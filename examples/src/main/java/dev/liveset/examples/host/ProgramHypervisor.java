@@ -34,7 +34,7 @@ final class ProgramHypervisor implements Hypervisor {
     private final Set<VmId> starting = ConcurrentHashMap.newKeySet();
 
     /** Held for the life of this process, so that no other host of this machine takes these VMs for its own. */
-    @SuppressWarnings("unused") // It only has to stay reachable, or it is closed.
+    @SuppressWarnings("unused") // Kept reachable, or the garbage collector would close the channel.
     private final FileChannel lock;
 
     /** Throws {@link LivesetException} when the program or the directory cannot be used. */
@@ -51,8 +51,8 @@ final class ProgramHypervisor implements Hypervisor {
         try {
             Files.createDirectories(this.directory);
             lock = lock();
-            // A program that a former process of this host had started, and that has not said yet that it runs, would
-            // become a VM that nobody knows of.
+            // A former process of this host may have started a program that has not written its pid file yet. That
+            // program would become a VM unknown to the pool.
             VmProcesses.end(file -> this.directory.equals(file.getParent()) && !Files.exists(file));
         } catch (IOException e) {
             throw invalid("The directory " + directory + " for the VMs' pid files cannot be used (" + IoReason.of(e)

@@ -19,7 +19,7 @@ final class ReadyProgram implements ReadinessCheck {
     private final Path program;
     private final Duration limit;
 
-    /** Throws {@link LivesetException} when the program cannot be run, or the limit is none. */
+    /** Throws {@link LivesetException} when the program cannot be run, or the limit is no time from 1 ms to 60 s. */
     ReadyProgram(Path program, String limit) {
         if (!Files.isExecutable(program) || Files.isDirectory(program)) {
             throw new LivesetException(

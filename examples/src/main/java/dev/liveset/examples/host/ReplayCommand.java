@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Lets a host decide again what it decided in its last minutes. */
+/** Replays the recording of a host's last minutes, to show what its agent decided and why. */
 @Command(
         name = "replay",
         description = {

@@ -24,7 +24,7 @@ record Request(boolean json, boolean waits, List<String> words) {
         return String.join(" ", words.subList(0, Math.min(words.size(), isOneWord ? 1 : 2)));
     }
 
-    /** A reply in sentences, in the form that was asked for. */
+    /** Converts a reply in sentences to JSON, if the request asked for JSON. */
     Reply told(Reply reply) {
         return json ? reply.inJson() : reply;
     }

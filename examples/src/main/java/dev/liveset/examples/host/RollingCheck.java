@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether the agent of a host may be restarted now. Nothing happens to its VMs then. But if its new agent should not come up
- * in time, the machine is reset, and the others must be able to take them.
+ * Checks whether the agent of a host may be restarted now. A restart leaves the VMs running. But if the new agent comes
+ * too late, the machine is reset, and the other hosts must be able to take its VMs.
  */
 final class RollingCheck {
     private RollingCheck() {}

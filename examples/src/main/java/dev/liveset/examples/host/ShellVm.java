@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A VM of the lab: a shell loop that appends its instance, its host and the machine's monotonic time to its disk every
- * 50 ms, without a further process, until its guest is halted or it is killed. Nobody tells it of a fence.
+ * A VM of the lab: a shell loop that runs until its guest is halted or the loop is killed. Every 50 ms it appends its
+ * instance, its host and the machine's monotonic time to its disk, without starting another process. The loop is never
+ * told of a fence.
  */
 public final class ShellVm {
     /** {@code $1} disk, {@code $2} instance, {@code $3} host, {@code $4} the guest's halt switch. */
@@ -61,7 +62,7 @@ public final class ShellVm {
             return List.of(Files.readString(process.resolve("cmdline"), StandardCharsets.ISO_8859_1)
                     .split("\0", -1));
         } catch (IOException e) {
-            return List.of(); // It has ended, or belongs to somebody else.
+            return List.of(); // The process has ended, or belongs to another user.
         }
     }
 

@@ -26,7 +26,7 @@ final class StartAgain {
     /** A negative order comes last, as the largest number. */
     static final Comparator<VmRecord> START_ORDER = (one, other) -> Integer.compareUnsigned(one.order(), other.order());
 
-    /** One a second. The pool takes no order while further hosts come back. */
+    /** Tries are a second apart. They are needed because the pool takes no order while other hosts rejoin. */
     private static final int TRIES = 60;
 
     /** A start that takes longer holds up no later group. */
@@ -36,7 +36,7 @@ final class StartAgain {
 
     private final PoolConfig pool;
     private final VmIdFile noted;
-    /** Grows with each note, so that starts which are still being tried do not undo a later shutdown. */
+    /** Counts the calls of {@link #note}, so that starts which are still being tried do not undo a later shutdown. */
     private int notes;
 
     StartAgain(PoolConfig pool, Path stateDirectory) {
@@ -44,7 +44,7 @@ final class StartAgain {
         noted = new VmIdFile(stateDirectory.resolve("start-again").toAbsolutePath());
     }
 
-    /** Adds them durably, before they are shut down. */
+    /** Notes durably that these VMs are to start again. Call this before they are shut down. */
     synchronized void note(Collection<VmId> vms) {
         notes++;
         try {
@@ -54,7 +54,7 @@ final class StartAgain {
         }
     }
 
-    /** How many VMs are to start again; 0 too when the file cannot be read, which {@link #order} tells. */
+    /** How many VMs are to start again. 0 when the file cannot be read; {@link #order} reports that. */
     int waiting() {
         try {
             return noted.read().size();
@@ -81,7 +81,10 @@ final class StartAgain {
                 e);
     }
 
-    /** Orders their start, group by group, where they ran if there is room. Returns null, or why some are left for the next time. */
+    /**
+     * Orders the start of the noted VMs, group by group, each on its former host if there is room. Returns null, or why
+     * some VMs are left for the next call.
+     */
     synchronized String order(LivesetHost host) throws InterruptedException {
         int notesBefore = notes;
         try {
@@ -127,7 +130,7 @@ final class StartAgain {
                     : host.orders().start(vm.vm(), pool.idOf(vm.assignment().host()));
             CommandResult result = start.written().join();
             if (result.status() == CommandResult.Status.DONE) {
-                noted.removeIf(vm.vm()::equals); // At once: a shutdown on any host then lasts.
+                noted.removeIf(vm.vm()::equals); // At once, so that a later shutdown on any host is not undone.
                 Executor delayed = CompletableFuture.delayedExecutor(vm.startDelayMillis(), TimeUnit.MILLISECONDS);
                 starts.add(start.done(START_LIMIT).thenRunAsync(() -> {}, delayed));
             } else if (result.status() == CommandResult.Status.REFUSED) {

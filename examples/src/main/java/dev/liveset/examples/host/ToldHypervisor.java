@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A hypervisor that lets the host say what it does to VMs. */
+/** Wraps a hypervisor, and prints each start, stop and move of a VM. */
 final class ToldHypervisor implements Hypervisor {
     private final Hypervisor behind;
     private final HostVoice voice;

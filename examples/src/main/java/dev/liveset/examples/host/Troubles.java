@@ -23,7 +23,7 @@ final class Troubles {
     private static final Set<VerdictCode> REMOVALS =
             Set.of(VerdictCode.HOST_REMOVED, VerdictCode.HOST_RESTARTED, VerdictCode.HOST_POWERED_OFF);
 
-    /** A host is told of as silent when so many heartbeats or writes are missing, and for so long at least. */
+    /** A host is reported as silent after this many missed heartbeats or writes, but not before NOTABLE_MILLIS. */
     private static final int MISSED_BEATS = 4;
 
     private static final long NOTABLE_MILLIS = 3_000;
@@ -86,7 +86,7 @@ final class Troubles {
         return silent;
     }
 
-    /** A sentence on the longer wait of that policy, to follow another one; empty for any other policy. */
+    /** A sentence to append that says how much later VMs restart under the majority policy; empty for any other. */
     static String byMajority(PoolConfig pool) {
         long longerMillis = 3 * pool.timings().heartbeatTimeoutNanos() / 1_000_000;
         return pool.policy() == PoolConfig.Policy.MAJORITY

@@ -23,8 +23,8 @@ record VmChoice(LibvirtOptions libvirt, Path program, Path runDirectory, long me
     private static final Duration SHELL_DEADLINE = Duration.ofSeconds(10);
     private static final Duration PROGRAM_DEADLINE = Duration.ofSeconds(60);
     /**
-     * Shorter than the deadline of a start. A program that says nothing has then failed to start its VM; after the
-     * deadline nobody would know.
+     * Shorter than the deadline of a start, so that a program that writes no pid counts as a failed start. After the
+     * deadline the VM would be in doubt.
      */
     private static final Duration PROGRAM_START = Duration.ofSeconds(50);
 

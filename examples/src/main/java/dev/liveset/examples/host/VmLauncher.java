@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Starts VMs as processes that the kernel treats like any other, whatever it grants to this one. */
+/** Starts VMs as ordinary processes, without the favours that the kernel grants to this process. */
 final class VmLauncher {
     /**
-     * A VM would inherit from this process that the kernel spares it when memory runs out. It does not inherit the
-     * priority of the agent's thread.
+     * Resets the OOM score, or a VM would inherit this process's protection from the OOM killer. The priority of the
+     * agent's thread is not inherited.
      */
     private static final String ORDINARY = "echo 0 2>/dev/null >/proc/self/oom_score_adj; exec ";
 
@@ -22,9 +22,9 @@ final class VmLauncher {
     }
 
     /**
-     * Starts a program, with one variable more in its environment.
+     * Starts a program, with one more variable in its environment.
      *
-     * @param said gets what the program says: a pipe to this process would end with it, and a VM goes on
+     * @param said the file for the program's output. A pipe would close when this process ends, while the VM runs on
      */
     Process launch(List<String> program, String variable, Path value, Path said) throws IOException {
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", prefix, "sh"));

@@ -47,7 +47,7 @@ final class VmProcesses {
                 }
             }
         } catch (IOException e) {
-            // It has ended, or belongs to somebody else.
+            // The process has ended, or belongs to another user.
         }
         return null;
     }

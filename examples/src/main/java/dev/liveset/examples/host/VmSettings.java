@@ -29,7 +29,7 @@ final class VmSettings {
         return word.indexOf('=') > 0;
     }
 
-    /** The VM with this setting; throws {@link LivesetException} with a sentence for whoever typed it. */
+    /** The VM with this setting; throws {@link LivesetException} with a sentence for the operator. */
     VmRecord apply(VmRecord vm, String setting) {
         int equals = setting.indexOf('=');
         String name = equals < 0 ? setting : setting.substring(0, equals);

@@ -7,8 +7,8 @@ import dev.liveset.sim.Simulation;
 import java.util.List;
 
 /**
- * Loads what a host needs before it goes on in the place of another process: nobody sends heartbeats between the two. A
- * simulated pool of the same agents does that in a moment.
+ * Loads a host's classes before this process replaces another one, because no heartbeats are sent between the two. A
+ * short simulation of a pool loads them, since it runs the same agent.
  */
 final class WarmUp {
     private static final List<String> A_POOL_FORMS =

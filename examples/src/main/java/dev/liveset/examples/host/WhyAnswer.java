@@ -11,7 +11,7 @@ import java.util.List;
 final class WhyAnswer {
     private WhyAnswer() {}
 
-    /** The verdicts since a wall-clock time, the oldest first, one field each: who told it, code, and words. */
+    /** The verdicts since a wall-clock time, the oldest first. Each field has the reporting host, code and words. */
     static Message of(Message question, LivesetHost host, PoolConfig pool) {
         HostId about = pool.host((int) question.number("host")).id();
         List<Object> fields = new ArrayList<>(List.of("id", question.text("id"), "status", "DONE"));

@@ -7,9 +7,9 @@ import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.VmRecord;
 
 /**
- * Why a VM does not run, and what to do. It follows from the heartbeat disk, so every host can tell it.
+ * Why a VM does not run, and what to do. The reason follows from the heartbeat disk, so every host can give it.
  *
- * @param why the reason, to stand behind a colon
+ * @param why the reason, worded to follow a colon
  * @param toDo a sentence
  */
 record WhyDown(String why, String toDo) {
@@ -77,7 +77,7 @@ record WhyDown(String why, String toDo) {
         };
     }
 
-    /** What the host of the newest permit said of it, or null. */
+    /** The answer to the VM's newest permit, from the manifest of that permit's host; null for none. */
     private static Answer answer(PoolPicture picture, VmRecord vm) {
         Manifest manifest = vm.assignment() == null
                 ? null

@@ -29,7 +29,7 @@ final class WhyStories {
     /**
      * Throws {@link LivesetException} when no host or VM has this name or id.
      *
-     * @param withElections whether elections are told too. They follow the loss of a master, and would stand above its reason
+     * @param withElections whether to list elections too. They follow a master's loss, and would hide its reason
      */
     WhyStory about(String name, boolean withElections) {
         PoolTable table = current.status().table();

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** What was told of a host or a VM, the newest first. */
 final class WhyStory {
-    /** So many lines fit a terminal, and tell a reset with the return after it. */
+    /** This many lines fit a terminal, and are enough for a host's reset and its return. */
     private static final int NEWEST = 8;
 
     private record Line(long wallClockMillis, String code, String sentence) {}

@@ -50,7 +50,7 @@ final class WordOrders {
                 VmId.of(UUID.nameUUIDFromBytes((pool.generation() + " " + name).getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Throws {@link LivesetException} with a sentence for whoever typed it. */
+    /** Throws {@link LivesetException} with a sentence for the operator. */
     Command parse(String[] words, PoolTable table) {
         String verb = words[0].equals("vm") && words.length > 1 ? "vm " + words[1] : words[0];
         return switch (verb) {
@@ -141,7 +141,7 @@ final class WordOrders {
         return set(VmRecord.agile(id, name, memoryMib, VmRecord.Protection.RESTART), words);
     }
 
-    /** The VM with the settings among the words behind its name. */
+    /** Applies the settings that follow the VM's name in the order. */
     private VmRecord set(VmRecord vm, String... words) {
         VmSettings settings = new VmSettings(this::host);
         VmRecord changed = vm;
@@ -173,7 +173,7 @@ final class WordOrders {
         return known;
     }
 
-    /** The same, or null. */
+    /** The VM with this name or id, or null. */
     static VmRecord find(String name, PoolTable table) {
         return table.vms().stream()
                 .filter(vm -> vm.name().equals(name) || vm.vm().toString().equalsIgnoreCase(name))
