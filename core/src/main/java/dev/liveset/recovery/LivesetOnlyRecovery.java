@@ -1,5 +1,6 @@
 package dev.liveset.recovery;
 
+import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import java.util.Set;
 
@@ -10,13 +11,42 @@ import java.util.Set;
 public final class LivesetOnlyRecovery implements VmRecovery {
     private final Manifest manifest;
 
-    /** @param self index of this host */
+    /** Null where no news is told. */
+    private final RecoverySettings settings;
+    /** Hosts that were in the liveset together with this one, or that were told to be dead. */
+    private long known;
+
+    /**
+     * Tells no news, as beside an xhad.
+     *
+     * @param self index of this host
+     */
     public LivesetOnlyRecovery(int self) {
         manifest = Manifest.initial(self);
+        settings = null;
+    }
+
+    /** Tells {@link PoolNews.FoundDead} of each host whose removal this host has not seen. */
+    public LivesetOnlyRecovery(RecoverySettings settings) {
+        manifest = Manifest.initial(settings.self());
+        this.settings = settings;
     }
 
     @Override
-    public void advance(RecoveryView view, RecoveryActions actions) {}
+    public void advance(RecoveryView view, RecoveryActions actions) {
+        known |= view.liveset | view.vacant;
+        if (settings == null || !view.online || !view.statefileUsable) {
+            return;
+        }
+        for (long rest = view.silentHosts & ~known; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            known = HostSet.with(known, host);
+            actions.tell(new PoolNews.FoundDead(
+                    host,
+                    "Host " + settings.name(host) + " was not in the pool when this host joined, and has shown no life"
+                            + " for longer than its watchdog waits."));
+        }
+    }
 
     @Override
     public void onManifest(int host, long beganNanos, RegionStatus status, Manifest content) {}

@@ -23,6 +23,12 @@ public interface PoolNews {
     record HostFenced(int host, String code, String sentence) implements PoolNews {}
 
     /**
+     * A host was outside the liveset when this one joined, and its silence is now proven as for a removal. Told only where
+     * the embedder schedules the VMs, in place of the {@code HostRemoved} that this host has missed.
+     */
+    record FoundDead(int host, String sentence) implements PoolNews {}
+
+    /**
      * A VM was found on two hosts at once. The copy on {@code host} has no valid permit and is stopped.
      *
      * @param host the host that stops its copy

@@ -169,7 +169,7 @@ public final class Recording {
     private HostAgent agent() {
         VmRecovery recovery = opening.keepsVms()
                 ? new TableRecovery(opening.settings(), new SearchingPlanner())
-                : new LivesetOnlyRecovery(opening.config().self());
+                : new LivesetOnlyRecovery(opening.settings());
         HostAgent agent = new HostAgent(opening.config(), recovery);
         try {
             return (HostAgent) new ImageReader(state.duplicate()).read(agent);

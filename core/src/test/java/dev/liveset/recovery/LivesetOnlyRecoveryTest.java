@@ -1,5 +1,6 @@
 package dev.liveset.recovery;
 
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,28 @@ import org.junit.jupiter.api.Test;
 
 /** Rule E10. */
 class LivesetOnlyRecoveryTest {
+    @Test
+    void shouldTellOnceOfASilentHostThatItNeverHadInItsLiveset() {
+        RecoveryDesk desk = new RecoveryDesk(0, 5, false, RecoveryRules.ALL);
+        LivesetOnlyRecovery recovery = new LivesetOnlyRecovery(
+                new RecoverySettings(0, List.of("a", "b", "c", "d", "e"), 1, 0, 1, 0, 1, false, true));
+        desk.view.online = true;
+        desk.view.statefileUsable = true;
+        desk.view.liveset = 0b00011;
+        desk.view.vacant = 0b10000;
+        desk.view.silentHosts = 0;
+        recovery.advance(desk.view, desk);
+        assertEquals(List.of(), desk.news, "no silence is proven yet");
+
+        desk.view.liveset = 0b00001;
+        desk.view.silentHosts = 0b10110;
+        new LivesetOnlyRecovery(0).advance(desk.view, desk);
+        recovery.advance(desk.view, desk);
+        recovery.advance(desk.view, desk);
+        assertEquals(1, desk.news.size(), desk.news::toString);
+        assertEquals(2, assertInstanceOf(PoolNews.FoundDead.class, desk.news.get(0)).host());
+    }
+
     @Test
     void shouldJoinAndLeaveFreelyAndRefuseCommands() {
         LivesetOnlyRecovery recovery = new LivesetOnlyRecovery(1);

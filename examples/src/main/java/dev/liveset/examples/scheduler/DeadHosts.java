@@ -1,5 +1,6 @@
 package dev.liveset.examples.scheduler;
 
+import dev.liveset.recovery.PoolNews;
 import dev.liveset.HostSet;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.runtime.PoolListener;
@@ -18,13 +19,16 @@ public final class DeadHosts implements PoolListener {
     }
 
     @Override
+    public void onNews(PoolNews news) {
+        if (news instanceof PoolNews.FoundDead found) {
+            onDead(found.host());
+        }
+    }
+
+    @Override
     public void onEvent(PoolEvent event) {
         if (event instanceof PoolEvent.HostRemoved removed) {
-            int host = removed.verdict().host();
-            dead = HostSet.with(dead, host);
-            if (isMaster) {
-                scheduler.restartVmsOf(host);
-            }
+            onDead(removed.verdict().host());
         } else if (event instanceof PoolEvent.HostJoined joined) {
             dead = HostSet.without(dead, joined.host());
         } else if (event instanceof PoolEvent.StatusChanged changed) {
@@ -33,6 +37,13 @@ public final class DeadHosts implements PoolListener {
             for (long rest = isMaster && !wasMaster ? dead : 0; rest != 0; rest &= rest - 1) {
                 scheduler.restartVmsOf(HostSet.lowest(rest));
             }
+        }
+    }
+
+    private void onDead(int host) {
+        dead = HostSet.with(dead, host);
+        if (isMaster) {
+            scheduler.restartVmsOf(host);
         }
     }
 }
