@@ -64,6 +64,10 @@ public final class HostAgent {
             startup.goOn(nowNanos);
         }
         if (arming.deadMan().overdue(nowNanos)) {
+            if (event instanceof Event.WatchdogDisarmed disarmed) {
+                arming.onDisarmed(
+                        disarmed.ok()); // No other host relies on a reset that was called off before the pause.
+            }
             course.standStill(nowNanos, stalls.lastStepNanos());
             return parts.effects;
         }

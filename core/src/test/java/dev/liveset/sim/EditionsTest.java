@@ -199,6 +199,16 @@ class EditionsTest {
                 .violation());
     }
 
+    /** HA is switched off, and the agent stands still between the stop of its watchdog and the event that confirms it. */
+    @Test
+    void shouldNotResetAHostThatPausedRightAfterItsWatchdogWasDisarmed() {
+        assertNull(new Simulation(SimPools.fast(3), SimSettings.rough())
+                .withSuccessors()
+                .withChanges()
+                .run(9_502_299)
+                .violation());
+    }
+
     /** In both the storage fails while an agent is replaced, which is two faults at once. */
     @ParameterizedTest
     @CsvSource({"3, 9201219", "4, 9201771"})
