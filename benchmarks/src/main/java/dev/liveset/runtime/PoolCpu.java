@@ -165,7 +165,8 @@ final class PoolCpu {
             var unused = peer.startInvoked();
             peers.add(peer);
         }
-        while (System.in.available() >= 0 && ProcessHandle.current().parent().isPresent()) {
+        ProcessHandle parent = ProcessHandle.current().parent().orElseThrow();
+        while (parent.isAlive()) {
             for (LivesetHost peer : peers) {
                 if (!peer.invoke(Duration.ZERO)) {
                     System.out.println("a peer ended: " + peer.ended().join());

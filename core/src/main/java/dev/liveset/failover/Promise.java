@@ -179,7 +179,11 @@ final class Promise {
     /** The limits for losses in sequence. They depend only on what stays the same when hosts or memory are added. */
     private PlannerLimits patient() {
         boolean isSmall = pool.vmCount() <= FEW_VMS;
-        return new PlannerLimits(limits.nodesPerPlan(), limits.stepsPerPromise() * (isSmall ? PATIENCE : 1));
+        return new PlannerLimits(
+                limits.nodesPerPlan(),
+                isSmall
+                        ? Math.min(limits.stepsPerPromise(), Long.MAX_VALUE / PATIENCE) * PATIENCE
+                        : limits.stepsPerPromise());
     }
 
     private int searchedLosses(int atOnce) {

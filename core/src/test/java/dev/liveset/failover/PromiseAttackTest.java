@@ -8,6 +8,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -26,6 +27,16 @@ class PromiseAttackTest {
                 .map(s -> powers ? Long.highestOneBit(s) : s)
                 .toArray();
         return PlannerPool.of(free, size, home);
+    }
+
+    @Example
+    void shouldPromiseWithoutALimitOfSteps() {
+        PlannerPool pool = PlannerPool.of(new long[] {4, 4, 4}, new long[] {3, 3, 2}, new int[] {0, 1, 2});
+        assertEquals(
+                planner.maxHostFailuresToTolerate(pool).tolerate(),
+                new SearchingPlanner(new PlannerLimits(20_000, Long.MAX_VALUE))
+                        .maxHostFailuresToTolerate(pool)
+                        .tolerate());
     }
 
     /** Sets of that many hosts: the counter-example less one of its hosts, padded or cut, and random ones. */
