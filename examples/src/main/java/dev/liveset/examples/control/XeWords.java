@@ -40,6 +40,9 @@ final class XeWords {
             "start-delay", "delay",
             "name-label", "name");
 
+    private static final List<String> HOST_KEYS = List.of("uuid", "host-uuid", "host", "hostname", "name-label");
+    private static final Set<String> IGNORED_FOR_A_HOST = Set.of("network-uuid", "batch-size", "auto-enable");
+
     private XeWords() {}
 
     /** Throws {@link LivesetException} with a sentence for the operator. */
@@ -109,8 +112,19 @@ final class XeWords {
         if (!how.isEmpty()) {
             words.add(how);
         }
-        if (subject != null || given.containsKey("uuid") || given.containsKey("host")) {
-            words.add("host=" + name(given, subject, "host", "uuid"));
+        for (String key : given.keySet()) {
+            // To leave out an unknown way to name a host would give the order to the local one.
+            if (!HOST_KEYS.contains(key) && !IGNORED_FOR_A_HOST.contains(key)) {
+                throw invalid("'" + key + "' means nothing here; name the host by host=NAME or uuid=UUID.");
+            }
+        }
+        String host = HOST_KEYS.stream()
+                .filter(given::containsKey)
+                .map(given::get)
+                .findFirst()
+                .orElse(subject);
+        if (host != null) {
+            words.add("host=" + host);
         }
         return words;
     }

@@ -38,6 +38,8 @@ class XeWordsTest {
         means("vm-migrate vm=web host=beta live=true", "vm", "migrate", "web", "beta");
         means("host-declare-dead uuid=" + UUID, "confirm-dead", UUID);
         means("host-evacuate host=alpha", "host", "off", "evacuate", "host=alpha");
+        means("host-evacuate host-uuid=" + UUID + " batch-size=2", "host", "off", "evacuate", "host=" + UUID);
+        means("host-disable hostname=beta", "host", "off", "host=beta");
         means("host-enable", "host", "on");
         means("vm-start name-label=web", "vm", "start", "web");
         means("vm-param-set uuid=web name-label=www", "vm", "set", "web", "name=www");
@@ -49,6 +51,7 @@ class XeWordsTest {
         refuses("vm-strat vm=web", "write vm-start");
         refuses("vm-param-set uuid=web memory-static-max=1", "cannot be set here");
         refuses("pool-param-set name-label=x", "only ha-host-failures-to-tolerate");
+        refuses("host-evacuate address=10.0.0.2", "host=NAME");
         refuses("vm-start", "Say vm=");
         refuses("vm-migrate vm=web", "Say host=");
     }
