@@ -18,7 +18,7 @@ final class AlertWatch {
     private static final long LOOK_SECONDS = 10;
     private static final long PROGRAM_SECONDS = 30;
 
-    private final Supplier<Optional<List<Trouble>>> troubles;
+    private final Supplier<Optional<Alerts.Look>> troubles;
     private final Path program;
     private final HostVoice voice;
     private final Supplier<List<Trouble>> own;
@@ -31,7 +31,7 @@ final class AlertWatch {
      * @param own the troubles that only this host knows
      * @param program is run with CODE, raised or over, and a sentence; null for none
      */
-    AlertWatch(Supplier<Optional<List<Trouble>>> troubles, Supplier<List<Trouble>> own, Path program, HostVoice voice) {
+    AlertWatch(Supplier<Optional<Alerts.Look>> troubles, Supplier<List<Trouble>> own, Path program, HostVoice voice) {
         this.own = own;
         this.troubles = troubles;
         this.program = program;
@@ -52,8 +52,8 @@ final class AlertWatch {
         try {
             while (true) {
                 TimeUnit.SECONDS.sleep(LOOK_SECONDS);
-                Optional<List<Trouble>> found = troubles.get();
-                List<Alerts.Alert> news = new ArrayList<>(ownAlerts.look(own.get()));
+                Optional<Alerts.Look> found = troubles.get();
+                List<Alerts.Alert> news = new ArrayList<>(ownAlerts.look(new Alerts.Look(own.get(), true)));
                 if (found.isEmpty()) {
                     alerts.forget();
                 } else {

@@ -16,14 +16,17 @@ final class Alerts {
     /** @param isOver whether the trouble has ended */
     record Alert(Trouble trouble, boolean isOver) {}
 
+    /** @param seesVms false while the heartbeat disk does not answer: nothing is known of VMs then */
+    record Look(List<Trouble> troubles, boolean seesVms) {}
+
     private final Map<String, Trouble> told = new HashMap<>();
     private Set<String> former = Set.of();
 
     /** Returns the alerts to report, given the troubles that the latest look found. */
-    List<Alert> look(List<Trouble> troubles) {
+    List<Alert> look(Look look) {
         List<Alert> alerts = new ArrayList<>();
         Set<String> now = new HashSet<>();
-        for (Trouble trouble : troubles) {
+        for (Trouble trouble : look.troubles()) {
             now.add(trouble.about());
             if (former.contains(trouble.about()) && !told.containsKey(trouble.about())) {
                 told.put(trouble.about(), trouble);
@@ -31,7 +34,8 @@ final class Alerts {
             }
         }
         told.values().removeIf(trouble -> {
-            boolean isOver = !now.contains(trouble.about());
+            boolean isSeen = look.seesVms() || !trouble.about().startsWith(Troubles.ABOUT_A_VM);
+            boolean isOver = isSeen && !now.contains(trouble.about());
             if (isOver) {
                 alerts.add(new Alert(trouble, true));
             }

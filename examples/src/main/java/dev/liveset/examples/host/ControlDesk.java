@@ -195,11 +195,12 @@ final class ControlDesk {
     }
 
     /** The pool's troubles. Empty unless this host is master, because only the master raises their alerts. */
-    Optional<List<Trouble>> alarming() {
+    Optional<Alerts.Look> alarming() {
         LivesetHost current = host.get();
         PoolStatus status = current == null || current.ended().isDone() ? null : current.status();
         boolean tells = status != null && status.online() && status.master() == status.host();
-        return tells ? Optional.of(troubles(picture())) : Optional.empty();
+        PoolPicture picture = tells ? picture() : null;
+        return tells ? Optional.of(new Alerts.Look(troubles(picture), picture.hasDisk())) : Optional.empty();
     }
 
     private List<Trouble> troubles(PoolPicture picture) {

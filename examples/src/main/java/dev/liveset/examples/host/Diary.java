@@ -28,7 +28,6 @@ final class Diary implements PoolListener {
     private final OwnTroubles own;
     private volatile Supplier<List<Trouble>> ofWatchdog = List::of;
     private PoolStatus former;
-    private long onlineMillis;
     private long masterMillis;
     private long diskMillis;
     private long networkMillis;
@@ -45,7 +44,6 @@ final class Diary implements PoolListener {
         this.wallClockMillis = wallClockMillis;
         long now = wallClockMillis.getAsLong();
         Arrays.fill(hostMillis, now);
-        onlineMillis = now;
         masterMillis = now;
         diskMillis = now;
     }
@@ -93,7 +91,6 @@ final class Diary implements PoolListener {
                 hostMillis[HostSet.lowest(left)] = now;
             }
             if (former != null) {
-                onlineMillis = former.online() == status.online() ? onlineMillis : now;
                 masterMillis = former.master() == status.master() ? masterMillis : now;
                 diskMillis = former.statefileAccess() == status.statefileAccess() ? diskMillis : now;
             }
@@ -109,11 +106,6 @@ final class Diary implements PoolListener {
     /** Since when a host is in the liveset, or out of it. */
     synchronized long hostMillis(int host) {
         return hostMillis[host];
-    }
-
-    /** Since when this host is in its liveset, or out of it. */
-    synchronized long onlineMillis() {
-        return onlineMillis;
     }
 
     synchronized long masterMillis() {

@@ -28,15 +28,16 @@ final class Troubles {
 
     private static final long NOTABLE_MILLIS = 3_000;
 
+    /** How {@link Trouble#about} begins for a VM that does not run. */
+    static final String ABOUT_A_VM = "VM ";
+
     private final PoolPicture picture;
-    private final PoolStatus status;
     private final Diary diary;
     private final IntFunction<List<ToldVerdict>> verdicts;
     private final List<Trouble> found = new ArrayList<>();
 
     private Troubles(PoolPicture picture, Diary diary, IntFunction<List<ToldVerdict>> verdicts) {
         this.picture = picture;
-        this.status = picture.status();
         this.diary = diary;
         this.verdicts = verdicts;
     }
@@ -170,7 +171,7 @@ final class Troubles {
             WhyDown why = WhyDown.of(picture, vm);
             ToldOfVm told = diary.notStarted(record.vm());
             add(
-                    "VM " + record.name(),
+                    ABOUT_A_VM + record.name(),
                     "HA_PROTECTED_VM_RESTART_FAILED",
                     told == null ? 0 : told.wallClockMillis(),
                     "VM " + record.name() + " is to run and does not: " + why.why() + ".",

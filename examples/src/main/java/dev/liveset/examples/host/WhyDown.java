@@ -33,13 +33,19 @@ record WhyDown(String why, String toDo) {
         boolean wasUp = isLost || answer != null && answer.kind() == Answer.Kind.STOPPED;
         if (wasUp && record.protection() == VmRecord.Protection.UNPROTECTED) {
             return new WhyDown("it ended and is not protected", "Start it: liveset vm start " + name);
+        } else if (wasUp && !isLost && record.protection() == VmRecord.Protection.BEST_EFFORT) {
+            return new WhyDown(
+                    "it ended, and is restarted only when its host is lost", "Start it: liveset vm start " + name);
         } else if (wasUp && !picture.status().table().haEnabled()) {
             return new WhyDown("it ended, and restarts are off", "liveset ha on, or liveset vm start " + name);
         } else if (answer != null && answer.kind() == Answer.Kind.FAILED) {
             return new WhyDown(
                     "its start failed on " + picture.name(record.assignment().host())
                             + (answer.words().isEmpty() ? "" : ": " + answer.words()),
-                    "Remove the cause. The pool tries again, and other hosts too.");
+                    record.protection() == VmRecord.Protection.RESTART
+                                    && picture.status().table().haEnabled()
+                            ? "Remove the cause. The pool tries again, and other hosts too."
+                            : "Remove the cause, and start it: liveset vm start " + name);
         }
         LeftOver left = picture.withoutPlace(record);
         return left == null ? new WhyDown("it is about to start", "Look again in a moment.") : noPlace(left, name);

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class AlertsTest {
     private final Alerts alerts = new Alerts();
+    private boolean seesVms = true;
 
     private String look(String... troubles) {
         List<Trouble> found = Arrays.stream(troubles)
@@ -16,7 +17,7 @@ class AlertsTest {
                 .toList();
         return String.join(
                 " ",
-                alerts.look(found).stream()
+                alerts.look(new Alerts.Look(found, seesVms)).stream()
                         .map(alert ->
                                 (alert.isOver() ? "-" : "+") + alert.trouble().about())
                         .toList());
@@ -31,6 +32,17 @@ class AlertsTest {
         assertEquals("", look());
         assertEquals("", look("h3"));
         assertEquals("+h3", look("h3"), "again");
+    }
+
+    @Test
+    void shouldNotEndTheAlertOfAVmWhileTheDiskDoesNotAnswer() {
+        look("VM web", "h3");
+        look("VM web", "h3");
+        seesVms = false;
+        assertEquals("-h3", look());
+        seesVms = true;
+        assertEquals("", look("VM web"));
+        assertEquals("-VM web", look());
     }
 
     @Test

@@ -150,10 +150,25 @@ class PoolAnswersTest {
                 List.of(),
                 List.of(new Answer(MAIL, permit(1), Answer.Kind.FAILED, "no such disk")));
         assertEquals("its start failed on h2: no such disk", why(MAIL).why());
+        assertTrue(why(MAIL).toDo().contains("tries again"), why(MAIL)::toDo);
+        haEnabled = false;
+        assertEquals(
+                "Remove the cause, and start it: liveset vm start mail",
+                why(MAIL).toDo());
         vms.set(0, vms.get(0).withDesired(false));
         assertEquals(
                 "Start it: liveset vm start mail. After 'pool off', 'liveset pool on' starts all that ran.",
                 why(MAIL).toDo());
+    }
+
+    @Test
+    void shouldPromiseNoRestartOfABestEffortVmThatHasEndedOnALivingHost() {
+        vms.add(VmRecord.agile(WEB, "web", 64, VmRecord.Protection.BEST_EFFORT)
+                .withDesired(true)
+                .withAssignment(permit(1)));
+        Answer ended = new Answer(WEB, permit(1), Answer.Kind.STOPPED, "");
+        manifests[1] = new Manifest(1, 5, 1, 0, 1, true, 4000, 0, 1024, List.of(), List.of(ended));
+        assertEquals("Start it: liveset vm start web", why(WEB).toDo());
     }
 
     private WhyDown why(VmId vm) {
@@ -214,9 +229,8 @@ class PoolAnswersTest {
         vm(DB, "db", 600, 1);
         host(0, true, runs(WEB, 0));
         host(1, true, runs(DB, 1));
-        VmId mail = new VmId(0, 9);
-        vm(mail, "mail", 600, 2);
-        host(2, true, runs(mail, 2));
+        vm(MAIL, "mail", 600, 2);
+        host(2, true, runs(MAIL, 2));
         assertEquals(
                 "The pool cannot do without h1: there is no place for web.",
                 picture().brokenWithout(0));
