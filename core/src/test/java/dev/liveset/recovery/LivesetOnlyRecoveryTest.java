@@ -1,7 +1,7 @@
 package dev.liveset.recovery;
 
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
@@ -29,7 +29,8 @@ class LivesetOnlyRecoveryTest {
         recovery.advance(desk.view, desk);
         recovery.advance(desk.view, desk);
         assertEquals(1, desk.news.size(), desk.news::toString);
-        assertEquals(2, assertInstanceOf(PoolNews.FoundDead.class, desk.news.get(0)).host());
+        assertEquals(
+                2, assertInstanceOf(PoolNews.FoundDead.class, desk.news.get(0)).host());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.liveset.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
@@ -66,6 +67,15 @@ class HandoverIT {
         hosts.done("liveset host restart --state-dir beta --by 'begin beta'");
         assertEquals(first, hosts.instances(), "after a restart");
 
+        TypedPool.Answer misspelt =
+                hosts.type("liveset host --config pool.conf --name beta --state-dir beta --vm-program /no/such");
+        assertTrue(misspelt.code() != 0 && misspelt.text().contains("/no/such"), misspelt::text);
+        hosts.done("kill -0 $(cat beta.pid) && liveset status --state-dir beta");
+        TypedPool.Answer trial = hosts.type("liveset upgrade --restart --state-dir alpha --reach false");
+        assertTrue(trial.code() != 0 && trial.text().contains("--restart-by"), trial::text);
+
+        // A run that was given up long ago counts for nothing, and a host in maintenance holds nothing up.
+        hosts.done("printf 'restart\\nbeta\\n' > alpha/upgrade && touch -d '2 hours ago' alpha/upgrade");
         String upgrade = "liveset upgrade --restart --state-dir alpha --reach 'sh -c'"
                 + " --restart-by \"liveset host restart --state-dir {host} --by 'begin {host}'\"";
         hosts.done("kill -9 $(cat gamma.pid)");
@@ -75,10 +85,12 @@ class HandoverIT {
         assertTrue(refused.text().contains("gamma is not in the pool"), refused::text);
         hosts.done("begin gamma");
         hosts.await("liveset status --state-dir alpha", text -> text.contains("3 of 3 hosts are in"));
+        hosts.done("liveset host maintenance --state-dir gamma");
         TypedPool.Answer upgraded = hosts.type(upgrade);
+        assertFalse(upgraded.text().contains("done already"), upgraded::text);
         assertEquals(0, upgraded.code(), upgraded::text);
         assertTrue(upgraded.text().contains("No VM was stopped"), upgraded::text);
         assertEquals(first, hosts.instances(), "after a restart of the whole pool");
-        hosts.await("liveset vm list --state-dir gamma", text -> text.matches("(?s).*web +runs +beta.*"));
+        hosts.await("liveset vm list --state-dir beta", text -> text.matches("(?s).*web +runs +beta.*"));
     }
 }

@@ -83,9 +83,14 @@ class PoolChangesIT {
         pool.await("liveset vm list --state-dir gamma", text -> text.matches("(?s).*web +runs +beta.*mail +off.*"));
         assertEquals(1, pool.instances().size());
 
+        refused("host add delta 127.0.0.4:99999", "is no address");
+        order("pool off");
         order("host add delta 127.0.0.4:21794");
         order("host remove delta");
         pool.await("liveset status --state-dir alpha", text -> text.contains("3 of 3 hosts are in"));
+        pool.await("liveset vm list --state-dir alpha", text -> text.matches("(?s).*web +off.*"));
+        order("pool on");
+        pool.await("liveset vm list --state-dir alpha", text -> text.matches("(?s).*web +runs.*"));
         pool.await(METRICS_OF_BETA, text -> text.contains("liveset_hosts{pool=\"Changes\",host=\"beta\"} 3"));
         order("upgrade --restart --anyway --reach 'sh -c' --restart-by true");
     }

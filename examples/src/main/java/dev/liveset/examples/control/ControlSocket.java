@@ -30,7 +30,8 @@ public final class ControlSocket implements AutoCloseable {
     public static final String NAME = "control.sock";
 
     static final int MAX_REQUEST_BYTES = 8192;
-    private static final int MAX_CONNECTIONS = 16;
+    /** Many, because an order with {@code --wait} keeps its connection for minutes, also after Ctrl-C. */
+    private static final int MAX_CONNECTIONS = 256;
     /** The longest path that Linux takes for a socket. */
     private static final int MAX_PATH_BYTES = 107;
 

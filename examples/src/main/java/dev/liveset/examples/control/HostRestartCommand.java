@@ -2,6 +2,7 @@ package dev.liveset.examples.control;
 
 import dev.liveset.LivesetException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -16,12 +17,15 @@ import picocli.CommandLine.Parameters;
         description = {
             "Restarts the agent of a host, for example with a new version. Its VMs run on, and the pool takes no"
                     + " notice.",
-            "Returns when the new agent is in the pool."
+            "Returns when the new agent is in the pool; for a host that is off, when its new process answers."
         },
         mixinStandardHelpOptions = true)
 public final class HostRestartCommand implements Callable<Integer> {
-    private static final String UNIT = "liveset";
+    static final String UNIT = "liveset";
     private static final String BY_SYSTEMD = "systemctl restart " + UNIT;
+    /** The file in the state directory of a host that stays out of the pool, for example for maintenance. */
+    public static final String OFF = "off";
+
     private static final long LOOK_MILLIS = 20;
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(3);
 
@@ -51,13 +55,15 @@ public final class HostRestartCommand implements Callable<Integer> {
             host.answer("host", "here", "host=" + name);
         }
         long former = host.processId();
-        if (by.equals(BY_SYSTEMD) && !new SystemdUnit(UNIT).isProcess(former)) {
+        SystemdUnit unit = by.equals(BY_SYSTEMD) ? new SystemdUnit(UNIT) : null;
+        if (unit != null && !unit.isProcess(former)) {
             // Otherwise a command meant for a trial host would restart the real host of this machine.
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
                     "This host, process " + former + ", is not the process of the systemd unit " + UNIT
                             + ". Say by --by COMMAND what starts it again.");
         }
+        boolean isOff = Files.exists(host.directory().resolve(OFF));
         Process command = new ProcessBuilder("/bin/sh", "-c", by).inheritIO().start();
         long lastSeen = System.nanoTime();
         long gap = 0;
@@ -69,7 +75,9 @@ public final class HostRestartCommand implements Callable<Integer> {
                 gap = Math.max(gap, now - lastSeen);
                 lastSeen = now;
             }
-            if (process > 0 && process != former && host.isIn()) {
+            // A stand-in runs the host until the unit's new process does.
+            boolean isNew = process > 0 && process != former && (unit == null || unit.isProcess(process));
+            if (isNew && (isOff || host.isIn())) {
                 return host.say(String.format(
                         Locale.ROOT, "A new process is this host now. For %.1f s there was none.", gap / 1e9));
             }

@@ -8,6 +8,8 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -27,6 +29,10 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 public final class UpgradeCommand implements Callable<Integer> {
     private static final String NOTE = "upgrade";
+    private static final String BY_UNIT = "liveset host restart";
+    /** An older note is of a run that was given up. Its hosts may need the restart again, for example for a new key. */
+    private static final Duration NOTE_LASTS = Duration.ofHours(1);
+
     private static final long LOOK_MILLIS = 500;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -42,7 +48,7 @@ public final class UpgradeCommand implements Callable<Integer> {
     @Option(
             names = "--restart-by",
             paramLabel = "COMMAND",
-            defaultValue = "liveset host restart",
+            defaultValue = BY_UNIT,
             description = "Restarts a host's agent on its machine, and returns when it is in the pool again;"
                     + " '${DEFAULT-VALUE}' by default.")
     private String restartBy;
@@ -55,6 +61,13 @@ public final class UpgradeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException, URISyntaxException {
         out = host.progress();
+        if (restartBy.equals(BY_UNIT)
+                && !host.isOfThisMachine()
+                && !new SystemdUnit(HostRestartCommand.UNIT).isProcess(host.processId())) {
+            // Trial hosts may have the names of real machines.
+            return host.refuse("This host is not run by the systemd unit " + HostRestartCommand.UNIT
+                    + ". Say by --reach and --restart-by how its pool's hosts are restarted.");
+        }
         Path jar = restart ? null : jar();
         Path note = host.directory().resolve(NOTE);
         List<String> done = done(note, what(jar));
@@ -110,7 +123,9 @@ public final class UpgradeCommand implements Callable<Integer> {
      * The hosts that an earlier, unfinished run of the same upgrade has done. Without such a run, begins a new note.
      */
     private static List<String> done(Path note, String what) throws IOException {
-        List<String> lines = Files.exists(note) ? Files.readAllLines(note) : List.of();
+        boolean isRecent = Files.exists(note)
+                && Files.getLastModifiedTime(note).toInstant().plus(NOTE_LASTS).isAfter(Instant.now());
+        List<String> lines = isRecent ? Files.readAllLines(note) : List.of();
         if (!lines.isEmpty() && lines.get(0).equals(what)) {
             return lines.subList(1, lines.size());
         }

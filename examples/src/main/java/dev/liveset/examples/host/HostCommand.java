@@ -262,11 +262,13 @@ public final class HostCommand implements Callable<Integer> {
                 bootId,
                 retry,
                 inLab);
-        if (!inLab
+        boolean tookOver = !inLab
                 && Predecessor.end(stateDirectory, file.pool(), () -> {
+                    options.check();
                     HostRun.inspect(options);
                     WarmUp.run();
-                })) {
+                });
+        if (tookOver) {
             System.err.println("This process goes on as "
                     + file.pool().host(file.pool().indexOf(self)).name() + "; the former one has ended.");
         }
@@ -278,7 +280,7 @@ public final class HostCommand implements Callable<Integer> {
         int code = HostRun.CHANGED;
         while (code == HostRun.CHANGED) {
             HostVoice voice = plain ? new PlainLines(now.pool(), outbox, startNanos) : new StatusLines(outbox);
-            run = new HostRun(options.with(now.file()), now, cables, outbox, voice, run);
+            run = new HostRun(options.with(now.file()), now, cables, outbox, voice, run, tookOver);
             code = run.run();
         }
         return code;

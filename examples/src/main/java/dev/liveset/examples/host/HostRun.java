@@ -14,6 +14,7 @@ import dev.liveset.examples.control.ControlSocket;
 import dev.liveset.examples.control.Reply;
 import dev.liveset.examples.page.HostPool;
 import dev.liveset.examples.page.PageServer;
+import dev.liveset.io.FireDrill;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.ProcessGroup;
 import dev.liveset.recovery.CommandResult;
@@ -25,9 +26,11 @@ import dev.liveset.runtime.StartResult;
 import dev.liveset.runtime.UdpHeartbeatChannel;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +66,25 @@ final class HostRun {
         Options with(PoolFile now) {
             return new Options(now, self, stateDirectory, keys, hardware, vms, telling, bootId, retry, inLab);
         }
+
+        /**
+         * Throws {@link LivesetException} for a mistake that would end this process after it has ended the former one. No
+         * process would feed the watchdog then, and it would reset the machine under its VMs.
+         */
+        void check() {
+            vms.check();
+            if (hardware != null && !Files.exists(hardware.device())) {
+                throw new LivesetException(
+                        LivesetException.Code.INVALID_CONFIG,
+                        "The watchdog " + hardware.device()
+                                + " does not exist; name the one that this host has armed.");
+            }
+            if (hardware != null && hardware.drillRecord().isPresent()) {
+                var unused = FireDrill.of(
+                                hardware.device(), hardware.drillRecord().get())
+                        .measured();
+            }
+        }
     }
 
     /**
@@ -86,6 +108,7 @@ final class HostRun {
     private final StartAgain again;
     private final ControlDesk desk;
     private final int self;
+    private final boolean goesOn;
     private final HostPool view;
     /** Done when the first agent has joined, or failed to. */
     private final CompletableFuture<Void> firstStart = new CompletableFuture<>();
@@ -94,11 +117,21 @@ final class HostRun {
     private volatile String whyNot = "";
     private volatile boolean leaving;
 
-    /** @param former the run before the pool changed, or null. Its hypervisor is reused, with connections and locks */
-    HostRun(Options options, PoolNow now, Cables cables, Outbox outbox, HostVoice voice, HostRun former)
+    /**
+     * @param former the run before the pool changed, or null. Its hypervisor is reused, with connections and locks
+     * @param tookOver whether this process has ended a former one */
+    HostRun(
+            Options options,
+            PoolNow now,
+            Cables cables,
+            Outbox outbox,
+            HostVoice voice,
+            HostRun former,
+            boolean tookOver)
             throws IOException {
         this.options = options;
         this.now = now;
+        goesOn = tookOver || former != null;
         this.cables = cables;
         this.voice = voice;
         PoolFile file = options.file();
@@ -115,7 +148,7 @@ final class HostRun {
         diary = new Diary(self, voice, System::currentTimeMillis);
         diary.watch(guard::troubles);
         wanted = new OnOff(options.stateDirectory());
-        again = new StartAgain(file.pool(), options.stateDirectory());
+        again = new StartAgain(file.pool(), options.stateDirectory(), former != null && former.again.isHeld());
         DiskLook disk = new DiskLook(file, self, options.keys());
         desk = new ControlDesk(file.pool(), self, () -> host, () -> whyNot, disk, diary, words, wanted, again);
     }
@@ -163,7 +196,7 @@ final class HostRun {
                 open.add(alerts::close);
             }
             if (options.telling().page() != null) {
-                open.add(page());
+                page().ifPresent(open::add);
             }
             return live();
         } finally {
@@ -184,11 +217,20 @@ final class HostRun {
         return PoolOrders.takes(request) ? request.told(changes.answer(request.words())) : desk.answer(request);
     }
 
-    private PageServer page() throws IOException {
-        PageServer page = PageServer.start(
-                options.telling().page(), view, options.stateDirectory().resolve("page-token"));
-        System.err.println(page.sentence());
-        return page;
+    /** A host that may have running VMs goes on without its page: to end would let the watchdog reset the machine. */
+    private Optional<PageServer> page() throws IOException {
+        try {
+            PageServer page = PageServer.start(
+                    options.telling().page(), view, options.stateDirectory().resolve("page-token"));
+            System.err.println(page.sentence());
+            return Optional.of(page);
+        } catch (LivesetException e) {
+            if (!goesOn) {
+                throw e;
+            }
+            voice.warning("This host runs without its page. " + e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /** Starts one agent after another. Returns the exit code, or {@link #CHANGED}. */
@@ -196,8 +238,15 @@ final class HostRun {
         while (true) {
             wanted.awaitOn();
             now.look();
-            String failure = now.isChanged() ? "" : attempt();
-            if (now.isChanged() || failure != null && failure.isEmpty()) {
+            if (now.switchIfChanged()) {
+                return CHANGED;
+            }
+            String failure = attempt();
+            boolean isChanged = now.switchIfChanged();
+            if (wanted.isOff() || !isChanged) {
+                again.release();
+            }
+            if (isChanged) {
                 return CHANGED;
             }
             if (wanted.isOff() && !leaving) {
@@ -242,7 +291,9 @@ final class HostRun {
         whyNot = "";
         firstStart.complete(null);
         voice.joined();
-        startAgain(host);
+        if (!again.isHeld()) {
+            startAgain(host);
+        }
         HostEnd end = host.ended().get();
         while (end instanceof HostEnd.Fenced) {
             TimeUnit.DAYS.sleep(1); // The watchdog ends this process, at once or at its deadline.

@@ -3,7 +3,9 @@ package dev.liveset.examples.host;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
+import dev.liveset.examples.control.HostRestartCommand;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -14,7 +16,7 @@ final class OnOff {
     private boolean turnedOn;
 
     OnOff(Path stateDirectory) {
-        file = stateDirectory.resolve("off");
+        file = stateDirectory.resolve(HostRestartCommand.OFF);
         off = Files.exists(file);
     }
 
@@ -60,6 +62,12 @@ final class OnOff {
         try {
             if (there) {
                 Files.writeString(file, "This host stays out of the pool until 'liveset host on'.\n");
+                try (FileChannel written = FileChannel.open(file);
+                        FileChannel directory =
+                                FileChannel.open(file.toAbsolutePath().getParent())) {
+                    written.force(true); // The operator may switch the machine off right after the answer.
+                    directory.force(true);
+                }
             } else {
                 Files.deleteIfExists(file);
             }

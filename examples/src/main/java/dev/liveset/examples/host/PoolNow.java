@@ -62,7 +62,7 @@ final class PoolNow {
     }
 
     /** Switches to the new configuration if one waits, and returns whether one did. The host must then begin again. */
-    boolean isChanged() {
+    boolean switchIfChanged() {
         if (next == null) {
             return false;
         }

@@ -219,7 +219,9 @@ final class PoolOrders {
         List<InetSocketAddress> addresses = new ArrayList<>();
         for (String word : words) {
             int colon = word.lastIndexOf(':');
-            if (colon < 1 || !word.substring(colon + 1).matches("[0-9]{1,5}")) {
+            if (colon < 1
+                    || !word.substring(colon + 1).matches("[0-9]{1,5}")
+                    || Integer.parseInt(word.substring(colon + 1)) > 65_535) {
                 throw invalid("'" + word + "' is no address; write address:port, for example 10.0.0.4:21694.");
             }
             addresses.add(new InetSocketAddress(word.substring(0, colon), Integer.parseInt(word.substring(colon + 1))));

@@ -39,9 +39,7 @@ final class ProgramHypervisor implements Hypervisor {
 
     /** Throws {@link LivesetException} when the program or the directory cannot be used. */
     ProgramHypervisor(Path program, String host, Path directory, long startLimitNanos, VmLauncher launcher) {
-        if (!Files.isExecutable(program) || Files.isDirectory(program)) {
-            throw invalid("The program for VMs " + program + " cannot be run; give the path of an executable file.");
-        }
+        check(program, directory);
         this.program = program.toAbsolutePath();
         this.host = host;
         this.directory = directory.toAbsolutePath();
@@ -49,18 +47,33 @@ final class ProgramHypervisor implements Hypervisor {
         this.launcher = launcher;
         pids = new VmPids(this.directory);
         try {
-            Files.createDirectories(this.directory);
             lock = lock();
             // A former process of this host may have started a program that has not written its pid file yet. That
             // program would become a VM unknown to the pool.
             VmProcesses.end(file -> this.directory.equals(file.getParent()) && !Files.exists(file));
         } catch (IOException e) {
-            throw invalid("The directory " + directory + " for the VMs' pid files cannot be used (" + IoReason.of(e)
-                    + "); give another one that a reboot empties by --run-dir.");
+            throw unusable(directory, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
         }
+    }
+
+    /** Throws {@link LivesetException} when the program cannot be run, or the directory cannot be made. */
+    static void check(Path program, Path directory) {
+        if (!Files.isExecutable(program) || Files.isDirectory(program)) {
+            throw invalid("The program for VMs " + program + " cannot be run; give the path of an executable file.");
+        }
+        try {
+            Files.createDirectories(directory);
+        } catch (IOException e) {
+            throw unusable(directory, e);
+        }
+    }
+
+    private static LivesetException unusable(Path directory, IOException e) {
+        return invalid("The directory " + directory + " for the VMs' pid files cannot be used (" + IoReason.of(e)
+                + "); give another one that a reboot empties by --run-dir.");
     }
 
     private FileChannel lock() throws IOException {

@@ -39,7 +39,11 @@ final class StartAgain {
     /** Counts the calls of {@link #note}, so that starts which are still being tried do not undo a later shutdown. */
     private int notes;
 
-    StartAgain(PoolConfig pool, Path stateDirectory) {
+    private volatile boolean held;
+
+    /** @param held as {@link #isHeld} said before the pool changed */
+    StartAgain(PoolConfig pool, Path stateDirectory, boolean held) {
+        this.held = held;
         this.pool = pool;
         noted = new VmIdFile(stateDirectory.resolve("start-again").toAbsolutePath());
     }
@@ -47,11 +51,22 @@ final class StartAgain {
     /** Notes durably that these VMs are to start again. Call this before they are shut down. */
     synchronized void note(Collection<VmId> vms) {
         notes++;
+        held = true;
         try {
             noted.add(vms);
         } catch (IOException e) {
             throw unwritten(e);
         }
+    }
+
+    /** Whether VMs were noted and this host has stayed in the pool since. A new agent after a change starts none of them. */
+    boolean isHeld() {
+        return held;
+    }
+
+    /** This host has left the pool, so the VMs start when it is back. */
+    void release() {
+        held = false;
     }
 
     /** How many VMs are to start again. 0 when the file cannot be read; {@link #order} reports that. */
@@ -86,6 +101,7 @@ final class StartAgain {
      * some VMs are left for the next call.
      */
     synchronized String order(LivesetHost host) throws InterruptedException {
+        held = false;
         int notesBefore = notes;
         try {
             String trouble = orderOnce(host, notesBefore);

@@ -1,5 +1,6 @@
 package dev.liveset.examples.host;
 
+import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Hypervisor;
@@ -44,6 +45,15 @@ record VmChoice(LibvirtOptions libvirt, Path program, Path runDirectory, long me
         Path disks = shellDisks.get();
         Files.createDirectories(disks);
         return new ShellHypervisor(host, disks);
+    }
+
+    /** Throws {@link LivesetException} for what {@link #hypervisor} would refuse. It takes no lock and ends no process. */
+    void check() {
+        if (libvirt != null) {
+            libvirt.hypervisor().close();
+        } else if (program != null) {
+            ProgramHypervisor.check(program, runDirectory);
+        }
     }
 
     /** The id of a VM that is added by its name. */

@@ -1,8 +1,8 @@
 package dev.liveset.examples.scheduler;
 
-import dev.liveset.recovery.PoolNews;
 import dev.liveset.HostSet;
 import dev.liveset.agent.PoolEvent;
+import dev.liveset.recovery.PoolNews;
 import dev.liveset.runtime.PoolListener;
 
 /**

@@ -96,11 +96,15 @@ class SchedulerTest {
 
     @Test
     void shouldHearOfAHostThatWentBeforeThisOneJoined() throws Exception {
-        try (LivesetHost survivor = host(0).livesetOnly().listener(new DeadHosts(stack)).build()) {
+        try (LivesetHost survivor =
+                host(0).livesetOnly().listener(new DeadHosts(stack)).build()) {
             outlive(survivor, host(1).livesetOnly().build());
         }
         Stack afterReboot = new Stack();
-        try (LivesetHost alone = host(1).livesetOnly().bootId(new UUID(2, 1)).listener(new DeadHosts(afterReboot)).build()) {
+        try (LivesetHost alone = host(1).livesetOnly()
+                .bootId(new UUID(2, 1))
+                .listener(new DeadHosts(afterReboot))
+                .build()) {
             assertInstanceOf(StartResult.Joined.class, get(alone.start()));
             assertEquals(0, afterReboot.restarts.poll(60, TimeUnit.SECONDS));
         }
