@@ -93,9 +93,8 @@ public final class PoolSteps {
     }
 
     /**
-     * Whether a host must delay this step until its watchdog's deadline no longer comes from an earlier edition. Just
-     * before the present edition began, the watchdog may have been fed by other timings, or because other hosts
-     * reported that they heard this host.
+     * Whether a host must wait out one watchdog timeout before this step. Its watchdog may still hold a deadline of the
+     * previous edition, set by other timings or because other hosts had heard this host.
      */
     public static boolean waitsForWatchdogs(PoolConfig now, PoolConfig next) {
         return now.edition().others() != null && next.edition().others() == null

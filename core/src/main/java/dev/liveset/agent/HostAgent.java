@@ -65,8 +65,8 @@ public final class HostAgent {
         }
         if (arming.deadMan().overdue(nowNanos)) {
             if (event instanceof Event.WatchdogDisarmed disarmed) {
-                arming.onDisarmed(
-                        disarmed.ok()); // No other host relies on a reset that was called off before the pause.
+                // The watchdog was stopped before the pause, so no other host relies on a reset.
+                arming.onDisarmed(disarmed.ok());
             }
             course.standStill(nowNanos, stalls.lastStepNanos());
             return parts.effects;

@@ -101,9 +101,9 @@ public final class EditionVote {
     }
 
     /**
-     * As {@link #isDue()}, but the switch waits for the end of a round for Tboot at most. Hosts that start have the new
-     * configuration, and give up beside an agent with the old one. By a majority, the round may need their heartbeats to end.
-     * To be asked after every read.
+     * As {@link #isDue()}, but also true once the switch has waited for Tboot. By a majority, a round may end only when
+     * starting hosts are heard. Those have the new configuration, and give up beside an agent with the old one. Call this
+     * after every read.
      */
     public boolean isDue(long nowNanos) {
         levelNanos = isAhead() ? levelNanos : nowNanos;

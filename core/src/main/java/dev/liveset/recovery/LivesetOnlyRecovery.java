@@ -13,7 +13,7 @@ public final class LivesetOnlyRecovery implements VmRecovery {
 
     /** Null where no news is told. */
     private final RecoverySettings settings;
-    /** Hosts that were in the liveset together with this one, or that were told to be dead. */
+    /** Hosts that were in the liveset together with this one, or that were reported as dead. */
     private long known;
 
     /**

@@ -113,7 +113,7 @@ final class XeWords {
             words.add(how);
         }
         for (String key : given.keySet()) {
-            // To leave out an unknown way to name a host would give the order to the local one.
+            // An unknown key may name another host. If it were ignored, the order would go to the local host.
             if (!HOST_KEYS.contains(key) && !IGNORED_FOR_A_HOST.contains(key)) {
                 throw invalid("'" + key + "' means nothing here; name the host by host=NAME or uuid=UUID.");
             }

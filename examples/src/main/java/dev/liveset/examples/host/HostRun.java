@@ -80,6 +80,7 @@ final class HostRun {
                                 + " does not exist; name the one that this host has armed.");
             }
             if (hardware != null && hardware.drillRecord().isPresent()) {
+                // Reading the record throws when it is damaged.
                 var unused = FireDrill.of(
                                 hardware.device(), hardware.drillRecord().get())
                         .measured();
@@ -119,7 +120,8 @@ final class HostRun {
 
     /**
      * @param former the run before the pool changed, or null. Its hypervisor is reused, with connections and locks
-     * @param tookOver whether this process has ended a former one */
+     * @param tookOver whether this process has ended a former one
+     */
     HostRun(
             Options options,
             PoolNow now,
@@ -217,7 +219,7 @@ final class HostRun {
         return PoolOrders.takes(request) ? request.told(changes.answer(request.words())) : desk.answer(request);
     }
 
-    /** A host that may have running VMs goes on without its page: to end would let the watchdog reset the machine. */
+    /** Empty when the page cannot start and VMs may run here. If the process ended then, its watchdog would fire. */
     private Optional<PageServer> page() throws IOException {
         try {
             PageServer page = PageServer.start(
