@@ -21,7 +21,7 @@ final class PackageFiles {
         String jar = "/" + InstalledFiles.PACKAGED_JAR;
         Files.writeString(directory.resolve("launcher"), InstalledFiles.launcher(jar));
         Files.writeString(directory.resolve("liveset.service"), InstalledFiles.unit(jar, "/usr/bin/liveset"));
-        CommandLine tool = new CommandLine(new Liveset());
+        CommandLine tool = Commands.all();
         Files.writeString(directory.resolve("completion"), output(tool, "completion"));
         try (OutputStream page = new GZIPOutputStream(Files.newOutputStream(directory.resolve("liveset.1.gz")))) {
             page.write(output(tool, "manual").getBytes(StandardCharsets.UTF_8));

@@ -2,7 +2,7 @@ package dev.liveset.examples;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import picocli.CommandLine;
+import java.util.List;
 
 /** The tool in this process, as its main runs it; keeps what it says. */
 final class CommandRun {
@@ -11,13 +11,9 @@ final class CommandRun {
 
     /** Returns the exit code. */
     int run(String... arguments) {
-        ErrorHandler errors = new ErrorHandler();
-        return new CommandLine(new Liveset())
-                .setCaseInsensitiveEnumValuesAllowed(true)
+        return Commands.parserFor(List.of(arguments))
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
-                .setParameterExceptionHandler(errors)
-                .setExecutionExceptionHandler(errors)
                 .execute(arguments);
     }
 }

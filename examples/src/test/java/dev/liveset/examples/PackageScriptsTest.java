@@ -15,6 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the Debian package's scripts in a directory of their own, with programs that only record their calls. */
 class PackageScriptsTest {
+    private static final String ARCHIVE = "liveset install --class-archive";
+
     @TempDir
     Path root;
 
@@ -54,9 +56,11 @@ class PackageScriptsTest {
 
     @Test
     void shouldStartNothingAtFirstAndOnlyRestartAtAnUpgrade() throws Exception {
-        assertEquals(List.of(), run(0, "postinst", "configure", ""));
+        assertEquals(List.of(ARCHIVE), run(0, "postinst", "configure", ""));
         assertEquals(List.of(), run(0, "prerm", "upgrade", "0.3.0"));
-        assertEquals(List.of("deb-systemd-invoke restart liveset.service"), run(0, "postinst", "configure", "0.2.0"));
+        assertEquals(
+                List.of(ARCHIVE, "deb-systemd-invoke restart liveset.service"),
+                run(0, "postinst", "configure", "0.2.0"));
     }
 
     @Test
@@ -80,9 +84,18 @@ class PackageScriptsTest {
     void shouldLeaveACopyFromLivesetInstallAlone() throws Exception {
         Path key = write("etc/liveset.key", "secret");
         write("usr/local/lib/liveset/liveset.jar", "");
-        assertEquals(List.of(), run(0, "postinst", "configure", "0.2.0"));
+        assertEquals(List.of(ARCHIVE), run(0, "postinst", "configure", "0.2.0"));
         assertEquals(List.of(), run(0, "prerm", "remove"));
         run(0, "postrm", "purge");
         assertTrue(Files.exists(key));
+    }
+
+    @Test
+    void shouldDropAnOutdatedArchiveAndSurviveAFailureToBuildOne() throws Exception {
+        Path archive = write("var/cache/liveset/classes.jsa", "");
+        run(0, "postrm", "upgrade", "0.3.0");
+        assertFalse(Files.exists(archive));
+        program("liveset", 1);
+        assertEquals(List.of(ARCHIVE), run(0, "postinst", "triggered", "/usr/lib/jvm"));
     }
 }

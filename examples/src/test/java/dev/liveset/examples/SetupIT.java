@@ -132,7 +132,7 @@ class SetupIT {
         String report = run(1, "beta", "doctor");
         assertTrue(report.contains("PROBLEM  No watchdog is configured"), report);
         assertTrue(report.contains("ok       This host reaches libvirt on alpha"), report);
-        assertTrue(report.contains("alpha\n  PROBLEM  This host could not be checked from here"), report);
+        assertTrue(report.contains("alpha\n  UNKNOWN  This host could not be checked from here"), report);
 
         run(0, "alpha", "host", "add", "gamma", freeAddress("127.0.0.43"), "--id", NEW_ID);
         assertSays(NEW_ID.replace("-", ""), run(0, "alpha", "host", "list", "--json"));

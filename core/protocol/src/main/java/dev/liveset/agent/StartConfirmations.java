@@ -2,6 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.ShellWords;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
@@ -26,7 +27,11 @@ final class StartConfirmations {
     /** Returns a message that explains why the start cannot proceed without these hosts, and what to do. */
     static String blocked(PoolConfig pool, long hosts) {
         List<String> names = pool.names(hosts);
-        String commands = "'liveset confirm-dead " + String.join("' and 'liveset confirm-dead ", names) + "'";
+        String commands = String.join(
+                " and ",
+                names.stream()
+                        .map(name -> ShellWords.cited("confirm-dead", name))
+                        .toList());
         return "This host cannot form the pool, because " + String.join(", ", names)
                 + " may still run without the heartbeat disk. Start a missing host ('liveset host on' there, if it is in maintenance), or make sure that "
                 + (names.size() == 1 ? "it has" : "they have") + " no power and say so here while this host starts: "

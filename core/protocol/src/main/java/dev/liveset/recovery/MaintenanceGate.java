@@ -1,6 +1,7 @@
 package dev.liveset.recovery;
 
 import dev.liveset.HostSet;
+import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import java.util.Collection;
 import java.util.Set;
@@ -65,7 +66,7 @@ final class MaintenanceGate {
     String whyNotReady() {
         String name = settings.name(settings.self());
         return waits
-                ? "Host " + name + " is in maintenance; 'liveset host on " + name + "' brings it back."
+                ? "Host " + name + " is in maintenance; " + ShellWords.cited("host", "on", name) + " brings it back."
                 : "Host " + name + " has not read the pool table yet.";
     }
 

@@ -1,6 +1,7 @@
 package dev.liveset.recovery;
 
 import dev.liveset.HostSet;
+import dev.liveset.ShellWords;
 
 /**
  * Handles a host that starts on a different machine, or cannot prove that the machine is the same. The previous machine
@@ -62,8 +63,8 @@ final class PreviousMachine {
 
     private String askForConfirmation() {
         return "This host may have last run on another machine, without a watchdog, and VMs may still run there. Make"
-                + " sure that such a machine is off, and then confirm it here or on the master: 'liveset confirm-dead "
-                + settings.name(settings.self()) + "'.";
+                + " sure that such a machine is off, and then confirm it here or on the master: "
+                + ShellWords.cited("confirm-dead", settings.name(settings.self())) + ".";
     }
 
     /**

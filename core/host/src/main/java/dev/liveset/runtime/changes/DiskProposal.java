@@ -2,6 +2,7 @@ package dev.liveset.runtime.changes;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.ShellWords;
 import dev.liveset.StatefilePlace;
 import dev.liveset.codec.DiskMessage;
 import dev.liveset.codec.DiskMessage.Kind;
@@ -128,7 +129,8 @@ final class DiskProposal {
             cancel(hosts(mayForm)
                     + " is down without having left the pool. If it started while it reached the old disk but"
                     + " no other host, it would run the VMs a second time. Make sure that no host can reach the old disk"
-                    + " again, and say so: liveset ha disk " + request.place().disk() + " old=gone");
+                    + " again, and say so: "
+                    + ShellWords.command("ha", "disk", request.place().disk(), "old=gone"));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.liveset.runtime.fate;
 
 import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
+import dev.liveset.ShellWords;
 import dev.liveset.agent.Fates;
 import dev.liveset.observer.Fate;
 import dev.liveset.statefile.BootRecord;
@@ -90,7 +91,7 @@ public final class FateAnswers {
     }
 
     private static String evidence(Fates.Finding finding, String name) {
-        String confirm = ": liveset confirm-dead " + name;
+        String confirm = ": " + ShellWords.command("confirm-dead", name);
         return switch (finding.reason()) {
             case MEMBER -> name + " is a member of the liveset and is responding.";
             case SAME_BOOT -> name + " is a member of the liveset. Its agent was restarted without a reboot.";

@@ -1,7 +1,9 @@
 package dev.liveset.daemon.admin;
 
+import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.config.HostFile;
+import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.daemon.support.OwnProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -45,19 +47,33 @@ public final class InstallCommand implements Callable<Integer> {
             description = "Install under this directory, for packaging; ${DEFAULT-VALUE} by default.")
     private Path root;
 
+    @Option(
+            names = "--class-archive",
+            description = "Only rebuild the class archive that makes Liveset start quickly, for example after an"
+                    + " upgrade of Java. The Debian package does this by itself.")
+    private boolean onlyArchive;
+
     @Override
-    public Integer call() throws IOException, URISyntaxException {
+    public Integer call() throws IOException, URISyntaxException, InterruptedException {
+        if (onlyArchive) {
+            return buildArchive(OwnProcess.jar("install")) ? 0 : 1;
+        }
         if (Files.exists(root.resolve(InstalledFiles.PACKAGED_JAR))) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
                     "Liveset is installed from a Debian package here. Install the new package instead, one host at a time.");
         }
+        Files.deleteIfExists(root.resolve(StatePaths.CLASS_ARCHIVE));
         place(JAR, Files.readAllBytes(OwnProcess.jar("install")), "rw-r--r--");
         place(LAUNCHER, text(InstalledFiles.launcher("/" + JAR)), "rwxr-xr-x");
-        place(FENCE_AGENT, text("#!/bin/sh\nexec java -jar /" + JAR + " fence-agent \"$@\"\n"), "rwxr-xr-x");
+        place(FENCE_AGENT, text("#!/bin/sh\nexec /" + LAUNCHER + " fence-agent \"$@\"\n"), "rwxr-xr-x");
         place(UNIT, text(InstalledFiles.unit("/" + JAR, "/" + LAUNCHER)), "rw-r--r--");
         Files.createDirectories(root.resolve(STATE));
         Files.setPosixFilePermissions(root.resolve(STATE), PosixFilePermissions.fromString("rwx------"));
+        // An archive belongs to the Java and the paths of one machine, so a package must not contain one.
+        if (root.equals(Path.of("/"))) {
+            buildArchive(root.resolve(JAR));
+        }
         PrintWriter out = spec.commandLine().getOut();
         if (Files.exists(root.resolve(CONFIG))) {
             out.println("/" + CONFIG + " stays as it is.");
@@ -68,6 +84,19 @@ public final class InstallCommand implements Callable<Integer> {
         }
         out.flush();
         return 0;
+    }
+
+    private boolean buildArchive(Path jar) throws InterruptedException {
+        try {
+            ClassArchive.build(jar, root.toAbsolutePath().resolve(StatePaths.CLASS_ARCHIVE));
+            return true;
+        } catch (IOException e) {
+            spec.commandLine()
+                    .getErr()
+                    .println("The class archive could not be built (" + IoReason.of(e)
+                            + "). Liveset works without it, but starts more slowly.");
+            return false;
+        }
     }
 
     private static byte[] text(String text) {

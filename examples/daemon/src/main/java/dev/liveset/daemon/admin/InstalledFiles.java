@@ -1,5 +1,6 @@
 package dev.liveset.daemon.admin;
 
+import dev.liveset.daemon.config.StatePaths;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -17,8 +18,15 @@ public final class InstalledFiles {
                 #!/bin/sh
                 # In an ASCII locale, Java would garble the names in its arguments.
                 [ "$(locale charmap 2>/dev/null)" != ANSI_X3.4-1968 ] || export LC_ALL=C.UTF-8
-                exec java -jar %s "$@"
-                """.formatted(jar);
+                case $1 in
+                    simulate | whatif | timings | replay | lab) exec java -jar %1$s "$@" ;;
+                esac
+                # The other commands are short. Java ignores an outdated archive, and must not say so on standard output.
+                archive=/%2$s
+                [ -r "$archive" ] || archive=
+                exec java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable \\
+                    ${archive:+"-XX:SharedArchiveFile=$archive"} -jar %1$s "$@"
+                """.formatted(jar, StatePaths.CLASS_ARCHIVE);
     }
 
     /** Returns the systemd unit for a jar and a launcher with these paths. */

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true)
 public final class HostStopCommand implements Callable<Integer> {
-    private static final long START_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long START_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     @Mixin
     private RunningHost host;

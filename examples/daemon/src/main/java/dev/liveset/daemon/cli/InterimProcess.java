@@ -1,11 +1,14 @@
 package dev.liveset.daemon.cli;
 
 import dev.liveset.LivesetException;
+import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.OwnProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -17,8 +20,12 @@ public final class InterimProcess {
     private InterimProcess() {}
 
     static ProcessHandle start(Path config, SystemdUnit unit) throws IOException {
-        List<String> command = OwnProcess.command(List.of(
+        List<String> options = new ArrayList<>(List.of(
                 "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m", "--enable-native-access=ALL-UNNAMED"));
+        if (Files.exists(Path.of("/", StatePaths.CLASS_ARCHIVE))) {
+            options.addAll(List.of("-XX:SharedArchiveFile=/" + StatePaths.CLASS_ARCHIVE, "-Xlog:disable"));
+        }
+        List<String> command = OwnProcess.command(options);
         command.addAll(List.of("host", "--config", config.toString(), OPTION, unit.name()));
         return new ProcessBuilder(command)
                 .redirectInput(Path.of("/dev/null").toFile())

@@ -1,9 +1,9 @@
 package dev.liveset.daemon.cli;
 
+import dev.liveset.ShellWords;
 import dev.liveset.daemon.control.Redirect;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Programs;
-import dev.liveset.daemon.support.ShellWords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -18,9 +18,9 @@ import picocli.CommandLine.Option;
 public final class RemoteShell {
     static final String HOST = "{host}";
 
-    /** Gives up on a machine that does not answer within 15 s, or falls silent for a minute. */
+    /** Gives up on a machine that does not answer within a minute, or falls silent for three. It may be busy. */
     private static final String BY_SSH =
-            "ssh -o ConnectTimeout=15 -o ServerAliveInterval=15 -o ServerAliveCountMax=4 root@" + HOST;
+            "ssh -o ConnectTimeout=60 -o ServerAliveInterval=15 -o ServerAliveCountMax=12 root@" + HOST;
 
     /** Set for a command that came from another machine. Such a command is not passed on again, to prevent loops. */
     private static final String PASSED_ON = "LIVESET_PASSED_ON";

@@ -1,9 +1,9 @@
 package dev.liveset.daemon.cli;
 
 import dev.liveset.LivesetException;
+import dev.liveset.ShellWords;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.OwnProcess;
-import dev.liveset.daemon.support.ShellWords;
 import dev.liveset.daemon.support.TimeText;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,8 +2,8 @@ package dev.liveset.daemon.cli;
 
 import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.control.Reply;
-import dev.liveset.daemon.setup.Settings;
 import dev.liveset.daemon.setup.VmAdoption;
+import dev.liveset.daemon.support.LogOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,8 +62,8 @@ public final class VmCommand implements Runnable {
                             description = "Optional settings.")
                     List<String> more)
             throws InterruptedException {
-        VmAdoption adoption =
-                new VmAdoption(Settings.read(host.config()), words -> host.reply(words.toArray(String[]::new)));
+        LogOptions.off();
+        VmAdoption adoption = new VmAdoption(host.config(), words -> host.reply(words.toArray(String[]::new)));
         Reply reply = adoption.protect(name, more == null ? List.of() : more, anyway);
         return reply.code() == 0 ? host.say(reply.text()) : host.refuse(reply.text());
     }

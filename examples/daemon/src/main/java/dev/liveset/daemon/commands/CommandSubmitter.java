@@ -23,8 +23,6 @@ final class CommandSubmitter {
     /** Short, because a command that changes nothing may not produce a new table. */
     private static final Duration NEXT_TABLE = Duration.ofSeconds(2);
 
-    private static final Duration CHANGED_TABLE = Duration.ofSeconds(10);
-
     private CommandSubmitter() {}
 
     /**
@@ -53,7 +51,7 @@ final class CommandSubmitter {
         }
         awaitTable(host, before.sequence() + 1);
         // If this host was behind, the next table is that of an earlier command.
-        await(host, CHANGED_TABLE, table -> !lacks(table, command));
+        await(host, ROUND, table -> !lacks(table, command));
     }
 
     /** Whether the table is from before the command added or removed its VM. */

@@ -2,9 +2,9 @@ package dev.liveset.daemon.commands;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.ShellWords;
 import dev.liveset.daemon.status.Trouble;
 import dev.liveset.daemon.support.Names;
-import dev.liveset.daemon.support.ShellWords;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import java.util.List;

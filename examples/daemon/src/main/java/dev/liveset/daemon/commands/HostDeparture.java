@@ -1,6 +1,7 @@
 package dev.liveset.daemon.commands;
 
 import dev.liveset.HostSet;
+import dev.liveset.ShellWords;
 import dev.liveset.agent.Command;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.daemon.control.Redirect;
@@ -8,7 +9,6 @@ import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.status.NewsText;
 import dev.liveset.daemon.status.PoolPicture;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.daemon.support.ShellWords;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.CommandResult;

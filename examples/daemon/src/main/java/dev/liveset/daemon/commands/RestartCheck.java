@@ -1,10 +1,10 @@
 package dev.liveset.daemon.commands;
 
+import dev.liveset.ShellWords;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.status.PoolPicture;
 import dev.liveset.daemon.status.PoolPicture.VmState;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.daemon.support.ShellWords;
 import dev.liveset.daemon.support.TextTable;
 import java.util.ArrayList;
 import java.util.List;

@@ -127,10 +127,19 @@ public final class StdinHandler {
                     }
                     output.answer(line, text(result));
                 });
+                if (changesNames(command)) {
+                    lastAnswer.join(); // The next line may name this VM, and is parsed against the table.
+                }
             }
         } catch (LivesetException e) {
             output.answer(line, "refused: " + e.getMessage());
         }
+    }
+
+    private static boolean changesNames(Command command) {
+        return command instanceof Command.ForPool forPool
+                && (forPool.command() instanceof PoolCommand.DefineVm
+                        || forPool.command() instanceof PoolCommand.RemoveVm);
     }
 
     private static void catchUp(LivesetHost current, PoolCommand command, PoolTable before, CommandResult result) {

@@ -11,5 +11,8 @@ public final class StatePaths {
     /** While this file is in the state directory, the host stays out of the pool whatever the pool table says. */
     public static final String OFF = "off";
 
+    /** The JVM's class data archive for the installed jar, relative to the root directory. */
+    public static final String CLASS_ARCHIVE = "var/cache/liveset/classes.jsa";
+
     private StatePaths() {}
 }

@@ -39,8 +39,8 @@ public final class ControlClient {
                             + ", or you lack permission to read that directory. Use sudo, give another directory with"
                             + " --state-dir, or start the daemon: systemctl start liveset");
         }
+        ByteBuffer request = StandardCharsets.UTF_8.encode(line + "\n");
         try (SocketChannel host = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-            ByteBuffer request = StandardCharsets.UTF_8.encode(line + "\n");
             while (request.hasRemaining()) {
                 host.write(request);
             }

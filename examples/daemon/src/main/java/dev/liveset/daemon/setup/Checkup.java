@@ -2,13 +2,13 @@ package dev.liveset.daemon.setup;
 
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
+import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.daemon.support.ShellWords;
 import dev.liveset.io.libvirt.LibvirtSetup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,29 +21,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Checks what a failover will need on this host. It changes nothing. */
 public final class Checkup {
-    /** Storage that hangs would otherwise hang the checks too. */
-    private static final Duration LIMIT = Duration.ofSeconds(45);
-
     private final Settings settings;
     private final PoolFile file;
     private final Mounts mounts;
-    private final List<Finding> findings = new CopyOnWriteArrayList<>();
     /** The files and devices that must be there after a reboot. */
     private final Set<Path> storage = ConcurrentHashMap.newKeySet();
 
     private volatile PoolConfig pool;
 
-    private interface Check {
-        void run() throws IOException, InterruptedException;
-    }
+    private volatile String name;
+    private List<Check> first;
 
     public Checkup(Path config) {
         this(config, Path.of("/"));
@@ -54,71 +44,75 @@ public final class Checkup {
         file = HostFile.pool(config);
         mounts = new Mounts(root);
         pool = file.pool();
+        name = settings.get("name").orElse("this host");
     }
 
-    /** Returns one line for each finding, with its fix below it. The code is 1 if a failover would fail. */
+    /**
+     * Returns this host's name, and one line for each finding with its fix below it. The code is 1 if a failover would
+     * fail, or if a check did not finish.
+     */
     public Reply run() throws InterruptedException {
-        check("The statefile", this::statefile);
-        check("The daemon", this::daemon);
-        check("The watchdog", this::watchdog);
+        List<String> others = otherHosts();
+        List<Check> checks = new ArrayList<>(first);
+        checks.add(check("the watchdog", this::watchdog));
         if (settings.get("domains").isPresent()) {
-            check("The VMs", this::vms);
-            for (String other : otherHosts()) {
-                check("Migration to " + other, () -> migration(other));
+            Check vms = check("the VMs", this::vms);
+            checks.add(vms);
+            for (String other : others) {
+                checks.add(check("the connection to " + other, found -> migration(other, found)));
             }
+            vms.await(); // It lists the storage that must come back at boot.
         }
-        check("The start at boot", this::boot);
-        check("The alert program", this::alerts);
-        StringBuilder text = new StringBuilder();
-        for (Finding finding : new LinkedHashSet<>(findings)) {
+        checks.add(check("the start at boot", this::boot));
+        checks.add(check("the alert program", this::alerts));
+        Set<Finding> findings = new LinkedHashSet<>();
+        for (Check check : checks) {
+            findings.addAll(check.await());
+        }
+        StringBuilder text = new StringBuilder(name + "\n");
+        for (Finding finding : findings) {
             String level =
                     finding.level() == Finding.Level.OK ? "ok" : finding.level().name();
             text.append(String.format(Locale.ROOT, "  %-8s %s\n", level, PlainText.of(finding.what())));
             text.append(finding.fix().isEmpty() ? "" : " ".repeat(11) + PlainText.of(finding.fix()) + "\n");
         }
-        boolean fails = findings.stream().anyMatch(finding -> finding.level() == Finding.Level.PROBLEM);
+        boolean fails = findings.stream()
+                .anyMatch(finding ->
+                        finding.level() == Finding.Level.PROBLEM || finding.level() == Finding.Level.UNKNOWN);
         return new Reply(fails ? 1 : 0, text.toString().stripTrailing());
     }
 
-    /** Returns this host's name, or {@code this host} if the pool has no host like it. */
-    public String name() {
-        Reply name = ask("host", "here");
-        return name.code() == 0 ? name.text() : settings.get("name").orElse("this host");
-    }
-
-    /** Returns the names of the other hosts, as far as {@link #run} could read them. */
-    public List<String> otherHosts() {
-        String here = name();
+    /** Returns the names of the other hosts. The first call checks the statefile and the daemon to learn them. */
+    public List<String> otherHosts() throws InterruptedException {
+        if (first == null) {
+            first = List.of(check("the statefile", this::statefile), check("the daemon", this::daemon));
+            for (Check check : first) {
+                check.await();
+            }
+        }
         String id = settings.get("id").orElse("").replace("-", "");
         return pool.hosts().stream()
                 .filter(host -> !host.isVacant()
-                        && !host.name().equals(here)
+                        && !host.name().equals(name)
                         && !host.id().value().equalsIgnoreCase(id))
                 .map(host -> host.name())
                 .toList();
     }
 
-    private void check(String subject, Check check) throws InterruptedException {
-        FutureTask<Void> task = new FutureTask<>(() -> {
-            check.run();
-            return null;
-        });
-        Thread thread = new Thread(task, "checkup");
-        thread.setDaemon(true);
-        thread.start();
-        try {
-            task.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            findings.add(Finding.problem(
-                    subject + " failed the check: " + e.getCause().getMessage(), ""));
-        } catch (TimeoutException e) {
-            findings.add(Finding.problem(
-                    subject + " could not be checked within " + LIMIT.toSeconds() + " s.",
-                    "Check whether the storage hangs."));
-        }
+    private Check check(String subject, Check.Body body) {
+        return Check.start(subject, patience(), body);
     }
 
-    private void statefile() throws IOException {
+    private Duration patience() {
+        return HostSetup.patience(pool.timings());
+    }
+
+    /** libvirt's own limit is longer than the check's, so that a slow answer is not reported as a failure. */
+    private LibvirtSetup libvirt(String uri) {
+        return new LibvirtSetup(settings.domains(), uri, patience().multipliedBy(2));
+    }
+
+    private void statefile(List<Finding> findings) throws IOException {
         if (!settings.keys().isPresent()) {
             findings.add(Finding.warning(
                     "The pool has no key, so anyone on its network can send it commands.",
@@ -137,7 +131,9 @@ public final class Checkup {
         }
     }
 
-    private void daemon() {
+    private void daemon(List<Finding> findings) {
+        Reply here = ask("host", "here");
+        name = here.code() == 0 ? here.text() : name;
         Reply online = ask("host", "name");
         if (online.code() != 0) {
             findings.add(Finding.problem("This host is not online.", online.text()));
@@ -152,7 +148,7 @@ public final class Checkup {
         }
     }
 
-    private void watchdog() throws IOException {
+    private void watchdog(List<Finding> findings) throws IOException {
         findings.add(WatchdogCheck.of(settings, pool.timings()));
         Path root = mounts.root();
         Path identity = root.resolve("sys/class/watchdog/watchdog0/identity");
@@ -174,7 +170,7 @@ public final class Checkup {
                 Finding.problem("The softdog module is not loaded at boot.", "Add it: echo softdog >> /etc/modules"));
     }
 
-    private void vms() throws IOException, InterruptedException {
+    private void vms(List<Finding> findings) throws IOException, InterruptedException {
         Path domains = settings.domains();
         if (!Files.isDirectory(domains) || !Files.isWritable(domains)) {
             findings.add(Finding.problem(
@@ -183,9 +179,8 @@ public final class Checkup {
             return;
         }
         storage.add(domains);
-        try (LibvirtSetup libvirt = new LibvirtSetup(domains, settings.libvirt())) {
+        try (LibvirtSetup libvirt = libvirt(settings.libvirt())) {
             libvirt.connect();
-            int before = findings.size();
             Map<String, VmId> shared = libvirt.shared();
             for (Map.Entry<String, VmId> vm : shared.entrySet()) {
                 libvirt.check(
@@ -208,14 +203,14 @@ public final class Checkup {
                             "Restore " + vm + ".xml, or remove the VM."));
                 }
             }
-            if (findings.size() == before) {
+            if (findings.isEmpty()) {
                 findings.add(Finding.ok(
                         "This host has the disks, ISO files and networks of all VMs (" + shared.size() + ")."));
             }
         }
     }
 
-    private void migration(String other) throws InterruptedException {
+    private void migration(String other, List<Finding> findings) throws InterruptedException {
         String uri = settings.get("move-to").orElse("").replace("{host}", other);
         if (uri.isEmpty()) {
             findings.add(Finding.warning(
@@ -225,8 +220,7 @@ public final class Checkup {
         }
         boolean isSsh = uri.matches("[a-z]+\\+ssh:.*");
         // libvirtd has no terminal on which ssh could ask for a password.
-        try (LibvirtSetup there = new LibvirtSetup(
-                settings.domains(), isSsh ? uri + (uri.contains("?") ? "&" : "?") + "no_tty=1" : uri)) {
+        try (LibvirtSetup there = libvirt(isSsh ? uri + (uri.contains("?") ? "&" : "?") + "no_tty=1" : uri)) {
             there.connect();
             findings.add(Finding.ok("This host reaches libvirt on " + other + " for migrations."));
         } catch (IOException e) {
@@ -238,8 +232,7 @@ public final class Checkup {
         }
     }
 
-    private void boot() throws IOException {
-        int before = findings.size();
+    private void boot(List<Finding> findings) throws IOException {
         if (!mounts.isEnabled("liveset.service")) {
             findings.add(Finding.problem("Liveset does not start at boot.", "Enable it: systemctl enable liveset"));
         }
@@ -249,14 +242,14 @@ public final class Checkup {
                     "Disable it: systemctl disable libvirt-guests"));
         }
         for (Path path : storage.stream().sorted().toList()) {
-            storageAtBoot(path);
+            storageAtBoot(path, findings);
         }
-        if (findings.size() == before) {
+        if (findings.isEmpty()) {
             findings.add(Finding.ok("The storage and Liveset come back at boot, and libvirt-guests is off."));
         }
     }
 
-    private void storageAtBoot(Path path) throws IOException {
+    private void storageAtBoot(Path path, List<Finding> findings) throws IOException {
         Mounts.Mount mount = mounts.of(path);
         boolean isDevice = path.toRealPath().startsWith("/dev");
         if (mounts.isLocal(path)) {
@@ -284,7 +277,7 @@ public final class Checkup {
         }
     }
 
-    private void alerts() {
+    private void alerts(List<Finding> findings) {
         Path program = settings.path("alert-program").orElse(null);
         if (program == null) {
             findings.add(Finding.warning(

@@ -9,6 +9,8 @@ record Finding(Level level, String what, String fix) {
     enum Level {
         OK,
         WARNING,
+        /** The check did not finish, which says nothing about its subject. */
+        UNKNOWN,
         PROBLEM
     }
 

@@ -2,12 +2,13 @@ package dev.liveset.daemon.setup;
 
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
+import dev.liveset.ShellWords;
+import dev.liveset.Timings;
 import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.daemon.support.Backoff;
-import dev.liveset.daemon.support.ShellWords;
 import dev.liveset.io.libvirt.LibvirtSetup;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -15,12 +16,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Option;
 
 /** The options and steps that {@code pool create} and {@code pool join} share. */
@@ -32,7 +33,7 @@ final class HostSetup {
     private static final String BY_SYSTEMD =
             "systemctl --quiet disable libvirt-guests 2>/dev/null; systemctl daemon-reload && systemctl enable --now liveset";
 
-    private static final long START_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final Duration LEAST_PATIENCE = Duration.ofSeconds(45);
 
     @Option(names = "--name", paramLabel = "HOST", description = "This host's name; by default the machine's.")
     private String name;
@@ -126,7 +127,8 @@ final class HostSetup {
                         + address.getPort() + " (" + e.getMessage() + "). Choose another one with --address.");
             }
         }
-        try (LibvirtSetup libvirt = new LibvirtSetup(settings.domains(), settings.libvirt())) {
+        try (LibvirtSetup libvirt =
+                new LibvirtSetup(settings.domains(), settings.libvirt(), patience(pool.timings()))) {
             libvirt.connect();
         } catch (IOException e) {
             throw Settings.invalid(e.getMessage() + ". Install and start it: apt-get install libvirt-daemon-system");
@@ -149,7 +151,7 @@ final class HostSetup {
                     "This host is configured, but its daemon did not start. Fix the error above, and run: " + command);
         }
         System.err.println("Waiting for this host to come online ...");
-        long limit = START_NANOS + 2 * pool.timings().bootJoinTimeoutNanos();
+        long limit = patience(pool.timings()).multipliedBy(3).toNanos();
         long begun = System.nanoTime();
         Backoff backoff = new Backoff();
         for (Reply reply = ask(settings, "host", "name"); reply.code() != 0; reply = ask(settings, "host", "name")) {
@@ -161,6 +163,11 @@ final class HostSetup {
             backoff.pause();
         }
         return true;
+    }
+
+    /** How long to wait for one step that can hang. Slow machines need slow timings, and get more time here too. */
+    static Duration patience(Timings timings) {
+        return LEAST_PATIENCE.plusNanos(timings.bootJoinTimeoutNanos());
     }
 
     String startCommand() {

@@ -1,11 +1,12 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.ShellWords;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.daemon.admin.statefile.StatefileFormatter;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
-import dev.liveset.daemon.support.ShellWords;
+import dev.liveset.daemon.support.LogOptions;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -71,6 +72,7 @@ public final class PoolCreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        LogOptions.off();
         if (Settings.exist(host.config())) {
             throw Settings.invalid("This machine is already configured in " + host.config()
                     + ". To add another host to its pool: liveset pool token");

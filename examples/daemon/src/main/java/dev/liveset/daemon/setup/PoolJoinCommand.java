@@ -11,6 +11,7 @@ import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
+import dev.liveset.daemon.support.LogOptions;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -36,7 +37,6 @@ import picocli.CommandLine.Spec;
                 + " the same path as on the other hosts. If the command is interrupted, run it again.",
         mixinStandardHelpOptions = true)
 public final class PoolJoinCommand implements Callable<Integer> {
-    private static final Duration PICK_UP = Duration.ofSeconds(45);
     private static final Duration WORK = Duration.ofMinutes(2);
 
     @Spec
@@ -53,6 +53,7 @@ public final class PoolJoinCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        LogOptions.off();
         JoinToken token =
                 JoinToken.parse(word.equals("-") ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8) : word);
         boolean isAgain = Settings.exist(host.config());
@@ -158,7 +159,7 @@ public final class PoolJoinCommand implements Callable<Integer> {
         Reply reply = new JoinRequests(settings.domains(), keys)
                 .ask(
                         arguments,
-                        PICK_UP,
+                        HostSetup.patience(pool.timings()),
                         WORK.plusNanos(2 * pool.timings().bootJoinTimeoutNanos() + 4 * pool.longestWatchdogNanos()));
         if (reply.code() != 0 && !isMember(settings, current(HostFile.pool(host.config()), keys))) {
             if (!isAgain) {

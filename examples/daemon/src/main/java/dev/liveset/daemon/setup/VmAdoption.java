@@ -1,13 +1,15 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.ShellWords;
 import dev.liveset.VmId;
+import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.daemon.support.ShellWords;
 import dev.liveset.io.libvirt.LibvirtSetup;
 import dev.liveset.io.libvirt.LibvirtSetup.Domain;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,17 +19,17 @@ import java.util.function.Function;
 public final class VmAdoption {
     private final Settings settings;
     private final Function<List<String>, Reply> pool;
-    private final Mounts mounts;
+    private final Duration patience;
+    private final Mounts mounts = new Mounts(Path.of("/"));
 
-    /** @param pool sends a request to the local daemon */
-    public VmAdoption(Settings settings, Function<List<String>, Reply> pool) {
-        this(settings, pool, new Mounts(Path.of("/")));
-    }
-
-    VmAdoption(Settings settings, Function<List<String>, Reply> pool, Mounts mounts) {
-        this.settings = settings;
+    /**
+     * @param config this host's configuration file
+     * @param pool sends a request to the local daemon
+     */
+    public VmAdoption(Path config, Function<List<String>, Reply> pool) {
+        settings = Settings.read(config);
+        patience = HostSetup.patience(HostFile.pool(config).pool().timings());
         this.pool = pool;
-        this.mounts = mounts;
     }
 
     /**
@@ -39,7 +41,7 @@ public final class VmAdoption {
         if (here.code() != 0) {
             return here;
         }
-        try (LibvirtSetup libvirt = new LibvirtSetup(settings.domains(), settings.libvirt())) {
+        try (LibvirtSetup libvirt = new LibvirtSetup(settings.domains(), settings.libvirt(), patience)) {
             Domain domain = find(libvirt, name);
             if (!anyway) {
                 requireSharedDisks(domain);

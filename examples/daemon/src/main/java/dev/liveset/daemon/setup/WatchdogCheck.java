@@ -1,8 +1,8 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.ShellWords;
 import dev.liveset.Timings;
 import dev.liveset.daemon.config.StatePaths;
-import dev.liveset.daemon.support.ShellWords;
 import dev.liveset.io.FireDrill;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.WatchdogDoubt;

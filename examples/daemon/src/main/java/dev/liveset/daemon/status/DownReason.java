@@ -1,7 +1,7 @@
 package dev.liveset.daemon.status;
 
+import dev.liveset.ShellWords;
 import dev.liveset.daemon.status.PoolPicture.VmState;
-import dev.liveset.daemon.support.ShellWords;
 import dev.liveset.failover.LeftOver;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Manifest;

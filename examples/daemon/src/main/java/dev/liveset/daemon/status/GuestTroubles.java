@@ -1,7 +1,7 @@
 package dev.liveset.daemon.status;
 
+import dev.liveset.ShellWords;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.daemon.support.ShellWords;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.Manifest;

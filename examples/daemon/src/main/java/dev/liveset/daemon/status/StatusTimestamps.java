@@ -1,6 +1,7 @@
 package dev.liveset.daemon.status;
 
 import dev.liveset.HostSet;
+import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
@@ -26,6 +27,8 @@ public final class StatusTimestamps implements PoolListener {
     /** The most VMs whose failed starts are remembered. */
     private static final int MOST_VMS = 1000;
 
+    private static final long FIRST_START_MILLIS = TimeUnit.MINUTES.toMillis(3);
+
     private final PoolListener next;
     private final LongSupplier wallClockMillis;
     private final long[] hostMillis = new long[HostSet.MAX_HOSTS];
@@ -36,6 +39,10 @@ public final class StatusTimestamps implements PoolListener {
     private final PoolHistory history = new PoolHistory();
     private final Semaphore changes = new Semaphore(0);
     private PoolStatus former;
+
+    /** The hosts that were seen before their first start, and have not joined since. */
+    private long newcomers;
+
     private long masterMillis;
     private long diskMillis;
     private long networkMillis;
@@ -122,6 +129,7 @@ public final class StatusTimestamps implements PoolListener {
                 diskMillis = former.statefileAccess() == status.statefileAccess() ? diskMillis : now;
             }
             former = status;
+            newcomers &= ~status.liveset();
             changes.drainPermits();
             changes.release();
         } else if (event instanceof PoolEvent.Overcommitted alert) {
@@ -135,6 +143,17 @@ public final class StatusTimestamps implements PoolListener {
     /** When the host last joined or left the liveset. */
     synchronized long hostMillis(int host) {
         return hostMillis[host];
+    }
+
+    /** Notes a host that has never run. It stays a newcomer while it starts. */
+    synchronized void addNewcomer(int host) {
+        newcomers = HostSet.with(newcomers, host);
+    }
+
+    /** Whether the host is a newcomer that still has time for its first start. */
+    synchronized boolean isExpected(int host, Timings timings) {
+        long limitMillis = FIRST_START_MILLIS + 3 * timings.bootJoinTimeoutNanos() / 1_000_000;
+        return HostSet.contains(newcomers, host) && wallClockMillis.getAsLong() - hostMillis[host] < limitMillis;
     }
 
     synchronized long masterMillis() {

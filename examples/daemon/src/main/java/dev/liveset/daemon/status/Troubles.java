@@ -1,10 +1,10 @@
 package dev.liveset.daemon.status;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.ShellWords;
 import dev.liveset.Timings;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.daemon.status.PoolPicture.VmState;
-import dev.liveset.daemon.support.ShellWords;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.daemon.support.TimeText;
 import dev.liveset.recovery.ClaimState;
@@ -57,6 +57,7 @@ public final class Troubles {
             PoolPicture picture, StatusTimestamps timestamps, LivesetHost agent, long nowMillis) {
         List<Trouble> troubles = new ArrayList<>(in(picture, timestamps, agent));
         troubles.addAll(timestamps.own());
+        troubles.addAll(ofNewcomers(picture, timestamps));
         troubles.addAll(ofSilence(picture, nowMillis));
         if (picture.hasDisk()) {
             troubles.addAll(new Placements(picture).brokenRules());
@@ -76,6 +77,22 @@ public final class Troubles {
                             "Do not touch the storage until it is complete. If the command was interrupted, run it again on any host."));
         }
         return troubles;
+    }
+
+    /** Returns the new hosts that still have time to start. They are shown, but raise no alert. */
+    static List<Trouble> ofNewcomers(PoolPicture picture, StatusTimestamps timestamps) {
+        return picture.hosts().stream()
+                .filter(host -> !picture.isIn(host)
+                        && !picture.isOff(host)
+                        && timestamps.isExpected(host, picture.pool().timings()))
+                .map(picture::name)
+                .map(name -> new Trouble(
+                        "new " + name,
+                        "",
+                        0,
+                        name + " is new, and has not joined the pool yet.",
+                        "Start Liveset on " + name + ", unless it is already starting."))
+                .toList();
     }
 
     /** Reports that this many VMs are waiting for {@code pool on}. */
@@ -180,6 +197,12 @@ public final class Troubles {
     private void lost(int host) {
         String name = picture.name(host);
         Manifest manifest = picture.manifest(host);
+        if (manifest != null && manifest.incarnation() == 0) {
+            timestamps.addNewcomer(host);
+        }
+        if (timestamps.isExpected(host, picture.pool().timings())) {
+            return;
+        }
         if (manifest != null && manifest.incarnation() == 0) {
             add(
                     "host " + name,

@@ -25,6 +25,11 @@ public final class LogOptions {
         return Optional.ofNullable(file);
     }
 
+    /** Turns logging off for a command without these options, so that it does not pay for the start of Logback. */
+    public static void off() {
+        new LogOptions().apply();
+    }
+
     /** Takes effect only before the first line is logged. */
     public void apply() {
         System.setProperty("liveset.log.console", verbose ? "INFO" : "OFF");

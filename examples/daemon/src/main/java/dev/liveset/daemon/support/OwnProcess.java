@@ -14,10 +14,15 @@ public final class OwnProcess {
 
     private OwnProcess() {}
 
+    /** Returns the path of this process's {@code java}. */
+    public static String java() {
+        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    }
+
     /** Returns a modifiable command line that runs the tool with this process's JVM and class path. */
     public static List<String> command(List<String> jvmOptions) {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(java());
         command.addAll(jvmOptions);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN_CLASS));
         return command;

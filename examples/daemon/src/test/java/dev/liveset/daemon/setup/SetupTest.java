@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -165,5 +166,22 @@ class SetupTest {
         Finding finding = WatchdogCheck.of(settings, TimingPresets.balanced());
         assertEquals(Finding.Level.PROBLEM, finding.level());
         assertTrue(finding.fix().endsWith("--timeout 16 --reset-this-machine"), finding::fix);
+    }
+
+    @Test
+    void shouldReportACheckThatHangsAsUnknownAndIgnoreItsLateResult() throws Exception {
+        CountDownLatch storage = new CountDownLatch(1);
+        CountDownLatch done = new CountDownLatch(1);
+        Check check = Check.start("the statefile", Duration.ZERO, findings -> {
+            storage.await();
+            findings.add(Finding.ok("The statefile is readable."));
+            done.countDown();
+        });
+        check.await();
+        storage.countDown();
+        done.await();
+        assertEquals(
+                List.of(Finding.Level.UNKNOWN),
+                check.await().stream().map(Finding::level).toList());
     }
 }

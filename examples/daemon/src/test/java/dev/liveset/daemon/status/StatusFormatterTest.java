@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Phase;
 import dev.liveset.PoolState;
+import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.daemon.commands.Confirmations;
 import dev.liveset.daemon.commands.VmSettings;
-import dev.liveset.daemon.support.ShellWords;
 import dev.liveset.daemon.support.TestPool;
 import dev.liveset.daemon.support.TimeText;
 import dev.liveset.failover.Rebalancing;
@@ -409,5 +409,26 @@ class StatusFormatterTest {
                         "VM web is not working: it is paused because " + host + " cannot reach its disk.",
                         "VM db is starting: " + host + " is waiting for the lock on its disk to be released."),
                 troubles().stream().map(Trouble::what).toList());
+    }
+
+    @Test
+    void shouldRaiseNoAlertForANewHostUntilItHasHadTimeToStart() {
+        liveset = 0b011;
+        Manifest neverRan = Manifest.initial(2);
+        manifests[2] = neverRan;
+        assertEquals(List.of(), troubles());
+        assertEquals(
+                "h3 is new, and has not joined the pool yet.",
+                Troubles.ofNewcomers(picture(), timestamps).get(0).what());
+        now += MINUTE;
+        host(2, false);
+        assertEquals(List.of(), troubles(), "it has written its manifest, and is joining");
+
+        manifests[2] = neverRan;
+        now += 10 * MINUTE;
+        assertEquals(
+                List.of("h3 has never joined the pool."),
+                troubles().stream().map(Trouble::what).toList());
+        assertEquals(List.of(), Troubles.ofNewcomers(picture(), timestamps));
     }
 }

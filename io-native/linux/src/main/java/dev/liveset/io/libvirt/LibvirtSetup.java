@@ -22,7 +22,6 @@ import java.util.function.BiConsumer;
  */
 @Internal
 public final class LibvirtSetup implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
     private static final long KIB = 1024;
 
     private final Path definitions;
@@ -40,13 +39,17 @@ public final class LibvirtSetup implements AutoCloseable {
     @Internal
     public record Domain(VmId id, long memoryMib, boolean runsHere, List<Path> images, String xml) {}
 
-    /** Throws {@link dev.liveset.LivesetException} if the libvirt library is not installed. */
-    public LibvirtSetup(Path definitions, String uri) {
+    /**
+     * Throws {@link dev.liveset.LivesetException} if the libvirt library is not installed.
+     *
+     * @param patience how long to wait for a connection to libvirtd
+     */
+    public LibvirtSetup(Path definitions, String uri, Duration patience) {
         Libvirt.require();
         this.definitions = definitions;
         files = new DomainFile(definitions);
         firmware = FirmwareState.of(definitions, uri);
-        libvirtd = new LibvirtLink(uri, PATIENCE, null);
+        libvirtd = new LibvirtLink(uri, patience, null);
     }
 
     /** Throws with libvirt's reason unless its daemon accepts a connection. */

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ class LibvirtSetupTest {
     @Test
     void shouldMoveTheDefinitionOfAStoppedDomainToTheSharedDirectory() throws Exception {
         try (TestDriver driver = new TestDriver(directory);
-                LibvirtSetup setup = new LibvirtSetup(directory, TestDriver.URI)) {
+                LibvirtSetup setup = new LibvirtSetup(directory, TestDriver.URI, Duration.ofMinutes(1))) {
             define(driver, xml("<tpm model='tpm-tis'><backend type='emulator' version='2.0'/></tpm>"));
             assertTrue(assertThrows(IOException.class, () -> setup.local("db"))
                     .getMessage()
@@ -75,7 +76,7 @@ class LibvirtSetupTest {
     void shouldNameWhatThisHostLacks() throws Exception {
         Path disk = Files.createFile(directory.resolve("disk"));
         try (TestDriver driver = new TestDriver(directory);
-                LibvirtSetup setup = new LibvirtSetup(directory, TestDriver.URI)) {
+                LibvirtSetup setup = new LibvirtSetup(directory, TestDriver.URI, Duration.ofMinutes(1))) {
             driver.define(VM, xml("""
                     <disk device='disk'><driver cache='none'/><source file='%1$s'/><target dev='vda'/></disk>
                     <disk device='disk'><source file='%1$s.2'/><target dev='vdb'/></disk>

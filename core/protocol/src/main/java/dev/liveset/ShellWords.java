@@ -1,8 +1,13 @@
-package dev.liveset.daemon.support;
+package dev.liveset;
 
 import java.util.regex.Pattern;
 
-/** Builds the commands that messages suggest, so that they can be pasted into a shell whatever the names contain. */
+/**
+ * Builds the commands that messages suggest, so that they can be pasted into a shell whatever the names contain.
+ *
+ * @hidden
+ */
+@Internal
 public final class ShellWords {
     private static final Pattern SAFE = Pattern.compile("[\\p{L}\\p{N}_@%+:,./-][\\p{L}\\p{N}_@%+=:,./-]*");
 
@@ -28,5 +33,12 @@ public final class ShellWords {
             line.append(' ').append(quote(word));
         }
         return line.toString();
+    }
+
+    /** Returns the {@link #command} in quotation marks, for the middle of a sentence. */
+    public static String cited(String... words) {
+        String command = command(words);
+        String mark = command.contains("'") ? "\"" : "'";
+        return mark + command + mark;
     }
 }
