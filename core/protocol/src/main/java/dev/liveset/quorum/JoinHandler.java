@@ -178,7 +178,9 @@ final class JoinHandler {
             boolean member = HostSet.contains(seen.heardCurrent[host], host);
             // The joiner waits until a restarted member is removed. If counted now, it would be lost in that round.
             boolean hasRestarted = !member && seen.incarnation(host) > seen.livesetIncarnation(host);
-            if (hasRestarted || member && !HostSet.contains(seen.heardProposed[host], joiner)) {
+            // An agent that has resumed knows nothing about a member that it has not heard yet.
+            boolean isUnheard = !member && seen.heardProposed[host] == HostSet.EMPTY;
+            if (hasRestarted || isUnheard || member && !HostSet.contains(seen.heardProposed[host], joiner)) {
                 return false;
             }
         }

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Phase;
+import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.QuorumFixture.Peer;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 /** PROTOCOL.md §5, <i>Join</i>, as hosts 0 and 1 take host 2 back that they had removed. T1 = 2 s. */
@@ -38,6 +40,23 @@ class JoinHandlerTest {
         assertEquals(0b111, fixture.quorum.currentLiveset());
         assertEquals(bursts + 2, fixture.quorum.bursts());
         assertFalse(fixture.quorum.inRound());
+    }
+
+    @Test
+    void shouldNotTakeAJoinerAfterAResumeUntilItHasHeardEveryMember() {
+        QuorumFixture resumed = new QuorumFixture(3, 0);
+        HeartbeatMessage last =
+                QuorumPools.beat(0, 0b011, 0b011, 0b011, 0b011, Phase.STARTED.ordinal(), false, false, false, 100);
+        Arrays.fill(last.sinceHeartbeatMillis, 0);
+        Arrays.fill(last.sinceStatefileMillis, 0);
+        resumed.quorum.goOn(0, last, 0);
+        resumed.crash(1);
+        resumed.comeBack(2);
+
+        resumed.pass(900);
+
+        assertEquals(0b111, resumed.quorum.proposedLiveset());
+        assertEquals(0b011, resumed.quorum.currentLiveset());
     }
 
     @Test
