@@ -311,6 +311,26 @@ class ArchitectureTest {
         assertEquals(new TreeSet<>(COUNTING), counting);
     }
 
+    /** The runtime may only carry the packets of forwarded commands, so that a recording sees every decision. */
+    @Test
+    void shouldDecideAboutForwardedCommandsOnlyInTheStep() throws Exception {
+        assertEquals(
+                Set.of("runtime.EffectRunner", "runtime.commands.CommandChannel"),
+                impureUsersOf("dev.liveset.recovery.CommandPacket", "dev.liveset.codec.OrderMessage"));
+    }
+
+    /** Returns the classes that use one of the types, other than pure classes and codecs. */
+    private static Set<String> impureUsersOf(String... types) throws Exception {
+        Set<String> users = new TreeSet<>();
+        forEachClass((name, references) -> {
+            if (!PROTOCOL_AND_CODEC.contains(packageOf(name))
+                    && Stream.of(types).anyMatch(references.classes()::contains)) {
+                users.add(name.substring(BASE.length() + 1));
+            }
+        });
+        return users;
+    }
+
     @Test
     void shouldNoticeAnImpureClass() throws Exception {
         ClassReferences references = ClassReferences.of(compiled(getClass()).resolve("dev/liveset/Impure.class"));

@@ -2,7 +2,7 @@ package dev.liveset.runtime;
 
 import dev.liveset.agent.Event;
 import dev.liveset.heartbeat.HeartbeatChannel;
-import dev.liveset.runtime.commands.CommandForwarding;
+import dev.liveset.runtime.commands.CommandChannel;
 import dev.liveset.runtime.net.DatagramReader;
 import dev.liveset.runtime.support.EventQueue;
 import java.nio.ByteBuffer;
@@ -22,27 +22,34 @@ final class AgentDuty {
     static final int EVENTS_PER_SLICE = 256;
     /** Normally more than all sources of urgent events have queued at one time. */
     private static final int URGENT_PER_SLICE = 8;
+    /** After a command packet, the agent may want to repeat it sooner than the regular ticks would allow. */
+    private static final long EXTRA_TICK_NANOS = 10_000_000L;
+
+    private static final int EXTRA_TICKS = 20;
 
     private final AgentSteps agent;
     private final HeartbeatChannel channel;
     private final HeartbeatChannel.DatagramHandler datagrams = this::onDatagram;
     private final DatagramReader reader;
     private final EventQueue queue;
-    private final CommandForwarding orders;
+    private final CommandChannel orders;
     private final EffectRunner effects;
     private final LongSupplier clock;
     private final long tickNanos;
     private long nextTickNanos;
     private boolean begun;
     private boolean linkUp;
-    private boolean commandCame;
+    /** How many more extra ticks the agent gets, and when the next one is due. */
+    private int extraTicks;
+
+    private long extraTickNanos;
 
     AgentDuty(
             AgentSteps agent,
             HeartbeatChannel channel,
             DatagramReader reader,
             EventQueue queue,
-            CommandForwarding orders,
+            CommandChannel orders,
             EffectRunner effects,
             LongSupplier clock,
             long tickNanos) {
@@ -65,10 +72,6 @@ final class AgentDuty {
                 long untilTick = nextTickNanos - clock.getAsLong();
                 channel.poll(datagrams, Math.max(0, Math.min(waitNanos, untilTick)));
             }
-            if (commandCame) { // If the embedder drives the loop, the next iteration may be a long time away.
-                commandCame = false;
-                workOneSlice();
-            }
         } catch (RuntimeException | Error e) {
             effects.fenceAfter(e);
         }
@@ -86,14 +89,9 @@ final class AgentDuty {
     }
 
     private void onDatagram(int sourceHost, ByteBuffer datagram) {
-        if (!orders.takes(datagram)) {
-            Event event = reader.read(sourceHost, datagram);
-            if (event != null) {
-                handle(event);
-            }
-        } else if (effects.goesOn()) {
-            commandCame = true;
-            orders.onDatagram(sourceHost, datagram);
+        Event event = orders.takes(datagram) ? orders.read(sourceHost, datagram) : reader.read(sourceHost, datagram);
+        if (event != null) {
+            handle(event);
         }
     }
 
@@ -104,8 +102,21 @@ final class AgentDuty {
             handleUrgent();
             channel.wakeup(); // Needed by embedders that run an iteration only when the channel has data.
         }
-        long waitNanos = effects.goesOn() ? orders.advance() : 0;
+        long waitNanos = tickForCommands();
         return hasBacklog ? 0 : waitNanos;
+    }
+
+    /** Returns how long the thread may wait before the next extra tick. */
+    private long tickForCommands() {
+        if (orders.wasUsed()) {
+            extraTicks = EXTRA_TICKS;
+            extraTickNanos = clock.getAsLong() + EXTRA_TICK_NANOS;
+        } else if (extraTicks > 0 && clock.getAsLong() - extraTickNanos >= 0) {
+            extraTicks--;
+            extraTickNanos = clock.getAsLong() + EXTRA_TICK_NANOS;
+            handle(Event.Tick.INSTANCE);
+        }
+        return extraTicks > 0 ? extraTickNanos - clock.getAsLong() : Long.MAX_VALUE;
     }
 
     /** Returns true if events are still queued at the end of the slice. */
@@ -113,9 +124,7 @@ final class AgentDuty {
         Event event = nextWaiting();
         long beganNanos = event == null ? 0 : clock.getAsLong();
         for (int count = 1; event != null; count++) {
-            if (orders.admits(event)) {
-                handle(event);
-            }
+            handle(event);
             if (count == EVENTS_PER_SLICE || clock.getAsLong() - beganNanos >= SLICE_NANOS) {
                 return true;
             }
@@ -125,11 +134,7 @@ final class AgentDuty {
     }
 
     private Event nextWaiting() {
-        if (!effects.goesOn()) {
-            return null;
-        }
-        Event command = orders.nextForAgent();
-        return command != null ? command : queue.take();
+        return effects.goesOn() ? queue.take() : null;
     }
 
     private void handleUrgent() {

@@ -29,7 +29,7 @@ import dev.liveset.runtime.calls.ProbeCalls;
 import dev.liveset.runtime.calls.ReadinessGate;
 import dev.liveset.runtime.changes.ChangeContext;
 import dev.liveset.runtime.changes.PoolChanges;
-import dev.liveset.runtime.commands.CommandForwarding;
+import dev.liveset.runtime.commands.CommandChannel;
 import dev.liveset.runtime.commands.VmWaits;
 import dev.liveset.runtime.disk.CloneWarning;
 import dev.liveset.runtime.disk.HostDisks;
@@ -104,7 +104,7 @@ final class Assembly {
     private final StatefileWork statefile;
     private final SavedRegions kept;
     private final HighWaterFile highWater;
-    private final CommandForwarding orders;
+    private final CommandChannel orders;
     /** Null in a pool without a witness. */
     private final WitnessMonitor witness;
 
@@ -186,8 +186,7 @@ final class Assembly {
 
         // The agent and the requests to it.
         HeartbeatSender heartbeats = new HeartbeatSender(codec, spec.heartbeat());
-        orders = new CommandForwarding(
-                pool, self, start.process(), spec.keys(), spec.heartbeat(), futures, spec.clock(), log);
+        orders = new CommandChannel(pool, self, spec.keys(), spec.heartbeat(), log);
         EffectRunner effects = new EffectRunner(
                 hostContext, guard, heartbeats, statefile, calls, health, probes, power, news, futures, orders);
         boolean isStrict = pool.mode() == PoolConfig.Mode.STRICT;
@@ -216,7 +215,6 @@ final class Assembly {
         }
         requests.begin(
                 effects,
-                orders,
                 new VmWaits(
                         pool,
                         this::status,

@@ -10,7 +10,7 @@ import dev.liveset.runtime.calls.EmbedderCalls;
 import dev.liveset.runtime.calls.HealthCalls;
 import dev.liveset.runtime.calls.PowerCalls;
 import dev.liveset.runtime.calls.ProbeCalls;
-import dev.liveset.runtime.commands.CommandForwarding;
+import dev.liveset.runtime.commands.CommandChannel;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.metrics.FlightEvents;
 import dev.liveset.runtime.net.HeartbeatSender;
@@ -39,7 +39,7 @@ final class EffectRunner implements Effect.Taker {
     private final PowerCalls power;
     private final EventDispatcher news;
     private final PendingFutures futures;
-    private final CommandForwarding orders;
+    private final CommandChannel orders;
     private final SelfFenceAction selfFence;
     private final FlightEvents.AgentPause flight = FlightEvents.ARE_KEPT ? new FlightEvents.AgentPause() : null;
     private final ArrayDeque<Event> ownEvents = new ArrayDeque<>();
@@ -60,7 +60,7 @@ final class EffectRunner implements Effect.Taker {
             PowerCalls power,
             EventDispatcher news,
             PendingFutures futures,
-            CommandForwarding orders) {
+            CommandChannel orders) {
         this.hostContext = hostContext;
         this.log = hostContext.log();
         this.guard = guard;
@@ -260,7 +260,14 @@ final class EffectRunner implements Effect.Taker {
 
     @Override
     public void take(Effect.AnswerCommand answer) {
-        orders.onAnswer(answer);
+        if (answer.packet() == null) {
+            futures.answer(answer.commandId(), answer.result());
+            return;
+        }
+        Event refusal = orders.send(answer.packet());
+        if (refusal != null) {
+            ownEvents.add(refusal);
+        }
     }
 
     @Override

@@ -10,7 +10,6 @@ import dev.liveset.agent.PoolStatus;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.changes.PoolChanges;
-import dev.liveset.runtime.commands.CommandForwarding;
 import dev.liveset.runtime.commands.VmGoal;
 import dev.liveset.runtime.commands.VmWaits;
 import dev.liveset.runtime.support.EventQueue;
@@ -18,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /** Accepts the embedder's commands and other requests, and returns a future for each. */
@@ -32,8 +30,6 @@ final class HostRequests {
     /** Null in a pool with xhad. */
     private volatile PoolChanges changes;
 
-    private volatile CommandForwarding orders;
-
     HostRequests(EventQueue queue, PendingFutures futures, LongSupplier clock, BooleanSupplier running) {
         this.queue = queue;
         this.futures = futures;
@@ -42,10 +38,9 @@ final class HostRequests {
     }
 
     /** Supplies the parts that exist only once the host is assembled. */
-    void begin(EffectRunner effects, CommandForwarding forwarding, VmWaits vmWaits, PoolChanges poolChanges) {
+    void begin(EffectRunner effects, VmWaits vmWaits, PoolChanges poolChanges) {
         changes = poolChanges;
         waits = vmWaits;
-        orders = forwarding;
         runner = effects;
     }
 
@@ -53,16 +48,12 @@ final class HostRequests {
      * @param patienceNanos how long a pool command may wait for a master to accept it
      */
     CompletableFuture<CommandResult> submit(Command command, long patienceNanos) {
-        return give(command, id -> {
-            if (command instanceof Command.ForPool) {
-                orders.announce(id, clock.getAsLong() + patienceNanos);
-            }
-        });
+        return give(command, clock.getAsLong() + patienceNanos);
     }
 
     /** Submits the command only to this host's agent, which answers NOT_MASTER if it cannot execute it. */
     CompletableFuture<CommandResult> submitHere(Command command) {
-        return give(command, id -> {});
+        return give(command, null);
     }
 
     /**
@@ -101,12 +92,11 @@ final class HostRequests {
         return answer;
     }
 
-    private CompletableFuture<CommandResult> give(Command command, LongConsumer beforeQueued) {
+    private CompletableFuture<CommandResult> give(Command command, Long untilNanos) {
         CompletableFuture<CommandResult> answer = new CompletableFuture<>();
         long id = newCommand(answer, CommandResult.Status.UNKNOWN);
         if (id >= 0) {
-            beforeQueued.accept(id);
-            queue.put(new Event.CommandGiven(id, command));
+            queue.put(new Event.CommandGiven(id, command, untilNanos));
             abandonIfOver();
         }
         return answer;

@@ -8,7 +8,6 @@ import dev.liveset.agent.LivesetReport;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.runtime.commands.CommandAnswers;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,7 +24,10 @@ import java.util.function.Consumer;
  * those threads picks up its result. If continuations block forever, at most {@link #MAX_COMMANDS} commands and as many
  * reports are pending, and the rest are refused.
  */
-final class PendingFutures implements CommandAnswers {
+final class PendingFutures {
+    /** How many commands may wait for an answer at once. */
+    static final int MAX_COMMANDS = 1000;
+
     /** Room for all commands and reports, the three stages of the start, and the end. */
     static final int MAX_WAITING = 2 * MAX_COMMANDS + 4;
 
@@ -82,8 +84,8 @@ final class PendingFutures implements CommandAnswers {
         return ended;
     }
 
-    @Override
-    public PoolStatus status() {
+    /** Returns the agent's latest status, or null before the first. */
+    PoolStatus status() {
         return status;
     }
 
@@ -105,13 +107,12 @@ final class PendingFutures implements CommandAnswers {
         return id;
     }
 
-    @Override
-    public long newId() {
+    private long newId() {
         return lastCommand.incrementAndGet();
     }
 
-    @Override
-    public void answer(long commandId, CommandResult result) {
+    /** Completes a command. Does nothing if no caller waits for it. */
+    void answer(long commandId, CommandResult result) {
         Asked asked = commands.remove(commandId);
         if (asked != null) {
             completer.execute(() -> {

@@ -42,7 +42,7 @@ import dev.liveset.runtime.calls.HealthCalls;
 import dev.liveset.runtime.calls.ListenerThread;
 import dev.liveset.runtime.calls.PowerCalls;
 import dev.liveset.runtime.calls.ProbeCalls;
-import dev.liveset.runtime.commands.CommandForwarding;
+import dev.liveset.runtime.commands.CommandChannel;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.metrics.Metrics;
 import dev.liveset.runtime.net.DatagramReader;
@@ -157,7 +157,7 @@ class AgentDutyTest {
         PoolCodec codec = new PoolCodec(pool, 0);
         files = StateDirectory.open(directory);
         verdictStore = VerdictStoreTest.verdictStore(files, 1, log);
-        CommandForwarding orders = new CommandForwarding(pool, 0, 7, PoolKeys.none(), channel, futures, () -> now, log);
+        CommandChannel orders = new CommandChannel(pool, 0, PoolKeys.none(), channel, log);
         EffectRunner effects = new EffectRunner(
                 new HostContext(machine, () -> now, log, figures),
                 deadlines,

@@ -5,6 +5,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.VmId;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.recovery.CommandPacket;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.LastWords;
 import dev.liveset.recovery.Manifest;
@@ -407,13 +408,15 @@ public sealed interface Effect {
     }
 
     /**
-     * Answers a command or forwards it to the master.
+     * Answers a command, or sends a command packet to another host.
      *
-     * @param order the command to forward, which this host has not acted on; null if the answer is final
+     * @param order the command if this host has not acted on it because it is not the master, otherwise null
+     * @param packet the command or answer to send; if it is not null, the other components have no meaning
      * @hidden
      */
     @Internal
-    record AnswerCommand(long commandId, CommandResult result, PoolCommand order) implements Effect {
+    record AnswerCommand(long commandId, CommandResult result, PoolCommand order, CommandPacket packet)
+            implements Effect {
         /**
          * The id of a command that the agent issues itself. It is forwarded like any other, but no caller waits for the
          * answer.
@@ -426,6 +429,16 @@ public sealed interface Effect {
         /** Creates a final answer. */
         public AnswerCommand(long commandId, CommandResult result) {
             this(commandId, result, null);
+        }
+
+        /** Creates the answer of a host that is not the master. */
+        public AnswerCommand(long commandId, CommandResult result, PoolCommand order) {
+            this(commandId, result, order, null);
+        }
+
+        /** Creates the effect that sends a packet. */
+        public AnswerCommand(CommandPacket packet) {
+            this(OWN_COMMAND, null, null, packet);
         }
 
         @Override

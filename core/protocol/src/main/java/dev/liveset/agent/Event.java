@@ -5,6 +5,7 @@ import dev.liveset.VmId;
 import dev.liveset.fencing.PowerReport;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.recovery.CallOutcome;
+import dev.liveset.recovery.CommandPacket;
 import dev.liveset.recovery.LastWords;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolTable;
@@ -424,13 +425,31 @@ public sealed interface Event {
     }
 
     /**
-     * An operator or the application has given a command. The agent answers with an {@link Effect.AnswerCommand} that
-     * has the same id.
+     * An operator or the application has given a command, or another host has sent a command packet. The agent answers
+     * a local command with an {@link Effect.AnswerCommand} that has the same id.
      *
+     * @param command null if the event is a packet
+     * @param untilNanos the deadline by which a master must accept a pool command; null if it must not be forwarded
+     * @param packet an authenticated command or answer from another host, or null
      * @hidden
      */
     @Internal
-    record CommandGiven(long commandId, Command command) implements Event {
+    record CommandGiven(long commandId, Command command, Long untilNanos, CommandPacket packet) implements Event {
+        /** Creates a command for this host only. */
+        public CommandGiven(long commandId, Command command) {
+            this(commandId, command, null, null);
+        }
+
+        /** Creates a command that is forwarded to the master unless the deadline is null. */
+        public CommandGiven(long commandId, Command command, Long untilNanos) {
+            this(commandId, command, untilNanos, null);
+        }
+
+        /** Creates the event for a received packet. */
+        public CommandGiven(CommandPacket packet) {
+            this(0, null, null, packet);
+        }
+
         @Override
         public void giveTo(Taker taker) {
             taker.take(this);

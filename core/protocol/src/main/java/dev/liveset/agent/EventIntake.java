@@ -21,6 +21,7 @@ final class EventIntake implements Event.Taker {
     private final StatefileLoop statefile;
     private final PendingGlobalWrites global;
     private final CommandIntake commands;
+    private final CommandForwarding forwarding;
     private long nowNanos;
     private RuleBranch reason;
 
@@ -34,12 +35,14 @@ final class EventIntake implements Event.Taker {
         statefile = parts.statefile;
         global = new PendingGlobalWrites(statefile);
         commands = new CommandIntake(parts, lifecycle, duties, global);
+        forwarding = new CommandForwarding(parts.config, commands, status, parts.effects);
     }
 
     /** Returns the rule branch that the event took, or null if it decided nothing. */
     RuleBranch take(long now, Event event) {
         nowNanos = now;
         reason = null;
+        forwarding.begin(now);
         if (event instanceof Event.PacketReceived packet) {
             take(packet); // Nine out of ten events are packets or ticks, and dispatching over many types is slow.
         } else if (!(event instanceof Event.Tick)) {
@@ -248,7 +251,12 @@ final class EventIntake implements Event.Taker {
 
     @Override
     public void take(Event.CommandGiven given) {
-        commands.take(nowNanos, given);
+        forwarding.take(given);
+    }
+
+    /** Completes the step's effects with the packets of forwarded commands. */
+    void forwardCommands() {
+        forwarding.finish(lifecycle.is(AgentState.ENDED));
     }
 
     /** Takes the commands that had to wait for a later stage of the start. */

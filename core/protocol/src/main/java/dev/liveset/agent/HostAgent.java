@@ -99,6 +99,7 @@ public final class HostAgent {
         if (!ended()) {
             publish(nowNanos);
         }
+        events.forwardCommands();
         return parts.effects;
     }
 

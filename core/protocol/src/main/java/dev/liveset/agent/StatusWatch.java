@@ -97,6 +97,11 @@ final class StatusWatch {
         parts.effects.add(new Effect.Notify(event));
     }
 
+    /** Returns the last status that was reported, or null before the first. */
+    PoolStatus reported() {
+        return told;
+    }
+
     PoolStatus picture() {
         return new PoolStatus(
                 parts.config.self(),

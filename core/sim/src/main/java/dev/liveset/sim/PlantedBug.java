@@ -557,7 +557,7 @@ public enum PlantedBug {
      * reordered. They should take effect in the order in which they were submitted.
      */
     COMMANDS_OVERTAKE(edit(
-            "runtime/commands/CommandSender",
+            "agent/CommandSender",
             "passed.isUnderWay && passed.to == master",
             "passed.mayBeBegun && passed.to == master"));
 

@@ -1,6 +1,5 @@
 /**
- * Forwards pool commands to the master and waits for their results. {@link CommandForwarding} connects
- * {@link CommandSender} and {@link CommandReceiver} to the agent. {@link VmWaits} waits until a VM reaches the
- * requested state. The master executes the commands in {@code dev.liveset.recovery}.
+ * The runtime's share of pool commands. {@link CommandChannel} carries the commands that the agent forwards, and
+ * {@link VmWaits} waits until a VM reaches the requested state.
  */
 package dev.liveset.runtime.commands;

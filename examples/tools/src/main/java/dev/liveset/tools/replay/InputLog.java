@@ -7,6 +7,7 @@ import dev.liveset.agent.Command;
 import dev.liveset.agent.Event;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.recovery.CommandPacket;
 import dev.liveset.recovery.LastWords;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolCommand;
@@ -80,11 +81,24 @@ final class InputLog {
             say("start of " + vm(call.vm()), word(call.outcome()) + detail(call.why()));
         } else if (event instanceof Event.VmStopped call) {
             say("stop of " + vm(call.vm()), word(call.outcome()) + detail(call.why()));
+        } else if (event instanceof Event.CommandGiven given && given.packet() != null) {
+            update("command packet", describe(pool, given.packet()));
         } else if (event instanceof Event.CommandGiven given) {
             command(given.command() instanceof Command.ForPool forPool ? forPool.command() : given.command());
         } else if (!(event instanceof Event.Tick || event instanceof Event.ReportWanted)) {
             say("event", event.toString());
         }
+    }
+
+    /** Describes a forwarded command or its answer in one line. */
+    static String describe(PoolConfig pool, CommandPacket packet) {
+        String route = pool.host(packet.from()).name() + " to "
+                + pool.host(packet.to()).name();
+        return PlainText.of(
+                packet.isCommand()
+                        ? route + ", command " + packet.number() + ": " + packet.command()
+                        : route + ", answer " + packet.number() + ": " + word(packet.state())
+                                + detail(packet.sentence()));
     }
 
     private void heartbeat(HeartbeatMessage beat) {

@@ -13,6 +13,7 @@ import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.output.PlainOutput;
 import dev.liveset.daemon.status.HistoryFile;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.recovery.CommandPacket;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmList;
 import dev.liveset.replay.Recording;
@@ -30,9 +31,11 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -88,6 +91,7 @@ public final class ReplayCommand implements Callable<Integer> {
     private boolean utc;
 
     private final List<Incident> incidents = new ArrayList<>();
+    private final Set<String> shownPackets = new HashSet<>();
     private VmNames names;
     private Recording first;
     private PlainOutput lines;
@@ -282,12 +286,17 @@ public final class ReplayCommand implements Callable<Integer> {
             }
         }
         story.take(at, event, effects);
+        if (event instanceof Event.CommandGiven given) {
+            show(given.packet());
+        }
         for (Effect effect : effects) {
             if (effect instanceof Effect.Notify news) {
                 lines.onEvent(news.event());
                 if (news.event() instanceof PoolEvent.HostRemoved removed) {
                     say("evidence: " + removed.verdict().words());
                 }
+            } else if (effect instanceof Effect.AnswerCommand answer) {
+                show(answer.packet());
             } else if (effect instanceof Effect.SelfFence fence) {
                 isOver = true;
                 fence.verdict().explanation().lines().forEach(this::say);
@@ -295,6 +304,20 @@ public final class ReplayCommand implements Callable<Integer> {
                 isOver = true;
                 say(stopped.code() == null ? "left" : "stopped: " + stopped.code() + " " + stopped.sentence());
             }
+        }
+    }
+
+    /** Shows a command from when it can take effect, and its final answer. Repetitions are left out. */
+    private void show(CommandPacket packet) {
+        if (packet == null
+                || packet.ticket().equals(CommandPacket.Ticket.NONE)
+                || packet.state() == CommandPacket.State.UNDER_WAY
+                || packet.state() == CommandPacket.State.NEEDS_TICKET) {
+            return;
+        }
+        String text = InputLog.describe(first.pool(), packet);
+        if (shownPackets.add(packet.incarnation() + text)) {
+            say(text);
         }
     }
 

@@ -4,11 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.replay.HostRecorder;
+import dev.liveset.sim.SimPools;
+import dev.liveset.sim.SimSettings;
+import dev.liveset.sim.checkers.Checkers;
+import dev.liveset.sim.faults.Timeline;
+import dev.liveset.sim.stories.ActionRunner;
+import dev.liveset.sim.world.SimPool;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -52,14 +64,51 @@ class ReplayCommandTest {
         assertContains(output, "PowerReport[status=FAILED, evidence=no answer]");
     }
 
+    @Test
+    void shouldRepeatTheDecisionsAboutAForwardedCommand() throws InterruptedException {
+        record("10 forward-commands", "10 define-vm 1", "12 edit-twice 1 h2");
+        String sender = replay(directory.resolve("h2"));
+        assertContains(sender, "h2 to h1, command 1: DefineVm");
+        assertContains(sender, "h1 to h2, answer 1: done");
+        assertContains(sender, "steps matched the recording.");
+        assertContains(replay(directory.resolve("h1")), "h1 to h2, answer 1: done");
+    }
+
+    /** Runs three simulated hosts for 20 s. Each records into a directory that has its name. */
+    private void record(String... lines) throws InterruptedException {
+        List<String> timeline = new ArrayList<>(List.of("0 power-on h1", "1 power-on h2", "1 power-on h3"));
+        timeline.addAll(List.of(lines));
+        long endNanos = 20_000_000_000L;
+        List<HostRecorder> recorders = new ArrayList<>();
+        try (SimPool pool = new SimPool(SimPools.fast(3), SimSettings.calm(), 1, false)) {
+            pool.births().watchBy((agent, config, settings) -> {
+                Path own = directory.resolve(config.pool().host(config.self()).name());
+                own.toFile().mkdir();
+                HostRecorder.Subject subject =
+                        new HostRecorder.Subject(agent, config, settings, true, SearchingPlanner.class.getName());
+                HostRecorder recorder =
+                        new HostRecorder(own, subject, HostRecorder.Mode.WITHOUT_NAMES, () -> 0, Assertions::fail);
+                recorders.add(recorder);
+                return recorder::step;
+            });
+            ActionRunner actions = new ActionRunner(pool, Checkers.watch(pool), endNanos);
+            Timeline.parse(timeline, 3).forEach(action -> pool.queue().at(action.atNanos(), () -> actions.run(action)));
+            pool.runUntil(endNanos);
+        }
+        for (HostRecorder recorder : recorders) {
+            assertTrue(recorder.end().await(1, TimeUnit.MINUTES));
+        }
+    }
+
     private String replay(String state) {
+        return replay(RELEASED.resolve(state));
+    }
+
+    private String replay(Path state) {
         StringWriter out = new StringWriter();
         int code = new CommandLine(new ReplayCommand())
                 .setOut(new PrintWriter(out))
-                .execute(
-                        RELEASED.resolve(state).toString(),
-                        "--utc",
-                        "--timeline=" + directory.resolve("timeline.html"));
+                .execute(state.toString(), "--utc", "--timeline=" + directory.resolve("timeline.html"));
         assertEquals(0, code, out::toString);
         return out.toString();
     }

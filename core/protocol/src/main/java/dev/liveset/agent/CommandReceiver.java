@@ -1,9 +1,9 @@
-package dev.liveset.runtime.commands;
+package dev.liveset.agent;
 
 import dev.liveset.HostSet;
-import dev.liveset.codec.OrderMessage;
-import dev.liveset.codec.OrderMessage.State;
-import dev.liveset.codec.OrderTicket;
+import dev.liveset.recovery.CommandPacket;
+import dev.liveset.recovery.CommandPacket.State;
+import dev.liveset.recovery.CommandPacket.Ticket;
 import dev.liveset.recovery.CommandResult;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -27,7 +27,7 @@ final class CommandReceiver {
     /** The commands received from one incarnation of another host. */
     private static final class Book {
         final long incarnation;
-        final TreeMap<Long, OrderMessage> answers = new TreeMap<>();
+        final TreeMap<Long, CommandPacket> answers = new TreeMap<>();
 
         Book(long incarnation) {
             this.incarnation = incarnation;
@@ -35,8 +35,8 @@ final class CommandReceiver {
     }
 
     private final long incarnation;
-    private final Consumer<OrderMessage> network;
-    private final Consumer<OrderMessage> agent;
+    private final Consumer<CommandPacket> network;
+    private final Consumer<CommandPacket> agent;
     private final Book[] books = new Book[HostSet.MAX_HOSTS];
 
     /**
@@ -44,13 +44,13 @@ final class CommandReceiver {
      * @param network sends an answer, which may be lost
      * @param agent starts a command; its result is passed to {@link #finished}
      */
-    CommandReceiver(long incarnation, Consumer<OrderMessage> network, Consumer<OrderMessage> agent) {
+    CommandReceiver(long incarnation, Consumer<CommandPacket> network, Consumer<CommandPacket> agent) {
         this.incarnation = incarnation;
         this.network = network;
         this.agent = agent;
     }
 
-    void onCommand(long nowNanos, OrderMessage order) {
+    void onCommand(long nowNanos, CommandPacket order) {
         Book book = books[order.from()];
         if (book == null || order.incarnation() > book.incarnation) {
             book = new Book(order.incarnation());
@@ -62,7 +62,7 @@ final class CommandReceiver {
         if (old) {
             return;
         }
-        OrderMessage answer = book.answers.get(order.number());
+        CommandPacket answer = book.answers.get(order.number());
         if (answer != null) {
             network.accept(answer);
         } else if (isFresh(nowNanos, order.ticket())) {
@@ -72,8 +72,8 @@ final class CommandReceiver {
         }
     }
 
-    private void begin(long nowNanos, Book book, OrderMessage order) {
-        OrderMessage underWay = order.answer(ticket(nowNanos), State.UNDER_WAY, "");
+    private void begin(long nowNanos, Book book, CommandPacket order) {
+        CommandPacket underWay = order.answer(ticket(nowNanos), State.UNDER_WAY, "");
         book.answers.put(order.number(), underWay);
         book.answers.headMap(book.answers.lastKey() - REMEMBERED, true).clear();
         network.accept(underWay);
@@ -81,23 +81,23 @@ final class CommandReceiver {
     }
 
     /** Stores and sends the result of a command that was started. */
-    void finished(long nowNanos, OrderMessage order, CommandResult result) {
+    void finished(long nowNanos, CommandPacket order, CommandResult result) {
         Book book = books[order.from()];
         if (book.incarnation != order.incarnation() || !book.answers.containsKey(order.number())) {
             return; // The sender has a new incarnation, which knows nothing about this command.
         }
-        OrderMessage answer = order.answer(ticket(nowNanos), state(result.status()), result.sentence());
+        CommandPacket answer = order.answer(ticket(nowNanos), state(result.status()), result.sentence());
         book.answers.put(order.number(), answer);
         network.accept(answer);
     }
 
-    private boolean isFresh(long nowNanos, OrderTicket ticket) {
+    private boolean isFresh(long nowNanos, Ticket ticket) {
         long age = nowNanos - ticket.nanos();
         return ticket.incarnation() == incarnation && age >= 0 && age <= TICKET_NANOS;
     }
 
-    private OrderTicket ticket(long nowNanos) {
-        return new OrderTicket(incarnation, nowNanos);
+    private Ticket ticket(long nowNanos) {
+        return new Ticket(incarnation, nowNanos);
     }
 
     private static State state(CommandResult.Status status) {

@@ -1,4 +1,4 @@
-package dev.liveset.runtime.commands;
+package dev.liveset.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,13 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Phase;
 import dev.liveset.PoolState;
-import dev.liveset.agent.Command;
-import dev.liveset.agent.Effect;
-import dev.liveset.agent.Event;
-import dev.liveset.agent.PoolStatus;
-import dev.liveset.codec.OrderMessage;
-import dev.liveset.codec.OrderMessage.State;
-import dev.liveset.codec.OrderTicket;
+import dev.liveset.recovery.CommandPacket;
+import dev.liveset.recovery.CommandPacket.State;
+import dev.liveset.recovery.CommandPacket.Ticket;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.PoolCommand;
@@ -37,12 +33,12 @@ class CommandForwardingTest {
     private static final CommandResult REFUSAL = new CommandResult(Status.NOT_MASTER, "No host is master.");
     private static final PoolCommand ORDER = new PoolCommand.EnableHa(true);
 
-    private final List<OrderMessage> sent = new ArrayList<>();
+    private final List<CommandPacket> sent = new ArrayList<>();
     private final Map<Long, CommandResult> answers = new HashMap<>();
     private final CommandSender sender = sender(0, 100, sent::add, answers);
 
     private static CommandSender sender(
-            int self, long incarnation, Consumer<OrderMessage> network, Map<Long, CommandResult> answers) {
+            int self, long incarnation, Consumer<CommandPacket> network, Map<Long, CommandResult> answers) {
         return new CommandSender(
                 self,
                 incarnation,
@@ -59,8 +55,8 @@ class CommandForwardingTest {
     }
 
     /** Gives commands 1 to {@code count}, and has host 1 begin them all. Returns them as they were sent with a ticket. */
-    private List<OrderMessage> begin(int count) {
-        List<OrderMessage> begun = new ArrayList<>();
+    private List<CommandPacket> begin(int count) {
+        List<CommandPacket> begun = new ArrayList<>();
         for (long id = 1; id <= count; id++) {
             pass(id, 30 * SECOND);
         }
@@ -98,12 +94,12 @@ class CommandForwardingTest {
                 true);
     }
 
-    private OrderMessage last() {
+    private CommandPacket last() {
         return sent.get(sent.size() - 1);
     }
 
     private void answer(long now, State state, String sentence) {
-        sender.onAnswer(now, last().answer(new OrderTicket(7, now), state, sentence));
+        sender.onAnswer(now, last().answer(new Ticket(7, now), state, sentence));
         sender.advance(now, status(0, 1));
     }
 
@@ -114,9 +110,9 @@ class CommandForwardingTest {
         sender.advance(SECOND, status(0, -1));
         assertEquals(List.of(), sent);
         sender.advance(2 * SECOND, status(0, 1));
-        assertEquals(List.of(OrderMessage.order(0, 1, 100, 1, OrderTicket.NONE, ORDER)), sent);
+        assertEquals(List.of(CommandPacket.of(0, 1, 100, 1, Ticket.NONE, ORDER)), sent);
         answer(2 * SECOND, State.NEEDS_TICKET, "");
-        assertEquals(OrderMessage.order(0, 1, 100, 1, new OrderTicket(7, 2 * SECOND), ORDER), last());
+        assertEquals(CommandPacket.of(0, 1, 100, 1, new Ticket(7, 2 * SECOND), ORDER), last());
         answer(3 * SECOND, State.DONE, "");
         assertEquals(Map.of(1L, CommandResult.OK), answers);
         assertTrue(sender.isIdle());
@@ -132,7 +128,7 @@ class CommandForwardingTest {
         }
         assertTrue(now <= 5 * SECOND, "after " + now);
         assertEquals(new CommandResult(Status.NOT_MASTER, "Ask the master, h1."), answers.get(1L));
-        assertTrue(sent.stream().allMatch(order -> order.ticket().equals(OrderTicket.NONE)));
+        assertTrue(sent.stream().allMatch(order -> order.ticket().equals(Ticket.NONE)));
     }
 
     @Test
@@ -150,8 +146,8 @@ class CommandForwardingTest {
 
     @Test
     void shouldTellAnUnknownOutcomeAsSuch() {
-        OrderMessage first = begin(3).get(0);
-        sender.onAnswer(1, first.answer(new OrderTicket(8, 0), State.NEEDS_TICKET, ""));
+        CommandPacket first = begin(3).get(0);
+        sender.onAnswer(1, first.answer(new Ticket(8, 0), State.NEEDS_TICKET, ""));
         assertEquals(Status.UNKNOWN, answers.get(1L).status(), "the master has another life and knows nothing of it");
         assertTrue(answers.get(1L).sentence().contains("h1 got the order and has restarted"));
 
@@ -192,17 +188,17 @@ class CommandForwardingTest {
         answer(0, State.NEEDS_TICKET, "");
         sender.advance(SECOND, status(0, 1));
         assertEquals(
-                List.of(1L, 1L, 1L), sent.stream().map(OrderMessage::number).toList());
+                List.of(1L, 1L, 1L), sent.stream().map(CommandPacket::number).toList());
         answer(SECOND, State.UNDER_WAY, "");
-        assertEquals(OrderMessage.order(0, 1, 100, 2, new OrderTicket(7, SECOND), ORDER), last());
+        assertEquals(CommandPacket.of(0, 1, 100, 2, new Ticket(7, SECOND), ORDER), last());
     }
 
     @Test
     void shouldNotRepeatACommandBehindALaterOneThatWasCarriedOut() {
-        List<OrderMessage> begun = begin(2);
-        sender.onAnswer(0, begun.get(0).answer(new OrderTicket(7, 0), State.NOT_MASTER, ""));
+        List<CommandPacket> begun = begin(2);
+        sender.onAnswer(0, begun.get(0).answer(new Ticket(7, 0), State.NOT_MASTER, ""));
         sender.advance(SECOND, status(0, 2));
-        sender.onAnswer(SECOND, begun.get(1).answer(new OrderTicket(7, 0), State.DONE, ""));
+        sender.onAnswer(SECOND, begun.get(1).answer(new Ticket(7, 0), State.DONE, ""));
         assertNull(sender.nextForAgent(SECOND, status(0, 0)));
         sender.advance(SECOND, status(0, 2));
         assertEquals(Status.NOT_MASTER, answers.get(1L).status());
@@ -218,28 +214,28 @@ class CommandForwardingTest {
 
     @Test
     void shouldBoundWhatIsOnItsWayAtOnce() {
-        List<OrderMessage> begun = begin(CommandSender.WINDOW);
+        List<CommandPacket> begun = begin(CommandSender.WINDOW);
         pass(CommandSender.WINDOW + 1, 30 * SECOND);
         sender.advance(0, status(0, 1));
         assertEquals(CommandSender.WINDOW, last().number());
-        sender.onAnswer(0, begun.get(0).answer(new OrderTicket(7, 0), State.REFUSED, "no"));
+        sender.onAnswer(0, begun.get(0).answer(new Ticket(7, 0), State.REFUSED, "no"));
         sender.advance(0, status(0, 1));
         assertEquals(CommandSender.WINDOW + 1, last().number());
     }
 
     @Test
     void shouldBeginAnOrderOnceAndOnlyWithAFreshTicketOfThisLife() {
-        List<OrderMessage> begun = new ArrayList<>();
+        List<CommandPacket> begun = new ArrayList<>();
         CommandReceiver receiver = new CommandReceiver(7, sent::add, begun::add);
-        OrderMessage order = OrderMessage.order(2, 0, 50, 1, OrderTicket.NONE, ORDER);
+        CommandPacket order = CommandPacket.of(2, 0, 50, 1, Ticket.NONE, ORDER);
         receiver.onCommand(SECOND, order);
         assertEquals(State.NEEDS_TICKET, last().state());
-        OrderTicket ticket = last().ticket();
-        assertEquals(new OrderTicket(7, SECOND), ticket);
-        OrderMessage withTicket = OrderMessage.order(2, 0, 50, 1, ticket, ORDER);
+        Ticket ticket = last().ticket();
+        assertEquals(new Ticket(7, SECOND), ticket);
+        CommandPacket withTicket = CommandPacket.of(2, 0, 50, 1, ticket, ORDER);
         receiver.onCommand(SECOND + CommandReceiver.TICKET_NANOS + 1, withTicket);
-        receiver.onCommand(SECOND, OrderMessage.order(2, 0, 50, 1, new OrderTicket(6, SECOND), ORDER));
-        receiver.onCommand(SECOND, OrderMessage.order(2, 0, 50, 1, new OrderTicket(7, 2 * SECOND), ORDER));
+        receiver.onCommand(SECOND, CommandPacket.of(2, 0, 50, 1, new Ticket(6, SECOND), ORDER));
+        receiver.onCommand(SECOND, CommandPacket.of(2, 0, 50, 1, new Ticket(7, 2 * SECOND), ORDER));
         assertEquals(List.of(), begun);
 
         receiver.onCommand(2 * SECOND, withTicket);
@@ -250,9 +246,9 @@ class CommandForwardingTest {
         assertEquals("no room", last().sentence());
         assertEquals(List.of(withTicket), begun);
 
-        receiver.onCommand(3 * SECOND, OrderMessage.order(2, 0, 51, 1, ticket, ORDER));
+        receiver.onCommand(3 * SECOND, CommandPacket.of(2, 0, 51, 1, ticket, ORDER));
         assertEquals(2, begun.size(), "another life of its giver counts anew");
-        receiver.onCommand(3 * SECOND, OrderMessage.order(2, 0, 50, 2, ticket, ORDER));
+        receiver.onCommand(3 * SECOND, CommandPacket.of(2, 0, 50, 2, ticket, ORDER));
         receiver.finished(3 * SECOND, withTicket, CommandResult.OK);
         assertEquals(2, begun.size(), "the former life orders nothing any more");
     }
@@ -340,7 +336,7 @@ class CommandForwardingTest {
             takers[host] = new CommandReceiver(
                     ++lastIncarnation,
                     this::deliver,
-                    order -> queue(host, order.order(), result -> takers[host].finished(now, order, result)));
+                    order -> queue(host, order.command(), result -> takers[host].finished(now, order, result)));
         }
 
         private void queue(int host, PoolCommand order, Consumer<CommandResult> answer) {
@@ -359,12 +355,12 @@ class CommandForwardingTest {
                             now, new Effect.AnswerCommand(id, result, result.equals(REFUSAL) ? order : null)));
         }
 
-        private void deliver(OrderMessage message) {
+        private void deliver(CommandPacket message) {
             for (int copy = isWild ? random.nextInt(3) : 0; copy >= 0; copy--) {
                 long latest = !isWild ? MILLI : random.nextInt(10) == 0 ? 20 * SECOND : 100 * MILLI;
                 if (random.nextInt(100) >= lossPercent) {
                     after(random.nextLong(latest), () -> {
-                        if (message.isOrder()) {
+                        if (message.isCommand()) {
                             takers[message.to()].onCommand(now, message);
                         } else {
                             sender.onAnswer(now, message);

@@ -1,12 +1,8 @@
-package dev.liveset.runtime.commands;
+package dev.liveset.agent;
 
 import dev.liveset.HostSet;
-import dev.liveset.agent.Command;
-import dev.liveset.agent.Effect;
-import dev.liveset.agent.Event;
-import dev.liveset.agent.PoolStatus;
-import dev.liveset.codec.OrderMessage;
-import dev.liveset.codec.OrderTicket;
+import dev.liveset.recovery.CommandPacket;
+import dev.liveset.recovery.CommandPacket.Ticket;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.PoolCommand;
@@ -72,7 +68,7 @@ final class CommandSender {
         int to = NOBODY;
 
         long number;
-        OrderTicket ticket = OrderTicket.NONE;
+        Ticket ticket = Ticket.NONE;
         /** Whether the command was sent with a ticket, or passed to this host as master. */
         boolean mayBeBegun;
 
@@ -93,7 +89,7 @@ final class CommandSender {
     private final long incarnation;
     private final IntFunction<String> names;
     private final long heartbeatTimeoutNanos;
-    private final Consumer<OrderMessage> network;
+    private final Consumer<CommandPacket> network;
     private final BiConsumer<Long, CommandResult> answers;
     /** The commands by id, in submission order. */
     private final Map<Long, Passed> orders = new LinkedHashMap<>();
@@ -109,7 +105,7 @@ final class CommandSender {
     /**
      * @param names returns each host's name for operators
      * @param heartbeatTimeoutNanos T1
-     * @param network sends a message, which may be lost; throws if the command does not fit in one
+     * @param network sends a message, which may be lost
      * @param answers receives the id and final result of each command
      */
     CommandSender(
@@ -117,7 +113,7 @@ final class CommandSender {
             long incarnation,
             IntFunction<String> names,
             long heartbeatTimeoutNanos,
-            Consumer<OrderMessage> network,
+            Consumer<CommandPacket> network,
             BiConsumer<Long, CommandResult> answers) {
         this.self = self;
         this.incarnation = incarnation;
@@ -259,7 +255,7 @@ final class CommandSender {
         }
         // Within a burst, the answer to one command brings the ticket for the next.
         boolean inBurst = former != null && former.isUnderWay && nowNanos - former.heardNanos < REPEAT_NANOS;
-        passed.ticket = inBurst ? former.ticket : OrderTicket.NONE;
+        passed.ticket = inBurst ? former.ticket : Ticket.NONE;
         passed.to = master;
         passed.number = ++lastNumber;
         passed.heardNanos = nowNanos;
@@ -279,17 +275,12 @@ final class CommandSender {
     private void send(long nowNanos, Passed passed) {
         passed.nextNanos = nowNanos + passed.pauseNanos;
         passed.pauseNanos = Math.min(2 * passed.pauseNanos, passed.isUnderWay ? REPEAT_SLOWLY_NANOS : REPEAT_NANOS);
-        try {
-            network.accept(
-                    OrderMessage.order(self, passed.to, incarnation, passed.number, passed.ticket, passed.order));
-            passed.mayBeBegun |= !passed.ticket.equals(OrderTicket.NONE);
-        } catch (RuntimeException e) {
-            end(passed, CommandResult.refused("The order cannot be passed to the master: " + e.getMessage() + "."));
-        }
+        network.accept(CommandPacket.of(self, passed.to, incarnation, passed.number, passed.ticket, passed.order));
+        passed.mayBeBegun |= !passed.ticket.equals(Ticket.NONE);
     }
 
     /** Handles another host's answer, ignoring late and duplicate ones. Call {@link #advance} afterwards. */
-    void onAnswer(long nowNanos, OrderMessage answer) {
+    void onAnswer(long nowNanos, CommandPacket answer) {
         Passed passed = onTheirWay.get(answer.number());
         if (passed == null || answer.incarnation() != incarnation || answer.from() != passed.to) {
             return;
@@ -319,7 +310,7 @@ final class CommandSender {
         }
     }
 
-    private static void noteUnderWay(long nowNanos, Passed passed, OrderTicket ticket) {
+    private static void noteUnderWay(long nowNanos, Passed passed, Ticket ticket) {
         if (!passed.isUnderWay) {
             passed.isUnderWay = true;
             passed.ticket = ticket;
@@ -339,7 +330,7 @@ final class CommandSender {
         passed.pauseNanos = FIRST_REPEAT_NANOS;
     }
 
-    private void takeTicket(long nowNanos, Passed passed, OrderTicket ticket) {
+    private void takeTicket(long nowNanos, Passed passed, Ticket ticket) {
         long masterIncarnation = passed.ticket.incarnation();
         if (passed.mayBeBegun && ticket.incarnation() > masterIncarnation) {
             end(passed, unknown("Host " + names.apply(passed.to) + " got the order and has restarted since"));
@@ -350,7 +341,7 @@ final class CommandSender {
         }
     }
 
-    private static boolean isLater(OrderTicket ticket, OrderTicket former) {
+    private static boolean isLater(Ticket ticket, Ticket former) {
         return ticket.nanos() - former.nanos() > 0;
     }
 

@@ -1,0 +1,65 @@
+package dev.liveset.recovery;
+
+import dev.liveset.Internal;
+
+/**
+ * A pool command on its way to the master, or the master's answer, as the agent sees it.
+ *
+ * @param incarnation identifies the agent that issued the command
+ * @param number counts that agent's commands from 1; a command is executed at most once under each number
+ * @param ticket in a command, the latest ticket from the recipient; in an answer, a new ticket
+ * @param command null in an answer
+ * @param state null in a command
+ * @param sentence the explanation in an answer; may be empty
+ * @hidden
+ */
+@Internal
+public record CommandPacket(
+        int from,
+        int to,
+        long incarnation,
+        long number,
+        Ticket ticket,
+        PoolCommand command,
+        State state,
+        String sentence) {
+    /**
+     * Proves that a command is recent. It holds the time of issue on the clock of the agent that checks it.
+     *
+     * @hidden
+     */
+    @Internal
+    public record Ticket(long incarnation, long nanos) {
+        public static final Ticket NONE = new Ticket(0, 0);
+    }
+
+    /**
+     * The answer to a command. Only the last two are not final.
+     *
+     * @hidden
+     */
+    @Internal
+    public enum State {
+        DONE,
+        NOT_MASTER,
+        REFUSED,
+        UNKNOWN,
+        UNDER_WAY,
+        NEEDS_TICKET
+    }
+
+    /** Creates a packet that carries a command. */
+    public static CommandPacket of(
+            int from, int to, long incarnation, long number, Ticket ticket, PoolCommand command) {
+        return new CommandPacket(from, to, incarnation, number, ticket, command, null, "");
+    }
+
+    /** Creates the answer to this command. */
+    public CommandPacket answer(Ticket fresh, State outcome, String why) {
+        return new CommandPacket(to, from, incarnation, number, fresh, null, outcome, why);
+    }
+
+    public boolean isCommand() {
+        return command != null;
+    }
+}
