@@ -1,6 +1,7 @@
 package dev.liveset.io.libvirt;
 
 import dev.liveset.VmId;
+import dev.liveset.io.libvirt.DomainState.Query;
 import dev.liveset.io.libvirt.LibvirtException.Outcome;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,14 +33,7 @@ final class DomainMove {
         AtomicBoolean over = new AtomicBoolean();
         CompletableFuture<Void> limit = CompletableFuture.runAsync(() -> abortUntilOver(vm, over), late);
         try {
-            if (!libvirtd.move(
-                    within,
-                    connection -> Domains.with(
-                            connection,
-                            vm,
-                            "libvirt did not move the VM",
-                            domain -> Libvirt.virDomainMigrateToURI2(
-                                    domain, to.libvirtd(), to.memory(), null, Libvirt.MIGRATE_LIVE, null, 0)))) {
+            if (!libvirtd.move(within, connection -> withSupportedFlags(flags -> migrate(connection, vm, to, flags)))) {
                 throw new IOException("the VM does not run here");
             }
         } catch (LibvirtException e) {
@@ -55,6 +49,31 @@ final class DomainMove {
             over.set(true);
             limit.cancel(false);
         }
+    }
+
+    /** One attempt to migrate. Returns false if the VM is not here. */
+    interface Attempt {
+        boolean with(long flags) throws LibvirtException;
+    }
+
+    /** libvirt has no call that lists a driver's flags. Xen's driver rejects auto-converge before it does anything. */
+    static boolean withSupportedFlags(Attempt migration) throws LibvirtException {
+        try {
+            return migration.with(Libvirt.MIGRATE_LIVE | Libvirt.MIGRATE_AUTO_CONVERGE);
+        } catch (LibvirtException e) {
+            if (!e.isUnsupported()) {
+                throw e;
+            }
+            return migration.with(Libvirt.MIGRATE_LIVE);
+        }
+    }
+
+    private static boolean migrate(long connection, VmId vm, LibvirtRoute to, long flags) throws LibvirtException {
+        return Domains.with(
+                connection,
+                vm,
+                "libvirt did not move the VM",
+                domain -> Libvirt.virDomainMigrateToURI2(domain, to.libvirtd(), to.memory(), null, flags, null, 0));
     }
 
     private static void onNewThread(Runnable task) {
@@ -80,8 +99,7 @@ final class DomainMove {
     }
 
     /**
-     * Aborts a migration whose connection was lost, because libvirtd continues it. The migration is over when libvirtd
-     * rejects the abort.
+     * Aborts a migration whose connection was lost, because libvirtd continues it, and waits until it is over.
      */
     private void awaitEndOfMove(VmId vm) throws InterruptedException {
         try {
@@ -93,9 +111,22 @@ final class DomainMove {
         }
     }
 
-    /** Returns false if the VM is not here. Throws if no migration is in progress. */
+    /** Returns false or throws if no migration is in progress. */
     private boolean abort(VmId vm) throws LibvirtException, InterruptedException {
-        return libvirtd.queryUntilAnswered(connection ->
-                Domains.with(connection, vm, "libvirt did not break off the move", Libvirt::virDomainAbortJob));
+        return libvirtd.queryUntilAnswered(connection -> abortOrWatch(
+                () -> Domains.with(connection, vm, "libvirt did not abort the move", Libvirt::virDomainAbortJob),
+                () -> Domains.hasJob(connection, vm)));
+    }
+
+    /** Xen's driver cannot abort a migration, so its refusal does not mean that the migration is over. */
+    static boolean abortOrWatch(Query<Boolean> abort, Query<Boolean> hasJob) throws LibvirtException {
+        try {
+            return abort.get();
+        } catch (LibvirtException e) {
+            if (!e.isUnsupported()) {
+                throw e;
+            }
+            return hasJob.get();
+        }
     }
 }

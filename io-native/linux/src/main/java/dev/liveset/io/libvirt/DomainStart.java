@@ -119,11 +119,7 @@ final class DomainStart {
         AtomicBoolean paused = new AtomicBoolean();
         try {
             return libvirtd.command(connection -> {
-                String driver = Libvirt.virConnectGetType(connection);
-                if (driver == null) { // A domain that must be created paused would otherwise run at once.
-                    throw LibvirtException.last("libvirt did not start the VM");
-                }
-                paused.set(PAUSING.contains(driver));
+                paused.set(PAUSING.contains(Domains.driver(connection)));
                 long domain = Libvirt.virDomainCreateXML(connection, xml, paused.get() ? Libvirt.START_PAUSED : 0);
                 if (domain == 0) {
                     throw LibvirtException.last("libvirt did not start the VM");

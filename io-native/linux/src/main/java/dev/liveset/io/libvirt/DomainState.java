@@ -50,6 +50,22 @@ record DomainState(int state, int reason, long memoryMib) {
         this(state, reason, 0);
     }
 
+    /**
+     * Returns the state of a Xen domain, or null if it has disappeared. When a guest reboots, libvirt destroys its domain
+     * and builds a new one. In between, the domain is shut off, and only its job shows that it may run again.
+     */
+    static DomainState onXen(Query<DomainState> state, Query<Boolean> hasJob) throws LibvirtException {
+        DomainState first = state.get();
+        if (first == null || first.isActive()) {
+            return first;
+        }
+        return hasJob.get() ? BEGINNING : state.get(); // The job may have just started the domain.
+    }
+
+    interface Query<T> {
+        T get() throws LibvirtException;
+    }
+
     /** Whether the domain has a process, in whatever state. */
     boolean isActive() {
         return state != SHUTOFF;

@@ -15,6 +15,9 @@ final class Domains {
     private static final String PREFIX = "liveset";
     private static final String NAMESPACE = "urn:liveset:run";
 
+    /** Xen's Domain-0, which is the host itself. libvirt gives it the nil UUID on every host. */
+    static final VmId CONTROL_DOMAIN = new VmId(0, 0);
+
     private Domains() {}
 
     /** An operation on one domain. Returns a negative number if libvirt rejects it. */
@@ -22,11 +25,11 @@ final class Domains {
         int to(long domain);
     }
 
-    /** Returns the domains that have a process. */
+    /** Returns the guests that have a process, or that libvirt is rebooting. */
     static Map<VmId, DomainState> active(long connection) throws LibvirtException {
         Map<VmId, DomainState> found = new HashMap<>();
-        forEach(connection, Libvirt.LIST_ACTIVE, domain -> {
-            DomainState state = state(domain);
+        forEach(connection, isXen(connection) ? Libvirt.LIST_ALL : Libvirt.LIST_ACTIVE, domain -> {
+            DomainState state = state(connection, domain);
             if (state != null && state.isActive()) {
                 found.put(id(domain), withSize(state, domain));
             }
@@ -34,9 +37,8 @@ final class Domains {
         return found;
     }
 
-    /** Xen's control domain has the nil UUID. Its memory is the host's own, not part of the memory for VMs. */
     private static DomainState withSize(DomainState state, long domain) {
-        long kib = id(domain).equals(new VmId(0, 0)) ? 0 : Libvirt.virDomainGetMaxMemory(domain);
+        long kib = Libvirt.virDomainGetMaxMemory(domain);
         return new DomainState(state.state(), state.reason(), (kib + 1023) / 1024);
     }
 
@@ -79,7 +81,7 @@ final class Domains {
             return nullIfGone("libvirt cannot look for the VM");
         }
         try {
-            DomainState state = state(domain);
+            DomainState state = state(connection, domain);
             return state != null && state.isActive() ? withSize(state, domain) : null;
         } finally {
             Libvirt.virDomainFree(domain);
@@ -105,7 +107,7 @@ final class Domains {
             String xml = new Pointer(text).getString(0, "UTF-8");
             Native.free(text);
             // Check the state last: once a persistent domain has stopped, libvirt describes its next start instead.
-            DomainState state = state(domain);
+            DomainState state = state(connection, domain);
             boolean isHere = state != null && state.isActive() && state.vmState(null) != VmState.ARRIVING;
             return isHere ? Optional.of(xml) : Optional.empty();
         } finally {
@@ -146,8 +148,43 @@ final class Domains {
         }
     }
 
-    /** Returns the state of the domain, or null if it has disappeared. */
-    private static DomainState state(long domain) throws LibvirtException {
+    /** Returns the name of the connection's driver. The client library asks libvirtd only once. */
+    static String driver(long connection) throws LibvirtException {
+        String driver = Libvirt.virConnectGetType(connection);
+        if (driver == null) {
+            throw LibvirtException.last("libvirt does not name its driver");
+        }
+        return driver;
+    }
+
+    private static boolean isXen(long connection) throws LibvirtException {
+        return driver(connection).equals("Xen");
+    }
+
+    /** Whether libvirtd is working on the domain, for example to migrate it. */
+    static boolean hasJob(long connection, VmId vm) throws LibvirtException {
+        int[] info = new int[Libvirt.JOB_INFO_INTS];
+        try {
+            with(connection, vm, "libvirt cannot report a VM's job", found -> Libvirt.virDomainGetJobInfo(found, info));
+        } catch (LibvirtException e) {
+            if (!e.isNoDomain()) {
+                throw e;
+            }
+        }
+        return info[0] != 0;
+    }
+
+    /** Returns the state of the domain, or null if it has disappeared or is not a guest. */
+    private static DomainState state(long connection, long domain) throws LibvirtException {
+        if (id(domain).equals(CONTROL_DOMAIN)) {
+            return null;
+        }
+        return isXen(connection)
+                ? DomainState.onXen(() -> reportedState(domain), () -> hasJob(connection, id(domain)))
+                : reportedState(domain);
+    }
+
+    private static DomainState reportedState(long domain) throws LibvirtException {
         int[] state = new int[1];
         int[] reason = new int[1];
         if (Libvirt.virDomainGetState(domain, state, reason, 0) < 0) {

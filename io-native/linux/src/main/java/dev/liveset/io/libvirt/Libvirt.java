@@ -15,22 +15,28 @@ import java.util.concurrent.locks.LockSupport;
  * machines. See libvirt's reference for the return values: usually 0 or -1, or a pointer that is 0 on failure.
  */
 final class Libvirt {
+    static final int NO_SUPPORT = 3;
+    static final int INVALID_ARGUMENT = 8;
     static final int NO_DOMAIN = 42;
     static final int AGENT_UNRESPONSIVE = 86;
 
     /** For {@link #virConnectListAllDomains}. */
-    static final int LIST_ACTIVE = 1;
+    static final int LIST_ALL = 0;
 
+    static final int LIST_ACTIVE = 1;
     static final int LIST_AUTOSTART = 1 << 10;
 
     /** For {@link #virDomainCreateXML}. */
     static final int START_PAUSED = 1;
 
-    /**
-     * For {@link #virDomainMigrateToURI2}: live, peer to peer, and with auto-converge, which throttles the guest until
-     * the memory transfer can keep up.
-     */
-    static final long MIGRATE_LIVE = 1 | 1 << 1 | 1 << 13;
+    /** For {@link #virDomainMigrateToURI2}: live, and peer to peer. */
+    static final long MIGRATE_LIVE = 1 | 1 << 1;
+
+    /** Throttles the guest until the memory transfer can keep up. */
+    static final long MIGRATE_AUTO_CONVERGE = 1 << 13;
+
+    /** The size of a {@code virDomainJobInfo}, in ints. The first is the job's type, or 0 if there is no job. */
+    static final int JOB_INFO_INTS = 24;
 
     /** For {@link #virDomainGetXMLDesc}: include passwords and other secrets. */
     static final int XML_SECURE = 1;
@@ -170,4 +176,6 @@ final class Libvirt {
             long domain, String libvirtd, String memory, String xml, long flags, String name, long bandwidth);
 
     static native int virDomainAbortJob(long domain);
+
+    static native int virDomainGetJobInfo(long domain, int[] info);
 }

@@ -19,7 +19,7 @@ final class LibvirtException extends IOException {
     private final int code;
     private final Outcome outcome;
 
-    private LibvirtException(String sentence, int code, Outcome outcome) {
+    LibvirtException(String sentence, int code, Outcome outcome) {
         super(sentence);
         this.code = code;
         this.outcome = outcome;
@@ -45,6 +45,11 @@ final class LibvirtException extends IOException {
 
     boolean isNoDomain() {
         return code == Libvirt.NO_DOMAIN;
+    }
+
+    /** Whether the driver rejected a function or a flag, before it did anything. */
+    boolean isUnsupported() {
+        return (code == Libvirt.NO_SUPPORT || code == Libvirt.INVALID_ARGUMENT) && outcome == Outcome.REFUSED;
     }
 
     boolean isAgentSilent() {
