@@ -191,6 +191,9 @@ final class HostRun {
         parser = new CommandParser(file.pool(), options.vms().ids(file.pool()), options.vms()::definedMemoryMib);
         timestamps = new StatusTimestamps(self, output, System::currentTimeMillis);
         timestamps.watch(watchdog::troubles);
+        if (options.vms().libvirt() != null) {
+            timestamps.watch(options.vms().libvirt()::troubles);
+        }
         // Alerts that are waiting for a retry must survive a change of the pool.
         alertProgram = previous == null
                 ? new AlertProgram(options.reporting().alertProgram(), output::warning)

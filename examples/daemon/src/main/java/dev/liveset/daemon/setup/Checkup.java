@@ -9,6 +9,7 @@ import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.daemon.xen.XenHost;
 import dev.liveset.io.libvirt.LibvirtSetup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +59,7 @@ public final class Checkup {
         if (settings.get("domains").isPresent()) {
             Check vms = check("the VMs", this::vms);
             checks.add(vms);
+            XenHost.find(mounts.root()).ifPresent(xen -> checks.add(check("Xen", found -> xen(xen, found))));
             for (String other : others) {
                 checks.add(check("the connection to " + other, found -> migration(other, found)));
             }
@@ -149,25 +151,14 @@ public final class Checkup {
     }
 
     private void watchdog(List<Finding> findings) throws IOException {
-        findings.add(WatchdogCheck.of(settings, pool.timings()));
-        Path root = mounts.root();
-        Path identity = root.resolve("sys/class/watchdog/watchdog0/identity");
-        if (!Files.exists(identity)
-                || !Files.readString(identity).startsWith("Software Watchdog")
-                || !Files.exists(root.resolve("sys/module/softdog/initstate"))) {
-            return;
+        findings.add(WatchdogCheck.of(settings, pool.timings(), mounts.root()));
+        findings.addAll(WatchdogCheck.driver(mounts.root()));
+    }
+
+    private void xen(XenHost xen, List<Finding> findings) throws IOException, InterruptedException {
+        try (LibvirtSetup libvirt = libvirt(settings.libvirt())) {
+            XenCheck.run(xen, settings.libvirt(), libvirt::runs, findings);
         }
-        List<Path> lists = new ArrayList<>(Mounts.list(root.resolve("etc/modules-load.d")));
-        lists.add(root.resolve("etc/modules"));
-        for (Path list : lists) {
-            if (Files.exists(list)
-                    && Files.readAllLines(list).stream()
-                            .anyMatch(line -> line.strip().matches("softdog( .*)?"))) {
-                return;
-            }
-        }
-        findings.add(
-                Finding.problem("The softdog module is not loaded at boot.", "Add it: echo softdog >> /etc/modules"));
     }
 
     private void vms(List<Finding> findings) throws IOException, InterruptedException {
@@ -215,7 +206,7 @@ public final class Checkup {
         if (uri.isEmpty()) {
             findings.add(Finding.warning(
                     "Live migration is off, so a VM is shut down to move it.",
-                    "Set move-to = qemu+ssh://{host}/system on all hosts."));
+                    "Set move-to = " + settings.moveBySsh() + " on all hosts."));
             return;
         }
         boolean isSsh = uri.matches("[a-z]+\\+ssh:.*");

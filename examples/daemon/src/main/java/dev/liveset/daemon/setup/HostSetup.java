@@ -9,6 +9,7 @@ import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.daemon.support.Backoff;
+import dev.liveset.daemon.xen.XenHost;
 import dev.liveset.io.libvirt.LibvirtSetup;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -17,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,8 @@ import picocli.CommandLine.Option;
 final class HostSetup {
     static final String CONFIG = "/etc/liveset.conf";
     static final int PORT = 21694;
+
+    private static final Path ROOT = Path.of("/");
 
     /** libvirt-guests is not stopped, because that would shut down the VMs that are running. */
     private static final String BY_SYSTEMD =
@@ -47,7 +51,8 @@ final class HostSetup {
     @Option(
             names = "--memory",
             paramLabel = "AMOUNT",
-            description = "The memory for VMs. By default the host keeps a sixteenth, and at least 2 GiB.")
+            description = "The memory for VMs. By default the host keeps a sixteenth, and at least 2 GiB. On Xen,"
+                    + " VMs get what dom0 leaves.")
     private String memory;
 
     @Option(
@@ -101,12 +106,12 @@ final class HostSetup {
     }
 
     /** Adds this host's own entries, and those that the operator gave. */
-    void complete(Settings settings, UUID id) throws IOException {
+    void complete(Settings settings, UUID id) throws IOException, InterruptedException {
         if (!Files.isWritable(config.toAbsolutePath().getParent())) {
             throw Settings.invalid("The file " + config + " cannot be written. Check its directory, or use sudo.");
         }
         settings.set("id", id.toString())
-                .set("memory", memory == null ? ThisMachine.memoryForVmsMib() + " MiB" : memory)
+                .set("memory", memory == null ? ThisMachine.memoryForVmsMib(ROOT) + " MiB" : memory)
                 .set("key-file", config.toAbsolutePath().toString().replaceFirst("(\\.conf)?$", ".key"))
                 .set("watchdog-device", settings.get("watchdog-device").orElse("/dev/watchdog"))
                 .set("watchdog-proof", StatePaths.DEFAULT_DRILL);
@@ -127,17 +132,34 @@ final class HostSetup {
                         + address.getPort() + " (" + e.getMessage() + "). Choose another one with --address.");
             }
         }
+        XenHost xen = XenHost.find(ROOT).orElse(null);
         try (LibvirtSetup libvirt =
                 new LibvirtSetup(settings.domains(), settings.libvirt(), patience(pool.timings()))) {
             libvirt.connect();
+            if (xen != null) {
+                warnOfXen(xen, settings, libvirt);
+            }
         } catch (IOException e) {
-            throw Settings.invalid(e.getMessage() + ". Install and start it: apt-get install libvirt-daemon-system");
+            throw Settings.invalid(e.getMessage() + ". Install and start it: apt-get install libvirt-daemon-system"
+                    + (xen == null ? "" : " libvirt-daemon-driver-xen"));
         }
-        Optional<Finding> watchdog =
-                settings.path("watchdog-device").flatMap(device -> WatchdogCheck.beforeUse(settings, pool.timings()));
+        Optional<Finding> watchdog = settings.path("watchdog-device")
+                .flatMap(device -> WatchdogCheck.beforeUse(settings, pool.timings(), ROOT));
         if (watchdog.isPresent()) {
             throw Settings.invalid("Nothing was changed. " + watchdog.get().text());
         }
+    }
+
+    private static void warnOfXen(XenHost xen, Settings settings, LibvirtSetup libvirt) throws InterruptedException {
+        List<Finding> findings = new ArrayList<>();
+        try {
+            XenCheck.run(xen, settings.libvirt(), libvirt::runs, findings);
+        } catch (IOException e) {
+            findings.add(Finding.warning("Xen could not be checked: " + e.getMessage() + ".", ""));
+        }
+        findings.stream()
+                .filter(finding -> finding.level() != Finding.Level.OK)
+                .forEach(finding -> System.err.println("Warning: " + finding.text()));
     }
 
     /** Starts the daemon and waits until the host is online. Returns false if this host's daemon must be started by hand. */

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.daemon.support.SystemdUnits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -80,14 +81,7 @@ record Mounts(Path root) {
 
     /** Whether systemd starts the unit at boot. */
     boolean isEnabled(String unit) throws IOException {
-        for (Path wants : list(root.resolve("etc/systemd/system"))) {
-            if (wants.toString().matches(".*\\.(wants|requires)") && Files.isSymbolicLink(wants.resolve(unit))) {
-                Path own = wants.resolveSibling(unit);
-                return !(Files.isSymbolicLink(own)
-                        && Files.readSymbolicLink(own).equals(Path.of("/dev/null")));
-            }
-        }
-        return false;
+        return SystemdUnits.isEnabled(root, unit);
     }
 
     /** Returns the iSCSI targets behind a block device to which this machine does not log in at boot. */

@@ -128,7 +128,7 @@ public final class PoolCreateCommand implements Callable<Integer> {
         return !first.clear().equals(ByteBuffer.allocate(first.capacity()));
     }
 
-    private Settings settings(Path shared, Mounts mounts) throws IOException {
+    private Settings settings(Path shared, Mounts mounts) throws IOException, InterruptedException {
         String named = statefile == null ? shared.resolve("statefile").toString() : statefile;
         Path disk = StatefileDisk.named(Path.of("here"), named);
         if (disk.toString().matches("/dev/(s|v|xv)d[a-z]+[0-9]*|/dev/nvme.*|/dev/dm-.*")) {
@@ -151,8 +151,8 @@ public final class PoolCreateCommand implements Callable<Integer> {
                 .set("timings", timings)
                 .set("policy", stalls ? "majority" : "xenserver")
                 .set("host." + host.name(), id + " " + String.join(" ", addresses))
-                .set("domains", shared.resolve("domains").toString())
-                .set("move-to", "qemu+ssh://{host}/system");
+                .set("domains", shared.resolve("domains").toString());
+        ThisMachine.setHypervisor(settings, mounts.root());
         host.complete(settings, id);
         return settings;
     }

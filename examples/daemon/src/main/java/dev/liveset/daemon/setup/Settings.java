@@ -79,6 +79,11 @@ public final class Settings {
         return get("libvirt").orElse("qemu:///system");
     }
 
+    /** Returns the usual value of {@code move-to} for this host's hypervisor. */
+    String moveBySsh() {
+        return (libvirt().startsWith("xen") ? "xen" : "qemu") + "+ssh://{host}/system";
+    }
+
     /** Returns the shared directory of VM definitions, or throws if the pool does not use libvirt. */
     Path domains() {
         return path("domains")

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.daemon.xen.XenHost;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Detects the name, memory and addresses of this machine. */
+/** Detects the name, hypervisor, memory and addresses of this machine. */
 final class ThisMachine {
     private static final long GIB = 1024;
 
@@ -36,9 +37,19 @@ final class ThisMachine {
         return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip().split("\\.", 2)[0];
     }
 
-    static long memoryForVmsMib() throws IOException {
-        String total = Files.readAllLines(Path.of("/proc/meminfo")).get(0).replaceAll("[^0-9]", "");
+    static long memoryForVmsMib(Path root) throws IOException, InterruptedException {
+        XenHost xen = XenHost.find(root).orElse(null);
+        if (xen != null) {
+            return xen.hasFixedDom0() ? xen.guestMemoryMib() : memoryForVmsMib(xen.totalMemoryMib());
+        }
+        String total = Files.readAllLines(root.resolve("proc/meminfo")).get(0).replaceAll("[^0-9]", "");
         return memoryForVmsMib(Long.parseLong(total) / GIB);
+    }
+
+    /** Sets the entries that depend on the hypervisor. */
+    static void setHypervisor(Settings settings, Path root) {
+        XenHost.find(root).ifPresent(xen -> settings.set("libvirt", XenHost.LIBVIRT));
+        settings.set("move-to", settings.moveBySsh());
     }
 
     /** The host keeps a sixteenth of its memory and at least 2 GiB, but never more than half. */

@@ -3,23 +3,29 @@ package dev.liveset.daemon.setup;
 import dev.liveset.ShellWords;
 import dev.liveset.Timings;
 import dev.liveset.daemon.config.StatePaths;
+import dev.liveset.daemon.xen.XenHost;
 import dev.liveset.io.FireDrill;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.WatchdogDoubt;
 import dev.liveset.io.WatchdogProof;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Checks that the host has a watchdog that it may arm. */
 final class WatchdogCheck {
+    private static final String SOFTWARE_MODULE = "softdog";
+    private static final String XEN_MODULE = "xen_wdt";
+
     private WatchdogCheck() {}
 
     /** Checks the device and its drill without opening the device, which a running daemon may need at any moment. */
-    static Finding of(Settings settings, Timings timings) {
+    static Finding of(Settings settings, Timings timings, Path root) {
         Path device = settings.path("watchdog-device").orElse(null);
         if (device == null) {
             return Finding.problem(
@@ -29,7 +35,9 @@ final class WatchdogCheck {
         if (!Files.exists(device)) {
             return Finding.problem(
                     "The watchdog " + device + " does not exist.",
-                    "If the machine has none, use the kernel's: modprobe softdog && echo softdog >> /etc/modules");
+                    XenHost.find(root).isPresent()
+                            ? "Use Xen's: " + load(XEN_MODULE)
+                            : "If the machine has none, use the kernel's: " + load(SOFTWARE_MODULE));
         }
         Path record = settings.path("watchdog-proof").orElse(Path.of(StatePaths.DEFAULT_DRILL));
         String result = FireDrill.of(device, record).result();
@@ -47,9 +55,46 @@ final class WatchdogCheck {
                 "The drill RESETS the machine, so run it while no VM runs here: " + drill);
     }
 
+    private static String load(String module) {
+        return "modprobe " + module + " && echo " + module + " >> /etc/modules";
+    }
+
+    /** Checks the drivers that the kernel does not load by itself, because they have no hardware. */
+    static List<Finding> driver(Path root) throws IOException {
+        Path file = root.resolve("sys/class/watchdog/watchdog0/identity");
+        String identity = Files.exists(file) ? Files.readString(file).strip() : "";
+        String module = identity.startsWith("Software Watchdog") ? SOFTWARE_MODULE : identity;
+        List<Finding> findings = new ArrayList<>();
+        if (module.equals(SOFTWARE_MODULE) && XenHost.find(root).isPresent()) {
+            findings.add(Finding.warning(
+                    "softdog cannot stop the guests if dom0 hangs, but Xen's watchdog can.",
+                    "Replace softdog with xen_wdt in /etc/modules, reboot, and repeat the drill."));
+        }
+        if (List.of(SOFTWARE_MODULE, XEN_MODULE).contains(module)
+                && Files.exists(root.resolve("sys/module/" + module + "/initstate"))
+                && !isLoadedAtBoot(module, root)) {
+            findings.add(Finding.problem(
+                    "The " + module + " module is not loaded at boot.", "Add it: echo " + module + " >> /etc/modules"));
+        }
+        return findings;
+    }
+
+    private static boolean isLoadedAtBoot(String module, Path root) throws IOException {
+        List<Path> lists = new ArrayList<>(Mounts.list(root.resolve("etc/modules-load.d")));
+        lists.add(root.resolve("etc/modules"));
+        for (Path list : lists) {
+            if (Files.exists(list)
+                    && Files.readAllLines(list).stream()
+                            .anyMatch(line -> line.strip().replace('-', '_').matches(module + "( .*)?"))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns why a daemon would refuse to arm the watchdog. This opens the device briefly. */
-    static Optional<Finding> beforeUse(Settings settings, Timings timings) {
-        Finding drill = of(settings, timings);
+    static Optional<Finding> beforeUse(Settings settings, Timings timings, Path root) {
+        Finding drill = of(settings, timings, root);
         if (drill.level() == Finding.Level.PROBLEM) {
             return Optional.of(drill);
         }

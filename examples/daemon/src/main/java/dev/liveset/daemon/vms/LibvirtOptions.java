@@ -4,17 +4,24 @@ import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.VmId;
+import dev.liveset.daemon.status.Trouble;
+import dev.liveset.daemon.xen.XenHost;
+import dev.liveset.daemon.xen.XenWatch;
 import dev.liveset.io.libvirt.LibvirtHypervisor;
 import dev.liveset.io.libvirt.LibvirtRoute;
+import dev.liveset.io.libvirt.LibvirtSetup;
 import dev.liveset.recovery.VmRecord;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
 /** The options of {@code liveset host} for running VMs through libvirt. */
 public final class LibvirtOptions {
     private static final String HOST = "{host}";
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     @Option(
             names = "--domains",
@@ -27,7 +34,7 @@ public final class LibvirtOptions {
             names = "--libvirt",
             paramLabel = "URI",
             defaultValue = "qemu:///system",
-            description = "The libvirtd of this host; ${DEFAULT-VALUE} by default.")
+            description = "The libvirtd of this host; ${DEFAULT-VALUE} by default. For Xen: " + XenHost.LIBVIRT)
     private String uri;
 
     @Option(
@@ -45,6 +52,7 @@ public final class LibvirtOptions {
     private String moveMemory;
 
     private volatile LibvirtHypervisor hypervisor;
+    private volatile XenWatch xen;
 
     public boolean given() {
         return domains != null;
@@ -73,7 +81,23 @@ public final class LibvirtOptions {
             builder.movesBy(host -> new LibvirtRoute(named(moveTo, host.name()), named(moveMemory, host.name())));
         }
         hypervisor = builder.build();
+        if (uri.startsWith("xen")) {
+            xen = XenHost.find(Path.of("/"))
+                    .map(host -> new XenWatch(host, this::runs))
+                    .orElse(null);
+        }
         return hypervisor;
+    }
+
+    private boolean runs(VmId vm) throws IOException, InterruptedException {
+        try (LibvirtSetup libvirt = new LibvirtSetup(domains, uri, PATIENCE)) {
+            return libvirt.runs(vm);
+        }
+    }
+
+    /** Returns the problems that libvirt itself cannot see. */
+    public List<Trouble> troubles() {
+        return xen == null ? List.of() : xen.troubles();
     }
 
     /** The domain that is defined under this name. */

@@ -163,7 +163,7 @@ class SetupTest {
         Settings settings = new Settings()
                 .set("watchdog-device", write("watchdog", "").toString())
                 .set("watchdog-proof", root.resolve("drill").toString());
-        Finding finding = WatchdogCheck.of(settings, TimingPresets.balanced());
+        Finding finding = WatchdogCheck.of(settings, TimingPresets.balanced(), root);
         assertEquals(Finding.Level.PROBLEM, finding.level());
         assertTrue(finding.fix().endsWith("--timeout 16 --reset-this-machine"), finding::fix);
     }

@@ -57,6 +57,11 @@ public final class LibvirtSetup implements AutoCloseable {
         boolean unused = libvirtd.run(connection -> true);
     }
 
+    /** Whether this host's libvirtd is running or starting the domain. */
+    public boolean runs(VmId vm) throws IOException, InterruptedException {
+        return libvirtd.run(connection -> Domains.find(connection, vm)) != null;
+    }
+
     /** Returns the VMs that have a definition in the shared directory, by name. */
     public Map<String, VmId> shared() throws IOException {
         return files.names();
@@ -96,6 +101,9 @@ public final class LibvirtSetup implements AutoCloseable {
         });
         if (found == null) {
             return Optional.empty();
+        }
+        if (found.id().equals(Domains.CONTROL_DOMAIN)) {
+            throw new IOException("it is Xen's control domain, not a guest");
         }
         if (found.isSaved()) {
             throw new IOException(
@@ -193,6 +201,9 @@ public final class LibvirtSetup implements AutoCloseable {
         Xml xml = files.parse(vm);
         for (Disk disk : Disk.of(xml)) {
             checkDisk(disk, file(vm), problems);
+            if (!xml.attribute("type").equals("xen")) { // Xen's driver has no such rule.
+                checkCache(disk, file(vm), problems);
+            }
         }
         for (Xml card : xml.child("devices").all("interface")) {
             Xml source = card.child("source");
@@ -229,6 +240,9 @@ public final class LibvirtSetup implements AutoCloseable {
                     "libvirt has no volume " + disk.image(),
                     "Define, start and refresh that storage pool as on the other hosts.");
         }
+    }
+
+    private static void checkCache(Disk disk, Path definition, BiConsumer<String, String> problems) {
         String cache = disk.xml().child("driver").attribute("cache");
         if (disk.keepsWrites()
                 && !paths(disk).isEmpty()

@@ -9,8 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.LibvirtException.Outcome;
 import dev.liveset.recovery.VmState;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -36,9 +38,16 @@ class XenDriverTest {
         Path host = Files.writeString(
                 directory.resolve("host"),
                 "<node>" + TestDriver.xml(new VmId(0, 0), "Domain-0") + TestDriver.xml(guest, "guest") + "</node>");
-        try (LibvirtHypervisor hypervisor =
-                LibvirtHypervisor.builder(directory).uri("test://" + host).build()) {
+        try (LibvirtHypervisor hypervisor = LibvirtHypervisor.builder(directory)
+                        .uri("test://" + host)
+                        .build();
+                LibvirtSetup setup = new LibvirtSetup(directory, "test://" + host, Duration.ofMinutes(1))) {
             assertEquals(Set.of(guest), hypervisor.running());
+            assertTrue(setup.runs(guest));
+            assertFalse(setup.runs(new VmId(3, 4)));
+            assertTrue(assertThrows(IOException.class, () -> setup.local("Domain-0"))
+                    .getMessage()
+                    .contains("control domain"));
         }
     }
 
