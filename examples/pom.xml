@@ -139,6 +139,15 @@
                                 </data>
                                 <data>
                                     <type>file</type>
+                                    <src>${project.build.directory}/deb/fence_liveset</src>
+                                    <dst>/usr/sbin/fence_liveset</dst>
+                                    <mapper>
+                                        <type>perm</type>
+                                        <filemode>755</filemode>
+                                    </mapper>
+                                </data>
+                                <data>
+                                    <type>file</type>
                                     <src>${project.build.directory}/deb/liveset.service</src>
                                     <dst>/usr/lib/systemd/system/liveset.service</dst>
                                     <mapper>

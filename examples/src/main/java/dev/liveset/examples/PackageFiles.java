@@ -21,6 +21,7 @@ final class PackageFiles {
         String jar = "/" + InstalledFiles.PACKAGED_JAR;
         Files.writeString(directory.resolve("launcher"), InstalledFiles.launcher(jar));
         Files.writeString(directory.resolve("liveset.service"), InstalledFiles.unit(jar, "/usr/bin/liveset"));
+        Files.writeString(directory.resolve("fence_liveset"), InstalledFiles.fenceAgent("/usr/bin/liveset"));
         CommandLine tool = Commands.all();
         Files.writeString(directory.resolve("completion"), output(tool, "completion"));
         try (OutputStream page = new GZIPOutputStream(Files.newOutputStream(directory.resolve("liveset.1.gz")))) {

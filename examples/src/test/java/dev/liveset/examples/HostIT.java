@@ -202,4 +202,14 @@ class HostIT {
         String answer = host.awaitLine(line -> line.startsWith("answer\tid=" + id + "\t"), 15);
         assertTrue(answer.contains("status=DONE"), answer);
     }
+
+    @Test
+    void shouldKnowAVmThatAnEarlierLineOfTheSameInputHasAdded() throws Exception {
+        try (ToolProcess host = ToolProcess.start(pool.host("--plain"))) {
+            host.awaitLine(line -> line.contains("master lab1"), 40);
+            host.order("vm add web 64 MiB\nvm set web name=www\nvm remove www");
+            String answer = host.awaitLine(line -> line.contains("answer vm remove www"), 60);
+            assertTrue(answer.endsWith(": done"), host::output);
+        }
+    }
 }

@@ -25,7 +25,7 @@ class LabIT {
         try (ToolProcess lab =
                 ToolProcess.start("lab", "--state-dir", directory.resolve("lab").toString())) {
             assertEquals(0, lab.awaitExit(300), lab::output);
-            assertTrue(lab.output().contains(" 0 of them did not hold"), lab::output);
+            assertTrue(lab.output().contains(" checks, 0 failed"), lab::output);
             assertEquals(List.of(), processesWith(directory.toString()), "nothing may be left behind");
         }
     }

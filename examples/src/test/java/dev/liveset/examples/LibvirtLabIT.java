@@ -30,7 +30,7 @@ class LibvirtLabIT {
             String refusal = String.join(" ", lab.errors());
             assumeTrue(exit != 2, refusal);
             assertEquals(0, exit, lab::output);
-            assertTrue(lab.output().contains(" 0 of them did not hold"), lab::output);
+            assertTrue(lab.output().contains(" checks, 0 failed"), lab::output);
         }
     }
 }

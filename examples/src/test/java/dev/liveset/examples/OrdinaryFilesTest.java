@@ -113,7 +113,7 @@ class OrdinaryFilesTest {
         refusesCell("host,h1,8192", "but 'h1' is also in line 1");
         refusesCell("vm,v,8192,h1,protected,ordr=1", "; write order");
         refuses("the file is empty", "whatif", file("empty.csv", ""));
-        refusesCell("vm;v;8192;h1", "expected cells of their own, but found 'vm;v;8192;h1'");
+        refusesCell("vm;v;8192;h1", "expected separate cells, but found 'vm;v;8192;h1'");
         refusesCell("vm v 8192 h1", "but found 'vm v 8192 h1'");
         refusesCell("machine,,8192,h1", "but found 'machine'");
         StringBuilder resources = new StringBuilder("host,h2,8192");
@@ -162,7 +162,7 @@ class OrdinaryFilesTest {
                 "whatif",
                 "--batch",
                 file("pretty.json", "{\n" + line + "}\n}"));
-        refuses("--batch answers in CSV", "whatif", "--batch", file("notes.jsonl", line + "}"), "--json", "-");
+        refuses("--batch prints CSV", "whatif", "--batch", file("notes.jsonl", line + "}"), "--json", "-");
     }
 
     @Test
@@ -207,7 +207,7 @@ class OrdinaryFilesTest {
     void shouldRefuseHalfACharacter() throws IOException {
         String hosts = "{\"hosts\": [{\"name\": \"h1\", \"memory_mib\": 4096}],\n \"vms\": ";
         refuses(
-                "half.json, line 2, column 19: expected a text of whole characters",
+                "half.json, line 2, column 19: expected valid Unicode",
                 "whatif",
                 file("half.json", hosts + "[{\"name\": \"mail \\ud83d\", \"memory_mib\": 1024}]}"));
     }
@@ -236,7 +236,7 @@ class OrdinaryFilesTest {
     @Test
     void shouldSayThatAHaltedVmCountsAsProtected() throws IOException {
         assertEquals(0, tool.run("whatif", file("halted.csv", "host,h1,8192\nvm,db1,4096,h1\nvm,old,16384,\n")));
-        assertTrue(tool.err.toString().contains("old does not run and counted as protected"), tool.err::toString);
+        assertTrue(tool.err.toString().contains("old is not running, but is counted as protected"), tool.err::toString);
     }
 
     @Test
@@ -246,8 +246,8 @@ class OrdinaryFilesTest {
         assertTrue(answer("p.csv", pool, "--change", "start-vm a=b = h2").contains("start-vm a=b = h2: allowed"));
         assertTrue(answer("p.csv", pool, "--change", "stop-vm c, d").contains("stop-vm c, d: allowed"));
         String file = file("p.csv", pool);
-        refuses("is no new host: there is one of that name", "whatif", file, "--change", "add-host h1 = 64 GiB");
-        refuses("is no new host: there is one of that name", "whatif", file, "--change", "add-host H1=64 GiB");
+        refuses("names a host that already exists", "whatif", file, "--change", "add-host h1 = 64 GiB");
+        refuses("names a host that already exists", "whatif", file, "--change", "add-host H1=64 GiB");
         refuses("names no VM of the inventory (is it 'a=b'?)", "whatif", file, "--change", "stop-vm ab");
         String cpus = file("cpus.csv", "host,h1,8192,cpus=4\nvm,a,1024,h1,cpus=1\n");
         refuses("has 'cpus' twice", "whatif", cpus, "--change", "add-host h2=64 GiB,cpus=1,cpus=4");

@@ -102,7 +102,7 @@ class SimulateCommandTest {
         assertEquals(1, run(with(all, "--join", folder.resolve("part9").toString())));
         assertTrue(err.toString().contains("is not there; let that part run"), err::toString);
         assertEquals(1, run("simulate", "--part", "3/3"));
-        assertTrue(err.toString().contains("'3/3' is no such part"), err::toString);
+        assertTrue(err.toString().contains("'3/3' is not valid"), err::toString);
     }
 
     private static String[] with(String[] some, String... more) {

@@ -66,7 +66,7 @@ public final class InstallCommand implements Callable<Integer> {
         Files.deleteIfExists(root.resolve(StatePaths.CLASS_ARCHIVE));
         place(JAR, Files.readAllBytes(OwnProcess.jar("install")), "rw-r--r--");
         place(LAUNCHER, text(InstalledFiles.launcher("/" + JAR)), "rwxr-xr-x");
-        place(FENCE_AGENT, text("#!/bin/sh\nexec /" + LAUNCHER + " fence-agent \"$@\"\n"), "rwxr-xr-x");
+        place(FENCE_AGENT, text(InstalledFiles.fenceAgent("/" + LAUNCHER)), "rwxr-xr-x");
         place(UNIT, text(InstalledFiles.unit("/" + JAR, "/" + LAUNCHER)), "rw-r--r--");
         Files.createDirectories(root.resolve(STATE));
         Files.setPosixFilePermissions(root.resolve(STATE), PosixFilePermissions.fromString("rwx------"));

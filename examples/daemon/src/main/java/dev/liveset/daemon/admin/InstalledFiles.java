@@ -29,6 +29,11 @@ public final class InstalledFiles {
                 """.formatted(jar, StatePaths.CLASS_ARCHIVE);
     }
 
+    /** Returns the script {@code fence_liveset}, for a launcher with this path. */
+    public static String fenceAgent(String launcher) {
+        return "#!/bin/sh\nexec " + launcher + " fence-agent \"$@\"\n";
+    }
+
     /** Returns the systemd unit for a jar and a launcher with these paths. */
     public static String unit(String jar, String launcher) throws IOException {
         try (InputStream unit = InstalledFiles.class.getResourceAsStream("liveset.service")) {

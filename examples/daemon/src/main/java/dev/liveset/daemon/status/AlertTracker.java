@@ -33,8 +33,7 @@ public final class AlertTracker {
             }
         }
         raised.values().removeIf(trouble -> {
-            boolean isSeen = scan.seesVms() || !trouble.about().startsWith(Troubles.ABOUT_A_VM);
-            boolean isOver = isSeen && !now.contains(trouble.about());
+            boolean isOver = isVisible(trouble, scan, now) && !now.contains(trouble.about());
             if (isOver) {
                 alerts.add(new Alert(trouble, true));
             }
@@ -42,6 +41,14 @@ public final class AlertTracker {
         });
         previous = now;
         return alerts;
+    }
+
+    /** Whether the scan would have found the trouble. A host that is offline, for example, shows no watchdog. */
+    private static boolean isVisible(Trouble trouble, Scan scan, Set<String> found) {
+        if (trouble.about().startsWith("watchdog ")) {
+            return scan.seesVms() && !found.contains("host " + trouble.subject());
+        }
+        return scan.seesVms() || !trouble.about().startsWith(Troubles.ABOUT_A_VM);
     }
 
     /** Forgets all troubles, because another host reports them from now on. */

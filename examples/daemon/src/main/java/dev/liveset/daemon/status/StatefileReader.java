@@ -32,7 +32,8 @@ import java.util.concurrent.TimeoutException;
  * threads, so a hanging disk delays a caller only briefly.
  */
 public final class StatefileReader {
-    private static final long LIMIT_MILLIS = 2_000;
+    private static final long LEAST_LIMIT_MILLIS = 2_000;
+    private static final int IOS_PER_LIMIT = 10;
 
     private final PoolFile file;
     private final int self;
@@ -47,7 +48,7 @@ public final class StatefileReader {
 
     /** By host index, null for a host that cannot be read; empty when the disk does not answer in time. */
     public List<Manifest> manifests() {
-        return manifests(LIMIT_MILLIS);
+        return manifests(defaultLimitMillis());
     }
 
     /** Like {@link #manifests()}, but waits no longer than the given time. */
@@ -59,7 +60,7 @@ public final class StatefileReader {
 
     /** Empty when the disk does not answer in time. */
     public Optional<PoolTable> newestTable() {
-        return regions(RegionKind.MASTER, LIMIT_MILLIS).stream()
+        return regions(RegionKind.MASTER, defaultLimitMillis()).stream()
                 .filter(Objects::nonNull)
                 .map(PoolTable.class::cast)
                 .max(Comparator.comparingLong(PoolTable::sequence));
@@ -72,9 +73,17 @@ public final class StatefileReader {
                     thread.setDaemon(true);
                     thread.start();
                 })
-                .orTimeout(LIMIT_MILLIS, TimeUnit.MILLISECONDS)
+                .orTimeout(defaultLimitMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> Optional.empty())
                 .join();
+    }
+
+    /** Timings for slow storage get more time. */
+    private long defaultLimitMillis() {
+        return Math.max(
+                LEAST_LIMIT_MILLIS,
+                IOS_PER_LIMIT
+                        * TimeUnit.NANOSECONDS.toMillis(file.pool().timings().ioBoundNanos()));
     }
 
     private int readMaxVms() {

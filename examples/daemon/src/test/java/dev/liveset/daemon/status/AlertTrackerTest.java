@@ -53,4 +53,17 @@ class AlertTrackerTest {
         assertEquals("", scan("h3"));
         assertEquals("+h3", scan("h3"));
     }
+
+    @Test
+    void shouldNotResolveAMissingWatchdogWhenItsHostFails() {
+        AlertTracker tracker = new AlertTracker();
+        Trouble watchdog = Trouble.ofWatchdog("beta", 0);
+        Trouble offline = new Trouble("host beta", "HA_HOST_FAILED", 0, "beta is offline.", "");
+        tracker.scan(new AlertTracker.Scan(List.of(watchdog), true));
+        tracker.scan(new AlertTracker.Scan(List.of(watchdog), true));
+
+        assertEquals(List.of(), tracker.scan(new AlertTracker.Scan(List.of(offline), true)));
+        assertEquals(
+                List.of(new AlertTracker.Alert(watchdog, true)), tracker.scan(new AlertTracker.Scan(List.of(), true)));
+    }
 }

@@ -110,7 +110,7 @@ public final class Campaign {
         } catch (RuntimeException e) {
             fail(e);
         } catch (Error e) {
-            fail(new IllegalStateException("a simulation broke", e));
+            fail(new IllegalStateException("a simulation crashed", e));
         }
     }
 

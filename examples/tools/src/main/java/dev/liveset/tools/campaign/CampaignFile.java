@@ -65,10 +65,10 @@ public final class CampaignFile implements AutoCloseable {
             lock = null;
         }
         if (lock == null) {
-            throw refused(path + " is in use by another run; wait for its end or give another file.");
+            throw refused(path + " is in use by another run; wait until it ends, or give another file.");
         }
         if (!isOurs()) {
-            throw refused(path + " is not one; give another name.");
+            throw refused(path + " is some other kind of file; give another name.");
         }
         String text = text();
         int end = text.indexOf('\n');
@@ -79,13 +79,13 @@ public final class CampaignFile implements AutoCloseable {
         }
         String[] head = text.substring(0, Math.max(0, end)).stripTrailing().split("\t", -1);
         if (head.length != 3 || !head[0].equals(HEAD)) {
-            throw refused(path + " is not one; give another name.");
+            throw refused(path + " is some other kind of file; give another name.");
         }
         if (!head[1].equals(settings)) {
-            throw refused(path + " was begun with " + head[1] + "; give the same options or another file.");
+            throw refused(path + " was started with " + head[1] + "; give the same options or another file.");
         }
         if (!head[2].equals(simulator)) {
-            throw refused(path + " was begun with another version of the simulator; give another file.");
+            throw refused(path + " was started with another version of the simulator; give another file.");
         }
         channel.truncate(bytes(text.substring(0, text.lastIndexOf('\n') + 1)).length);
     }
@@ -98,8 +98,8 @@ public final class CampaignFile implements AutoCloseable {
                 try {
                     CampaignLine.parse(lines.get(i), consumer);
                 } catch (IllegalArgumentException e) {
-                    throw refused(
-                            path + " is damaged in line " + (i + 1) + "; remove that line, its range runs again.");
+                    throw refused(path + " is damaged in line " + (i + 1)
+                            + "; remove that line, and its schedules will run again.");
                 }
             }
         } catch (IOException e) {
@@ -113,7 +113,7 @@ public final class CampaignFile implements AutoCloseable {
      */
     public void join(Path other, String settings, String simulator) {
         if (!Files.isRegularFile(other)) {
-            throw refused(other + " is not there; let that part run, or leave it out, and its schedules run here.");
+            throw refused(other + " does not exist; run that part first, or omit it to run its schedules here.");
         }
         SeedSet done = new SeedSet();
         read((range, tally) -> done.add(range));
@@ -132,7 +132,7 @@ public final class CampaignFile implements AutoCloseable {
         try {
             append(CampaignLine.format(range, tally) + "\n");
         } catch (IOException e) {
-            throw refused(path + " cannot be written (" + IoReason.of(e) + "); what is in it is kept.");
+            throw refused(path + " cannot be written (" + IoReason.of(e) + "); its content is unchanged.");
         }
     }
 

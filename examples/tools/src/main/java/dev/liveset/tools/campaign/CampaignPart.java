@@ -24,8 +24,7 @@ public record CampaignPart(int index, int count) {
         }
         throw new LivesetException(
                 LivesetException.Code.INVALID_CONFIG,
-                "Give --part as the index and the number of parts, from 0/64 to 63/64; '" + text
-                        + "' is no such part.");
+                "Give --part as the index and the number of parts, from 0/64 to 63/64; '" + text + "' is not valid.");
     }
 
     /** Returns this part's share of the seeds. Each seed belongs to exactly one part. */

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "lab",
         description = {
-            "Runs a pool of real processes on this machine, cuts their power, storage and network,",
-            "and checks that every VM is restarted and never runs twice."
+            "Runs a pool of real processes on this machine, cuts their power, storage and network,"
+                    + " and checks that every VM is restarted and never runs twice."
         },
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "Exit codes:%n",
@@ -150,7 +150,7 @@ public final class LabCommand implements Callable<Integer> {
         if (report.allHeld() && stateDirectory == null && !keep) {
             files.delete();
         } else {
-            System.out.println("Logs and statefile are left in " + directory + ".");
+            System.out.println("The logs and the statefile are in " + directory + ".");
         }
         return report.allHeld() ? 0 : 1;
     }
@@ -159,10 +159,7 @@ public final class LabCommand implements Callable<Integer> {
         String html;
         synchronized (lab) {
             Incident incident = lab.story()
-                    .end(
-                            allHeld
-                                    ? "Every expectation held."
-                                    : "An expectation did not hold; the lab's output shows which.");
+                    .end(allHeld ? "All checks passed." : "A check failed; the lab's output shows which one.");
             html = IncidentPage.html("Lab of " + hosts + " hosts", List.of(incident));
         }
         Files.writeString(timeline, html);
@@ -174,7 +171,7 @@ public final class LabCommand implements Callable<Integer> {
             script.run();
             stay(report);
         } catch (LabFailure e) {
-            report.did("The script ends here: " + e.getMessage());
+            report.did("The script stopped: " + e.getMessage());
         } finally {
             lab.close();
             checkDisk(script, report);
@@ -187,7 +184,7 @@ public final class LabCommand implements Callable<Integer> {
             script.run();
             stay(report);
         } catch (LabFailure e) {
-            report.did("The rounds end here: " + e.getMessage());
+            report.did("The rounds stopped: " + e.getMessage());
         } finally {
             lab.close();
             script.checkDisks();
@@ -200,7 +197,7 @@ public final class LabCommand implements Callable<Integer> {
                 script.run();
                 stay(report);
             } catch (LabFailure e) {
-                report.did("The script ends here: " + e.getMessage());
+                report.did("The script stopped: " + e.getMessage());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } finally {
@@ -213,7 +210,7 @@ public final class LabCommand implements Callable<Integer> {
     /** Keeps the pool running so that the user can look at its page. */
     private void stay(LabReport report) throws IOException {
         if (page != null) {
-            report.did("The script is over. The pool and its page stay until you press Enter.");
+            report.did("The script has finished. The pool and its page keep running until you press Enter.");
             int unused = System.in.read();
         }
     }
@@ -221,7 +218,7 @@ public final class LabCommand implements Callable<Integer> {
     private static void checkDisk(LabScript script, LabReport report) throws IOException {
         report.heading("7 The VM's disk");
         if (!Files.exists(script.disk())) {
-            report.check("the VM ever ran", false);
+            report.check("the VM ran at least once", false);
             return;
         }
         VmDisk disk = new VmDisk(script.disk());
@@ -242,13 +239,14 @@ public final class LabCommand implements Callable<Integer> {
             throw invalid("A lab has 2 to " + MAX_HOSTS + " hosts, not " + hosts + ".");
         }
         if (rounds != null && (rounds < 1 || libvirt)) {
-            throw invalid("A lab has 1 round or more, and none with --libvirt.");
+            throw invalid("--rounds must be at least 1, and cannot be combined with --libvirt.");
         }
         if (port < 0 || port > 65535) {
             throw invalid("The port " + port + " is invalid; give 1 to 65535, or 0 for a free one.");
         }
         if (guests < 1 || guests > 50 || handMoves < 0) {
-            throw invalid("The first host has 1 to 50 guests, and they are moved 0 times or more.");
+            throw invalid(
+                    "The number of guests must be from 1 to 50, and the number of migrations must not be negative.");
         }
         if (!all.containsAll(steps)) {
             throw invalid("The lab has the steps 1 to " + all.size() + ", not all of " + steps + ".");

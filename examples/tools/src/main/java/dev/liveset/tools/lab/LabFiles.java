@@ -106,14 +106,16 @@ final class LabFiles {
                 return port;
             }
         }
-        throw new LivesetException(Code.INVALID_CONFIG, "No free UDP port was found on 127.0.0.x; give one by --port.");
+        throw new LivesetException(
+                Code.INVALID_CONFIG, "No free UDP port was found on 127.0.0.x; give one with --port.");
     }
 
     private static void requireFree(int hosts, int port) throws IOException {
         if (!isFree(hosts, port)) {
             throw new LivesetException(
                     Code.INVALID_CONFIG,
-                    "The UDP port " + port + " is in use on 127.0.0.x; give another one by --port, or none.");
+                    "The UDP port " + port
+                            + " is in use on 127.0.0.x; give another one with --port, or omit that option.");
         }
     }
 

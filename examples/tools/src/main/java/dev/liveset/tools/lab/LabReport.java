@@ -64,8 +64,7 @@ final class LabReport {
                     line.held ? "ok" : "NOT SO");
         }
         long missed = lines.stream().filter(line -> !line.held).count();
-        out.printf(
-                Locale.ROOT, "%n%d expectations, %d of them did not hold; %.0f s.%n", lines.size(), missed, elapsed());
+        out.printf(Locale.ROOT, "%n%d checks, %d failed; %.0f s.%n", lines.size(), missed, elapsed());
     }
 
     private double elapsed() {

@@ -60,7 +60,7 @@ final class LabRounds {
         for (Machine machine : lab.machines()) {
             machine.plugIn();
         }
-        lab.await("all hosts are in one liveset", START_SECONDS, since, lab::whole);
+        lab.await("all hosts are online", START_SECONDS, since, lab::whole);
         order("ha", "enabled", true);
         for (int vm = 0; vm < VMS; vm++) {
             order("define", "vm", id(vm), "name", "vm" + vm, "memory", MEMORY_MIB, "protected", true);
@@ -87,7 +87,7 @@ final class LabRounds {
                 }
             }
             case 4 -> {
-                report.did("moving vm" + vm + " to " + machine.name + ", and nobody waits");
+                report.did("moving vm" + vm + " to " + machine.name + " without waiting");
                 int asked = random.nextInt(lab.machines().size());
                 lab.machine(asked).send(Message.of("move", "id", "unread", "vm", id(vm), "host", machine.index));
                 powerPlug(lab.machine(random.nextInt(lab.machines().size())));
@@ -154,10 +154,10 @@ final class LabRounds {
     private void settle() throws LabFailure {
         long since = System.nanoTime();
         try {
-            lab.await("all hosts are in one liveset", HEAL_SECONDS, since, lab::whole);
+            lab.await("all hosts are online", HEAL_SECONDS, since, lab::whole);
         } catch (LabFailure e) {
             lab.machines()
-                    .forEach(machine -> report.did(machine.name + (machine.alive() ? " lives" : " is not running")
+                    .forEach(machine -> report.did(machine.name + (machine.alive() ? " is running" : " is not running")
                             + "; its last reason for not joining was: '" + machine.lastFailure() + "'"));
             throw e;
         }

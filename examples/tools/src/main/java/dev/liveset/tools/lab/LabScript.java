@@ -84,7 +84,7 @@ final class LabScript {
         for (Machine machine : lab.machines()) {
             machine.plugIn();
         }
-        lab.await("all hosts are in one liveset", JOIN_SECONDS, since, lab::whole);
+        lab.await("all hosts are online", JOIN_SECONDS, since, lab::whole);
         lab.await("there is a master", 10, System.nanoTime(), () -> lab.master() != null);
         showParameters();
         report.did("enabling HA on pool Lab");
@@ -112,7 +112,7 @@ final class LabScript {
         lab.await("the pool's parameters are known", START_SECONDS, now, () -> promised() == most);
         showParameters();
         report.check(
-                "HA is true and every host is armed",
+                "HA is on and every host's watchdog is armed",
                 lab.master().status().isTrue("ha")
                         && lab.machines().stream()
                                 .allMatch(machine -> machine.status().isTrue("armed")));
@@ -141,7 +141,7 @@ final class LabScript {
         since = System.nanoTime();
         Files.createFile(lab.files().disks().resolve(MINION + ".halt"));
         lab.await(
-                NAME + " comes back by itself",
+                NAME + " is restarted automatically",
                 10,
                 since,
                 () -> running() != null && !instance().equals(instance));
@@ -157,7 +157,7 @@ final class LabScript {
             awaitSuccessor(victim, since, 12);
         }
         awaitElsewhere(victim, since, master ? 12 : 10);
-        lab.await(victim.name + " is shown Halted", 15, since, () -> lab.shown(victim, false));
+        lab.await(victim.name + " is shown as offline", 15, since, () -> lab.shown(victim, false));
         awaitOvercommitted();
         why.survivors(victim, began, "HOST_REMOVED");
         since = System.nanoTime();
@@ -183,7 +183,7 @@ final class LabScript {
         Cable cable = new Cable(
                 "storage cable",
                 in -> victim.storage(in ? "PLUGGED" : storageOut),
-                "says that it could not access the heartbeat disk",
+                "reports that it cannot reach the statefile",
                 () -> victim.lastFailure().contains("could not access the heartbeat disk"),
                 List.of("HOST_REMOVED", "HOST_RESTARTED"),
                 List.of("STATEFILE_LOST", "WATCHDOG_STARVED", "FENCE_REQUESTED", "NO_LAST_WORDS"));
@@ -196,7 +196,7 @@ final class LabScript {
         Cable cable = new Cable(
                 "network cable",
                 victim::network,
-                "says why it cannot join",
+                "reports why it cannot join",
                 () -> !victim.lastFailure().isEmpty(),
                 List.of("NETWORK_LOST", "HOST_REMOVED", "HOST_RESTARTED"),
                 List.of("NETWORK_LOST", "NO_LAST_WORDS"));
@@ -219,14 +219,14 @@ final class LabScript {
             awaitSuccessor(victim, since, 12);
         }
         awaitElsewhere(victim, since, 12);
-        lab.await(victim.name + " is shown Halted", 15, since, () -> lab.shown(victim, false));
+        lab.await(victim.name + " is shown as offline", 15, since, () -> lab.shown(victim, false));
         awaitOvercommitted();
         why.survivors(victim, began, cable.whyOthers.toArray(new String[0]));
         since = System.nanoTime();
         lab.await(victim.name + " " + cable.says, JOIN_SECONDS, since, cable.said);
         report.did(victim.name + " says: " + victim.lastFailure());
         report.check(
-                victim.name + " was reset once, and is still shown Halted",
+                victim.name + " was reset once, and is still shown as offline",
                 victim.resets() == resets + 1 && lab.shown(victim, false));
         since = System.nanoTime();
         report.did("plugging the " + cable.name + " in again");
@@ -236,14 +236,14 @@ final class LabScript {
     }
 
     private void storageAwayEverywhere() throws LabFailure {
-        report.heading("6 Storage away for the whole pool");
+        report.heading("6 The whole pool loses its storage");
         String instance = instance();
         int resets = lab.machines().stream().mapToInt(Machine::resets).sum();
         long since = System.nanoTime();
         report.did("pulling the storage cables of all hosts");
         lab.machines().forEach(machine -> machine.storage(storageOut));
         lab.await(
-                "every host survives by survival rule 2",
+                "every host keeps running without the statefile",
                 10,
                 since,
                 () -> lab.machines().stream()
@@ -259,7 +259,7 @@ final class LabScript {
         report.did("plugging the storage cables in again");
         lab.machines().forEach(machine -> machine.storage("PLUGGED"));
         lab.await(
-                "every host has the statefile again and rule 2 is over",
+                "every host has the statefile again",
                 20,
                 since,
                 () -> lab.whole()
@@ -317,11 +317,11 @@ final class LabScript {
     }
 
     private void awaitOvercommitted() throws LabFailure {
-        lab.await("an alert of overcommitment is raised", 10, System.nanoTime(), () -> lab.overcommitted(true) > 0);
+        lab.await("the overcommitment alert is raised", 10, System.nanoTime(), () -> lab.overcommitted(true) > 0);
     }
 
     private void awaitRejoin(Machine victim, long since) throws LabFailure {
-        lab.await("all hosts are in one liveset again", JOIN_SECONDS, since, lab::whole);
+        lab.await("all hosts are online again", JOIN_SECONDS, since, lab::whole);
         lab.await("the alert clears", 10, System.nanoTime(), () -> lab.overcommitted(false) > 0);
         report.check("the alert was raised once", lab.overcommitted(true) == 1);
         report.check(

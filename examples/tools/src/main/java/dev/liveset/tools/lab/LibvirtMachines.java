@@ -50,9 +50,9 @@ final class LibvirtMachines implements MachineSetup {
         if (!missing.isEmpty()) {
             return "Machines with libvirt need " + String.join(", ", missing)
                     + "; on Debian, 'apt-get install --no-install-recommends libvirt-daemon libvirt-daemon-driver-qemu"
-                    + " libvirt-clients qemu-system-x86 qemu-utils' brings them.";
+                    + " libvirt-clients qemu-system-x86 qemu-utils' installs them.";
         }
-        return "root".equals(System.getProperty("user.name")) ? null : "Only root can make machines with libvirt.";
+        return "root".equals(System.getProperty("user.name")) ? null : "The lab needs root for --libvirt.";
     }
 
     /** The directory of the domain definitions. */

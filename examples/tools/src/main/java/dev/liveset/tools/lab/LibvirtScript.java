@@ -86,7 +86,7 @@ final class LibvirtScript implements AutoCloseable {
         for (Machine machine : lab.machines()) {
             machine.plugIn();
         }
-        lab.await("all hosts are in one liveset", JOIN_SECONDS, since, lab::whole);
+        lab.await("all hosts are online", JOIN_SECONDS, since, lab::whole);
         lab.await("there is a master", 10, System.nanoTime(), () -> lab.master() != null);
         lab.order("ha", "enabled", true);
         since = System.nanoTime();
@@ -97,7 +97,7 @@ final class LibvirtScript implements AutoCloseable {
             start("vm" + (lab.machines().size() + more), lab.machine(0));
         }
         lab.await(
-                "every guest counts on its disk",
+                "every guest writes to its disk",
                 START_SECONDS,
                 since,
                 () -> guests.stream().allMatch(guest -> counts(guest, 0)));
@@ -128,9 +128,9 @@ final class LibvirtScript implements AutoCloseable {
             awaitElsewhere(former.getKey(), victim, former.getValue(), since);
         }
         since = System.nanoTime();
-        report.did("giving " + victim.name + " its power again");
+        report.did("restoring the power of " + victim.name);
         victim.plugIn();
-        lab.await("all hosts are in one liveset again", JOIN_SECONDS, since, lab::whole);
+        lab.await("all hosts are online again", JOIN_SECONDS, since, lab::whole);
     }
 
     private void cable(String which, Guest guest, BiConsumer<Machine, Boolean> plug) throws LabFailure {
@@ -144,7 +144,7 @@ final class LibvirtScript implements AutoCloseable {
         since = System.nanoTime();
         report.did("plugging it in again");
         plug.accept(victim, true);
-        lab.await("all hosts are in one liveset again", JOIN_SECONDS, since, lab::whole);
+        lab.await("all hosts are online again", JOIN_SECONDS, since, lab::whole);
     }
 
     private void moveByThePool(Guest guest) throws LabFailure {
@@ -175,11 +175,7 @@ final class LibvirtScript implements AutoCloseable {
         machines.virsh(host.name, "define", machines.definition(guest.id).toString());
         machines.virsh(host.name, "autostart", guest.name);
         long since = System.nanoTime();
-        lab.await(
-                "its host has switched the autostart off",
-                10,
-                since,
-                () -> !machines.isAutostarted(host.name, guest.name));
+        lab.await("its host has turned autostart off", 10, since, () -> !machines.isAutostarted(host.name, guest.name));
         powerCut("5 A power cut after that", guest);
         report.check(guest.name + " did not start on " + host.name + " too", watch(guest, guest.disk.instance()));
     }
@@ -208,7 +204,7 @@ final class LibvirtScript implements AutoCloseable {
         int former = guest.disk.instance();
         long since = System.nanoTime();
         guest.disk.halt();
-        lab.await(guest.name + " comes back by itself", START_SECONDS, since, () -> counts(guest, former));
+        lab.await(guest.name + " is restarted automatically", START_SECONDS, since, () -> counts(guest, former));
     }
 
     private static String names(Set<Guest> some) {
@@ -263,14 +259,14 @@ final class LibvirtScript implements AutoCloseable {
         report.heading("The disks");
         for (Guest guest : guests) {
             report.check(
-                    guest.name + " counted to " + guest.disk.count() + ", and never ran twice at a time",
+                    guest.name + " counted to " + guest.disk.count() + ", and never ran twice at once",
                     !guest.disk.ranTwice());
         }
     }
 
     private void awaitElsewhere(Guest guest, Machine victim, int former, long since) throws LabFailure {
         lab.await(
-                guest.name + " counts again, on another host",
+                guest.name + " is running again on another host",
                 ELSEWHERE_SECONDS,
                 since,
                 () -> counts(guest, former) && where(guest) != victim);

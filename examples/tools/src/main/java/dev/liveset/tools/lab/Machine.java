@@ -139,7 +139,7 @@ final class Machine {
     /** Why the host fenced itself in this incarnation, if it had time to report that. */
     String fenceReason() {
         synchronized (lab) {
-            return fenceReason.isEmpty() ? "nothing any more; its watchdog was not fed in time" : fenceReason;
+            return fenceReason.isEmpty() ? "its watchdog was not fed in time" : fenceReason;
         }
     }
 

@@ -102,7 +102,7 @@ final class VmDisk {
             String uptime = Files.readString(Path.of("/proc/uptime"), StandardCharsets.US_ASCII);
             return Double.parseDouble(uptime.substring(0, uptime.indexOf(' ')));
         } catch (IOException e) {
-            throw new IllegalStateException("this machine tells no uptime", e);
+            throw new IllegalStateException("this machine's uptime cannot be read", e);
         }
     }
 

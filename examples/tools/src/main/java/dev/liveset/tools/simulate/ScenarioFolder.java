@@ -77,6 +77,6 @@ final class ScenarioFolder {
     private static String failure(Scenario scenario, RunReport report) {
         return report.violation() != null
                 ? report.violation().toString()
-                : "nobody saw the broken rule; expected one of " + scenario.brokenBy();
+                : "no checker detected the broken rule; expected one of " + scenario.brokenBy();
     }
 }

@@ -208,13 +208,14 @@ public final class SimulateCommand implements Callable<Integer> {
             throw invalid("Give at least one schedule and one thread.");
         }
         if (mixed && pool != null) {
-            throw invalid("A mixed pool has timings of its own; give no --pool with --mixed.");
+            throw invalid("A mixed pool has its own timings, so --mixed cannot be combined with --pool.");
         }
         if (mixed && policy == PoolConfig.Policy.MAJORITY) {
-            throw invalid("A mixed pool follows XenServer's rules; give no --policy with --mixed.");
+            throw invalid("A mixed pool follows XenServer's rules, so --mixed cannot be combined with --policy.");
         }
         if (mixed && powerFencers) {
-            throw invalid("In a mixed pool every host waits as long as XenServer's daemon; give no --power-fencers.");
+            throw invalid(
+                    "In a mixed pool every host waits as long as XenServer's daemon, so --mixed cannot be combined with --power-fencers.");
         }
         if (!joined.isEmpty() && campaignFile == null) {
             throw invalid("--join needs a --campaign file to merge the parts into.");

@@ -66,7 +66,7 @@ final class SimulatedFailures {
     private static void print(PrintWriter out, long longest, TimingBound bound) {
         out.printf(
                 Locale.ROOT,
-                "longest %s %.3f s, %.0f %% of the %.3f s that are proven%n",
+                "longest %s %.3f s, %.0f %% of the proven bound of %.3f s%n",
                 bound.name(),
                 longest / 1e9,
                 100.0 * longest / bound.nanos(),

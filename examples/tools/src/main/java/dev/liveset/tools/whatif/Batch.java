@@ -152,8 +152,8 @@ final class Batch {
         }
         if (OF_INVENTORIES.contains(name)) {
             throw value.mistake(
-                    "no member \"" + name + "\", which only an inventory may have; leave it out of free_mib,"
-                            + " or ask about this pool by an inventory");
+                    "no member \"" + name
+                            + "\", which only an inventory may have; subtract it from free_mib, or describe this pool in an inventory");
         }
         NearestWord.of(name, MEMBERS).ifPresent(near -> {
             throw value.mistake("a known member and not \"" + name + "\"; write \"" + near + "\"");

@@ -33,14 +33,14 @@ record ChangeResult(String change, PlannerPool pool, int target, Admission admis
         Labels words = new Labels(pool);
         String why = switch (admission.verdict()) {
             case STILL_PROMISED ->
-                "allowed, " + failures() + " can be tolerated then too, by "
+                "allowed; the pool can still tolerate " + failures() + ", as shown by "
                         + admission.proof().orElseThrow().words();
-            case NO_PROMISE_NOW -> "allowed, " + failures() + " cannot be tolerated without it either";
+            case NO_PROMISE_NOW -> "allowed; the pool cannot tolerate " + failures() + " without this change either";
             case BREAKS ->
-                "refused, then the plan breaks by the loss of "
+                "refused; the pool could no longer tolerate the loss of "
                         + words.hosts(admission.counterExample().orElseThrow().lostHosts());
-            case NOT_PROVEN -> "refused, it could not be proven that " + failures() + " could be tolerated then";
-            case WOULD_NOT_FIT -> "refused, then the VMs that should run would not even fit";
+            case NOT_PROVEN -> "refused; there is no proof that the pool could still tolerate " + failures();
+            case WOULD_NOT_FIT -> "refused; the VMs would not fit even without a failure";
         };
         return change + ": " + why + ".";
     }

@@ -40,7 +40,7 @@ final class Completeness {
             int given = entries.getOrDefault(kind, 0);
             if (given < total.count) {
                 throw total.place.wrong("the list '" + kind + "' has " + total.count + " entries, but only " + given
-                        + " were given; give its other pages too, as further files");
+                        + " were given; add its other pages as more files");
             }
         });
     }

@@ -48,7 +48,7 @@ final class CsvInventory {
     private static final List<String> VM = List.of("order", "delay", "to", "allowed", "group");
 
     private static final String HOST_EXPECTED =
-            "reserved, enabled, alive, rack or a resource that has no name of another setting";
+            "reserved, enabled, alive, rack or a resource whose name is not that of a setting";
 
     private static final String VM_EXPECTED = "order, delay, to, allowed, group or a resource that a host offers";
 
@@ -107,7 +107,8 @@ final class CsvInventory {
     private boolean isHeading() {
         String first = row.word(0);
         if (CsvText.isEntry(first)) {
-            throw row.mistake(0, "cells of their own, but found '" + row.cell(0) + "' in one; save the table anew");
+            throw row.mistake(
+                    0, "separate cells, but found '" + row.cell(0) + "' in one cell; save the table again as CSV");
         }
         if (NearestWord.of(first, KINDS).isPresent()
                 || hasEntries && NearestWord.of(first.split("\\s", 2)[0], KINDS).isPresent()) {
@@ -149,8 +150,7 @@ final class CsvInventory {
             if (NearestWord.of(name, HOST.keySet()).isPresent()) {
                 throw mistake.get();
             }
-            inventory.caution(
-                    "no VM says how much '" + name + "' it needs, so what the hosts have of it changes nothing");
+            inventory.caution("no VM says how much '" + name + "' it needs, so this resource has no effect");
         });
     }
 
@@ -271,7 +271,7 @@ final class CsvInventory {
     private int target(PlannerVm vm, int i, String value) {
         int target = host(i, value);
         if (vm.host() < 0 || target == vm.host()) {
-            throw row.mistake(i, "another host than the VM's, and a VM that runs somewhere");
+            throw row.mistake(i, "a running VM, and a destination other than its current host");
         }
         return target;
     }
@@ -288,7 +288,7 @@ final class CsvInventory {
         for (int before = row.word(0).equals("host") ? 3 : 4; before < i; before++) {
             if (row.cell(before).contains("=")
                     && CsvRow.word(row.cell(before).split("=", 2)[0]).equals(key)) {
-                throw row.mistake(i, "each setting only once, but '" + key + "' stands in this line twice");
+                throw row.mistake(i, "each setting only once, but '" + key + "' appears twice in this line");
             }
         }
         return key;

@@ -125,8 +125,8 @@ final class ForeignPool {
 
     private static void refuseSecond(ForeignRecord former, ForeignRecord facts, String what) {
         if (former != null) {
-            throw facts.wrong("the " + what + " stands in " + former.file() + ", line " + former.line()
-                    + " too; give each list once, all of the same moment");
+            throw facts.wrong("the " + what + " is also in " + former.file() + ", line " + former.line()
+                    + "; give each list once, and export them all at the same time");
         }
     }
 
@@ -138,8 +138,7 @@ final class ForeignPool {
     /** The pool, or the part of it that is the named cluster; null when none was named. */
     PlannerPool build(String files, String cluster, Warnings cautions) {
         if (hosts.isEmpty()) {
-            throw invalid(
-                    files + " tells of VMs but of no host; give the tool's list of hosts too, as a further file.");
+            throw invalid(files + " lists VMs but no hosts; add the list of hosts as another file.");
         }
         completeness.requireAllPages();
         Cluster chosen = choose(files, cluster);
@@ -171,7 +170,7 @@ final class ForeignPool {
                 .map(Host::name)
                 .toList();
         if (!down.isEmpty()) {
-            inventory.caution("not up, and so counted as lost: " + String.join(", ", down));
+            inventory.caution("these hosts are not up, so they count as failed: " + String.join(", ", down));
         }
         if (chosen.name.equals(Cluster.STANDALONE)) {
             inventory.caution(
@@ -205,7 +204,7 @@ final class ForeignPool {
                 .sorted()
                 .toList();
         throw invalid(files + " has the clusters " + String.join(", ", names)
-                + ", and VMs are restarted within one; name it by --cluster.");
+                + ", and VMs restart only within their cluster; choose one with --cluster.");
     }
 
     /** A list with only inactive definitions does not say what runs, so each of its VMs is assumed to run, once. */
@@ -258,7 +257,7 @@ final class ForeignPool {
             boolean runs = !vm.host.isEmpty();
             if (runs && !indices.containsKey(vm.host)) {
                 throw vm.facts.wrong("the VM " + vm.name + " runs on the host " + vm.host
-                        + ", of which nothing is told; give the list of all hosts");
+                        + ", which is not listed; give the list of all hosts");
             }
             // What does not run was stopped by somebody and stays down, whatever its protection.
             Protection protection = !runs

@@ -39,7 +39,7 @@ record ForeignRecord(String file, int line, String kind, Map<String, String> val
     /** The value. Throws when there is none, because the pool would be misjudged without it. */
     String need(String name) {
         if (get(name).isEmpty()) {
-            throw wrong("it has no '" + name + "'; let the tool write all that it knows, as its administrator");
+            throw wrong("it has no '" + name + "'; export all fields, with the rights of an administrator");
         }
         return get(name);
     }

@@ -163,7 +163,7 @@ final class Inventory {
         pool.add(group);
     }
 
-    /** Remembers a VM that does not run and counts as protected only because nothing else is said. */
+    /** Remembers a VM that does not run and counts as protected by default. */
     void haltedWithoutProtection(String vm) {
         halted.add(vm);
     }
@@ -204,8 +204,8 @@ final class Inventory {
     PlannerPool build() {
         sizes.doubts().forEach(cautions::add);
         if (!halted.isEmpty()) {
-            caution(first(halted) + " not run and counted as protected, since nothing else is said; write unprotected"
-                    + " for a VM that is to stay down");
+            caution(first(halted) + " not running, but " + (halted.size() == 1 ? "is" : "are")
+                    + " counted as protected by default; write unprotected for a VM that should stay stopped");
         }
         return pool.build();
     }
@@ -214,6 +214,6 @@ final class Inventory {
         int more = names.size() - Warnings.SHOWN;
         return String.join(", ", names.subList(0, Math.min(names.size(), Warnings.SHOWN)))
                 + (more > 0 ? " and " + more + " more" : "")
-                + (names.size() == 1 ? " does" : " do");
+                + (names.size() == 1 ? " is" : " are");
     }
 }

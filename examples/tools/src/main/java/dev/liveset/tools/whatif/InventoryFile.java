@@ -59,7 +59,7 @@ final class InventoryFile {
                 throw invalid(file + ": " + e.getMessage());
             }
             if (reader.own != null && files.size() > 1) {
-                throw invalid(file + " is a whole inventory; give it alone.");
+                throw invalid(file + " is a complete inventory; give it without other files.");
             }
         }
         if (reader.own != null && cluster != null) {
@@ -108,7 +108,7 @@ final class InventoryFile {
         } else if (XeColumns.fits(text)) {
             XeColumns.read(name, text, each);
         } else if (begin == '┌') {
-            throw invalid(name + " is a table for people; let pvesh write it with --output-format json.");
+            throw invalid(name + " is a text table; run pvesh with --output-format json.");
         } else if (ForeignParser.isMinimal(text)) {
             throw invalid(name + " has nothing but ids, as xe prints with --minimal, and does not say how much memory"
                     + " they have; give the output of 'xe host-list params=all' and 'xe vm-list params=all' instead.");

@@ -50,7 +50,7 @@ final class JsonInventory {
         for (JsonValue name : entries(top, "resources")) {
             String resource = Inventory.normal(name.name("the name of a resource"));
             if (!Inventory.mayBeResource(resource) || inventory.named(resource) != null) {
-                throw name.mistake("the name of a resource once, and of no setting and not memory");
+                throw name.mistake("a resource name that is unique, and is neither memory nor a setting");
             }
             inventory.resource(resource, name::mistake);
         }
@@ -149,7 +149,7 @@ final class JsonInventory {
         if (target != null && !target.isNull()) {
             int index = inventory.host(target.text("the name of a host"), target::mistake);
             if (vm.host() < 0 || index == vm.host()) {
-                throw target.mistake("another host than the VM's, and a VM that runs somewhere");
+                throw target.mistake("a running VM, and a destination other than its current host");
             }
             vm = vm.migratingTo(index);
         }

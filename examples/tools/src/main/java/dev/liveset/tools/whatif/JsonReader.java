@@ -119,8 +119,7 @@ final class JsonReader {
         if (text.chars().anyMatch(c -> Character.isSurrogate((char) c))
                 && HALF.matcher(text).find()) {
             throw error(
-                    parser.currentTokenLocation(),
-                    "a text of whole characters, but half of one, such as \\ud83d, stands alone in it");
+                    parser.currentTokenLocation(), "valid Unicode, but found an unpaired surrogate such as \\ud83d");
         }
         return text;
     }

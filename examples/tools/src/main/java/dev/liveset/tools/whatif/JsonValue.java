@@ -52,7 +52,7 @@ final class JsonValue {
         if (value instanceof String text) {
             return text;
         }
-        throw mistake(what + " as a text in quotes");
+        throw mistake(what + " as a string in quotes");
     }
 
     /** A text that may name something. */

@@ -34,13 +34,13 @@ final class Labels {
         PlannerVm vm = pool.vm(left.vm());
         String who = vm.name() + " (" + mib(vm.memoryMib()) + ")";
         return switch (left.reason()) {
-            case STRANDED -> who + " may not run on any host that is left";
-            case ANTI_AFFINITY -> who + " would have room, but only beside its anti-affinity group";
+            case STRANDED -> who + " is not allowed on any remaining host";
+            case ANTI_AFFINITY -> who + " fits only on a host that runs another VM of its anti-affinity group";
             case NO_ROOM ->
                 left.nearestHost() == PlannerVm.NO_HOST
-                        ? who + " finds no host at all"
-                        : who + " lacks " + amount(left) + " on "
-                                + pool.host(left.nearestHost()).name() + ", where least is missing";
+                        ? who + " has no host left to run on"
+                        : who + " needs " + amount(left) + " more on "
+                                + pool.host(left.nearestHost()).name() + ", the closest fit";
         };
     }
 
@@ -62,7 +62,8 @@ final class Labels {
         for (int h = 0; h < pool.hostCount(); h++) {
             room += pool.host(h).enabled() && !isLost(h, lost) ? pool.freeMib(h) : 0;
         }
-        return "Their protected VMs need " + mib(needed) + ", the other hosts have " + free(room) + " free.";
+        return "The protected VMs to restart need " + mib(needed) + ", and the other hosts have " + free(room)
+                + " free.";
     }
 
     private boolean isLost(int host, Collection<Integer> lost) {

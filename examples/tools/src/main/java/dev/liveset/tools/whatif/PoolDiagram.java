@@ -76,14 +76,17 @@ final class PoolDiagram {
 
     private static String legend() {
         return "<span class=\"key own\"></span> runs there <span class=\"key moved\"></span> restarts there"
-                + " <span class=\"key lost\"></span> is lost <span class=\"key left\"></span> finds no place"
-                + " <span class=\"key reserved\"></span> reserved. Point at a block for its name and size.";
+                + " <span class=\"key lost\"></span> is lost <span class=\"key left\"></span> does not fit <span class=\"key reserved\"></span> reserved. Point at a block for its name and size.";
     }
 
     private void draw(Svg svg, int rowHeight) {
         HostRow row = new HostRow(pool, plan, lost, svg, BAR, rowHeight);
         svg.text("head", MARGIN + NAMES, TOP - 34, "Today");
-        svg.text("head", right(), TOP - 34, lost.isEmpty() ? "No loss was found that breaks the plan" : after());
+        svg.text(
+                "head",
+                right(),
+                TOP - 34,
+                lost.isEmpty() ? "No failure was found that leaves a VM without a host" : after());
         row.axis(MARGIN + NAMES, TOP);
         row.axis(right(), TOP);
         for (int h = 0; h < pool.hostCount(); h++) {
@@ -112,7 +115,7 @@ final class PoolDiagram {
             return "";
         }
         long mib = left.stream().mapToLong(one -> pool.vm(one.vm()).memoryMib()).sum();
-        StringBuilder list = new StringBuilder("<h2>No place for " + Labels.count(left.size(), "VM") + ", "
+        StringBuilder list = new StringBuilder("<h2>No room for " + Labels.count(left.size(), "VM") + ", "
                 + Svg.gib(mib) + "</h2>\n<ul class=\"left-over\">\n");
         left.stream()
                 .limit(NAMED)

@@ -83,14 +83,14 @@ final class ProposedChange {
             }
             case "protect" -> protection(what, Protection.PROTECTED);
             case "unprotect" -> protection(what, Protection.UNPROTECTED);
-            default -> throw refused("is no change that is known");
+            default -> throw refused("is not a known change");
         };
     }
 
     private PoolChange addHost(String what) {
         String name = added(what);
         if (hosts.stream().anyMatch(name::equalsIgnoreCase)) {
-            throw refused("is no new host: there is one of that name");
+            throw refused("names a host that already exists");
         }
         String[] parts = after(what, name, "amount of memory").split(",", -1);
         PlannerHost host = PlannerHost.of(name, Amounts.memoryMib(parts[0]));
@@ -107,7 +107,7 @@ final class ProposedChange {
     private PoolChange addVm(String what) {
         String name = added(what);
         if (vms.contains(name)) {
-            throw refused("is no new VM: there is one of that name");
+            throw refused("names a VM that already exists");
         }
         String[] parts = after(what, name, "amount of memory").split(",", 2);
         if (parts.length < 2) {
@@ -134,7 +134,7 @@ final class ProposedChange {
         String name = known(what, vms);
         int vm = vm(name);
         if ((pool.vm(vm).host() >= 0) != hasRun) {
-            throw refused(hasRun ? "names a VM that does not run" : "names a VM that runs already");
+            throw refused(hasRun ? "names a VM that does not run" : "names a VM that is already running");
         }
         return new PoolChange.SetVm(vm, on(pool.vm(vm), after(what, name, "host for the VM")));
     }
@@ -145,7 +145,7 @@ final class ProposedChange {
                 && pool.host(host).enabled()
                 && (vm.allowedHosts() == null || vm.allowedHosts().get(host));
         if (!may || vm.host() == host) {
-            throw refused(may ? "names the host where the VM is" : "names a host that may not take the VM");
+            throw refused(may ? "names the VM's current host" : "names a host that may not take the VM");
         }
         if (pool.freeMib(host) < vm.memoryMib()) {
             throw refused("needs " + Labels.mib(vm.memoryMib()) + " where " + hostName + " has "
@@ -157,7 +157,7 @@ final class ProposedChange {
     private String resource(String part, Map<String, Long> given) {
         String[] capacity = part.strip().split("\\s*=\\s*", 2);
         if (capacity.length != 2 || !pool.resources().contains(capacity[0]) || !capacity[1].matches("[0-9]{1,12}")) {
-            throw refused("has '" + part + "' where RESOURCE=AMOUNT of a resource of the inventory may stand");
+            throw refused("has '" + part + "' instead of RESOURCE=AMOUNT for a resource of the inventory");
         }
         if (given.containsKey(capacity[0])) {
             throw refused("has '" + capacity[0] + "' twice");

@@ -33,7 +33,7 @@ final class RackReport {
         } else {
             CounterExample example = racks.counterExample().orElseThrow();
             lines.add(question + (example.certain() ? "no." : "not proven."));
-            lines.add("  Broken by the loss of rack "
+            lines.add("  Cannot tolerate the loss of rack "
                     + racks.brokenBy().orElseThrow().name() + " (" + words.hosts(example.lostHosts()) + "): "
                     + (example.certain() ? "no placement exists." : "no placement was found."));
             lines.add("    " + words.volume(example.lostHosts()));

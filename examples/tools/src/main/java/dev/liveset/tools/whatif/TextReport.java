@@ -91,12 +91,12 @@ final class TextReport {
     }
 
     private void tolerated() {
-        line("Host failures to tolerate: " + promise.tolerate() + " (no planner could promise more than "
-                + promise.upperBound() + ").");
+        line("Host failures to tolerate: " + promise.tolerate() + " (the upper bound is " + promise.upperBound()
+                + ").");
     }
 
     private void broken(CounterExample broken) {
-        line("Broken by the loss of " + words.hosts(broken.lostHosts()) + ".");
+        line("Cannot tolerate the loss of " + words.hosts(broken.lostHosts()) + ".");
         leftOver("  " + words.volume(broken.lostHosts()), "  ", broken.leftOver());
     }
 
@@ -117,13 +117,14 @@ final class TextReport {
     }
 
     private void losses(String kind, PromisedLosses losses) {
-        line(kind + ": " + losses.promised() + " promised by " + losses.proof().words()
-                + (losses.isExact() ? "; this is the most." : "; at most " + losses.upperBound() + "."));
+        line(kind + ": " + losses.promised() + " guaranteed by "
+                + losses.proof().words()
+                + (losses.isExact() ? "; no more is possible." : "; at most " + losses.upperBound() + "."));
         losses.counterExample().ifPresent(this::counterExample);
     }
 
     private void counterExample(CounterExample broken) {
-        line("  Broken by the loss of " + words.hosts(broken.lostHosts()) + ": "
+        line("  Cannot tolerate the loss of " + words.hosts(broken.lostHosts()) + ": "
                 + (broken.certain() ? "no placement exists." : "no placement was found."));
         line("    " + words.volume(broken.lostHosts()));
         broken.leftOver().stream().limit(SHOWN).forEach(left -> line("    " + words.leftOver(left)));
@@ -132,26 +133,28 @@ final class TextReport {
 
     private void nonAgile(NonAgileVm vm) {
         line("Not counted: " + pool.vm(vm.vm()).name() + " cannot survive the loss of "
-                + words.hosts(vm.hosts().stream().boxed().toList()) + ", whatever room there is.");
+                + words.hosts(vm.hosts().stream().boxed().toList()) + ", however much memory is free.");
     }
 
     private void remedies() {
         int next = promise.tolerate() + 1;
+        String goal = "To tolerate " + Labels.count(next, "host failure") + ": ";
         List<Remedy> remedies = Remedies.of(pool, next, PlannerLimits.QUICK);
         if (remedies.isEmpty() && promise.tolerate() < pool.hostCount()) {
-            line("For " + next + ": one more host, more room on one host or one VM less was not found to suffice.");
+            line(goal + "no single change was found that is enough.");
         }
         for (Remedy remedy : remedies) {
             String change;
             if (remedy instanceof Remedy.AddHost add) {
-                change = "one more host with " + Labels.mib(add.memoryMib()) + " for VMs";
+                change = "add a host with " + Labels.mib(add.memoryMib()) + " for VMs";
             } else if (remedy instanceof Remedy.FreeMemory free) {
-                change = Labels.mib(free.mib()) + " more free on "
+                change = "free " + Labels.mib(free.mib()) + " on "
                         + pool.host(free.host()).name();
             } else {
-                change = pool.vm(((Remedy.Unprotect) remedy).vm()).name() + " not protected";
+                change = "stop protecting "
+                        + pool.vm(((Remedy.Unprotect) remedy).vm()).name();
             }
-            line("For " + next + ": " + change + ".");
+            line(goal + change + ".");
         }
     }
 

@@ -101,7 +101,8 @@ public final class WhatIfCommand implements Callable<Integer> {
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "Show the proofs too, what a large pool lacks, and what happens after the loss of each host.")
+            description =
+                    "Also show the proofs, the remedies for a large pool, and what happens after the loss of each host.")
     private boolean verbose;
 
     @Option(
@@ -169,7 +170,7 @@ public final class WhatIfCommand implements Callable<Integer> {
         } catch (OutOfMemoryError e) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
-                    "The memory does not suffice for this inventory; start java with more, for example -Xmx2g.",
+                    "Java ran out of memory for this inventory; give it more, for example -Xmx2g.",
                     e);
         }
         if (cautions.isIncomplete() && (failBelow != null || failOnRack)) {
@@ -202,7 +203,7 @@ public final class WhatIfCommand implements Callable<Integer> {
         if (input.batch != null && (json != null || picture != null || cluster != null)) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
-                    "--batch answers in CSV; give an INVENTORY with --json, --picture or --cluster.");
+                    "--batch prints CSV; give an INVENTORY with --json, --picture or --cluster.");
         }
         if (input.batch != null && failOnRack) {
             throw new LivesetException(
@@ -265,7 +266,7 @@ public final class WhatIfCommand implements Callable<Integer> {
 
     private static String asItIs(FailoverPromise promise) {
         return promise.fitsNow()
-                ? "Host failures to tolerate as it is: " + promise.tolerate() + "."
-                : "As it is, the VMs that should run do not fit.";
+                ? "Host failures to tolerate before the changes: " + promise.tolerate() + "."
+                : "The VMs that should run do not fit even before the changes.";
     }
 }

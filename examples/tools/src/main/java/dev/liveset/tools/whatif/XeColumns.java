@@ -75,11 +75,11 @@ final class XeColumns {
             } else if (!word.equals("--minimal")) {
                 throw place.wrong(
                         "with '" + word
-                                + "' the lists may not belong together; ask for one value of all, as in params=name-label --minimal");
+                                + "' the lists may not belong together; ask for one parameter without a filter, as in params=name-label --minimal");
             }
         }
         if (command(answer) != null) {
-            throw place.wrong("the command has no answer below it; keep the line, even an empty one");
+            throw place.wrong("the command has no output below it; keep that line, even if it is empty");
         }
         Column former = tables.computeIfAbsent(command.group(1), kind -> new LinkedHashMap<>())
                 .put(name, new Column(place, values(answer, place)));
@@ -101,7 +101,7 @@ final class XeColumns {
                 values.add(value.toString());
                 value.setLength(0);
             } else {
-                throw place.wrong("the answer has more than " + MOST_VALUES + " values; give the lists of one pool");
+                throw place.wrong("the output has more than " + MOST_VALUES + " values; give the lists of one pool");
             }
         }
         values.add(value.toString());
@@ -114,15 +114,15 @@ final class XeColumns {
                 .filter(name -> !columns.containsKey(name))
                 .toList();
         if (!missing.isEmpty()) {
-            throw first.place.wrong("nothing is said of " + String.join(", ", missing) + "; add 'xe " + kind
-                    + "-list params=NAME --minimal' and its answer for each, or give 'xe " + kind
+            throw first.place.wrong("the lists lack " + String.join(", ", missing) + "; add 'xe " + kind
+                    + "-list params=NAME --minimal' and its output for each, or give 'xe " + kind
                     + "-list params=all' instead");
         }
         for (Column column : columns.values()) {
             if (column.values.size() != first.values.size()) {
-                throw column.place.wrong("the answer has " + column.values.size() + " values, that to line "
+                throw column.place.wrong("the output has " + column.values.size() + " values, but that of line "
                         + first.place.line() + " has " + first.values.size()
-                        + "; take all lists at one moment, each in one line");
+                        + "; export all lists at the same time, each on one line");
             }
         }
         for (int row = 0; row < first.values.size(); row++) {

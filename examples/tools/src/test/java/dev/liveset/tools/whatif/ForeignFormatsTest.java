@@ -99,11 +99,11 @@ class ForeignFormatsTest {
     @Test
     void shouldRefuseMinimalListsOfXeThatDoNotBelongTogether() throws IOException {
         String all = Files.readString(LISTS.resolve("xe-minimal.txt"));
-        refuses("line 3: the answer has 2 values, that to line 1 has 3", file("a", all.replace("host2,", "")));
-        refuses("line 1: nothing is said of enabled", file("b", all.replace("=enabled", "=address")));
+        refuses("line 3: the output has 2 values, but that of line 1 has 3", file("a", all.replace("host2,", "")));
+        refuses("line 1: the lists lack enabled", file("b", all.replace("=enabled", "=address")));
         refuses("line 11: 'uuid' is asked for in line 1 too", file("c", all.replace("=enabled", "=uuid")));
         refuses("line 11: with 'tags=a'", file("d", all.replace("=enabled", "=enabled tags=a")));
-        refuses("line 3: the command has no answer", file("e", all.replace("host1,host2,host3\n", "")));
+        refuses("line 3: the command has no output", file("e", all.replace("host1,host2,host3\n", "")));
     }
 
     @Test
@@ -164,7 +164,7 @@ class ForeignFormatsTest {
         String off = node.replace("NAME", "m").replace("STATUS", "offline");
         assertEquals(List.of("n 16384", "m 16384"), told(one("a.json", "[" + up + "," + off + "," + vm + "]")));
         assertTrue(
-                cautions.sentences().get(0).endsWith("not up, and so counted as lost: m."),
+                cautions.sentences().get(0).endsWith("these hosts are not up, so they count as failed: m."),
                 cautions.sentences()::toString);
         refuses("expected 'status' as online", file("b.json", "[" + node + "]"));
         String hosts = "Host,Cluster,in Maintenance Mode,# Memory\nh1,Main,WAHR,65536\n";
@@ -174,8 +174,8 @@ class ForeignFormatsTest {
     @Test
     void shouldSayWhatAListLacks() throws IOException {
         refuses("has the clusters Main, Test", LISTS.resolve("vHost.csv"), LISTS.resolve("vInfo.csv"));
-        refuses("tells of VMs but of no host", LISTS.resolve("ovirt-vms.xml"));
-        refuses("line 1: the VM db runs on the host host1, of which nothing is told", file("some.json", """
+        refuses("lists VMs but no hosts", LISTS.resolve("ovirt-vms.xml"));
+        refuses("line 1: the VM db runs on the host host1, which is not listed", file("some.json", """
                 [{"type": "node", "node": "host9", "status": "online", "maxmem": 1073741824}, {"vmid": 1, "name": "db",
                 "node": "host1", "status": "running", "maxmem": 1073741824}]"""));
         refuses(
@@ -192,13 +192,16 @@ class ForeignFormatsTest {
         refuses("JSON in which no host or VM was found", file("other.json", "{\"pets\": [{\"name\": \"cat\"}]}"));
         refuses("line 2: this is not well-formed XML", file("cut.xml", "<hosts>\n<host id='1'>"));
         refuses("XML in which no host or VM was found", LISTS.resolve("host1.xml"), file("other.xml", "<pets/>"));
-        refuses("host1 stands in", LISTS.resolve("host1.xml"), LISTS.resolve("host1.xml"));
+        refuses("host1 is also in", LISTS.resolve("host1.xml"), LISTS.resolve("host1.xml"));
         refuses("no host or VM was found; add params=all", file("few", """
                 uuid ( RO)                : 11111111-0000-4000-8000-000000000001
                           name-label ( RW): host1
                     name-description ( RW): Default install
                 """));
         refuses("with --output-format json", file("people", "┌──────┬──────┐\n│ id   │ type │\n"));
-        refuses("is a whole inventory; give it alone", file("a.csv", "host,h1,1024\n"), LISTS.resolve("vHost.csv"));
+        refuses(
+                "is a complete inventory; give it without other files",
+                file("a.csv", "host,h1,1024\n"),
+                LISTS.resolve("vHost.csv"));
     }
 }

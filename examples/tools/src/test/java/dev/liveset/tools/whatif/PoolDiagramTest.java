@@ -39,11 +39,11 @@ class PoolDiagramTest {
         assertTrue(html.contains(">Today<") && html.contains(">After the loss of h2<"), html);
         assertTrue(html.contains(">24 GiB of 64 GiB<"), html);
         assertTrue(html.contains(">64 GiB<"), "the axis");
-        assertTrue(html.contains("<h2>No place for 1 VM, 48 GiB</h2>"), html);
+        assertTrue(html.contains("<h2>No room for 1 VM, 48 GiB</h2>"), html);
         assertEquals(1, count(html, "class=\"cross\""), "one host is lost");
         assertEquals(0, count(html, "MiB<"), html);
         String odd = draw(read("host,h1,65536\nhost,h2,65536\nvm,db,24576,h1\nvm,big,49153,h2\n"));
-        assertTrue(odd.contains("big (48.1 GiB) lacks 8193 MiB on h1"), odd);
+        assertTrue(odd.contains("big (48.1 GiB) needs 8193 MiB more on h1"), odd);
     }
 
     @Test

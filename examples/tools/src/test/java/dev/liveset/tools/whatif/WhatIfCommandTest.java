@@ -69,7 +69,7 @@ class WhatIfCommandTest {
         String report = run(file("pool.csv", CSV), "--json", json.toString(), "--picture", picture.toString());
         assertTrue(report.contains("Host failures to tolerate: 1"), report);
         assertTrue(report.contains("Not counted: fixed cannot survive the loss of h3"), report);
-        assertTrue(report.contains("For 2: "), report);
+        assertTrue(report.contains("To tolerate 2 host failures: "), report);
         JsonValue answers = JsonReader.read("answers", 1, Files.readString(json));
         assertEquals(1, answers.object("answers").get("tolerate").number("tolerate", 0, 9));
         String html = Files.readString(picture);
@@ -127,7 +127,7 @@ class WhatIfCommandTest {
         assertComplaint("x.csv, line 1, column 19: expected each setting only once", "host,a,10,vcpus=4,vcpus=9");
         assertComplaint("x.json, line 1, column 11: expected at least one host", "{\"hosts\": []}");
         assertComplaint("x.json, line 1, column 20: expected the name of a host", "{\"hosts\": [{\"name\":\"\"}]}");
-        assertComplaint("x.json, line 1, column 15: expected the name of a resource", "{\"resources\":[\"order\"]}");
+        assertComplaint("x.json, line 1, column 15: expected a resource name", "{\"resources\":[\"order\"]}");
         assertComplaint("x.json, line 1, column 12: expected valid JSON", "{\"hosts\": 010}");
         assertComplaint("x.jsonl, line 1, column 1: expected a pool", "\n\n");
         assertComplaint("x.json, line 1, column 11: expected", "{\"hosts\": x}");
@@ -171,7 +171,7 @@ class WhatIfCommandTest {
     void shouldAnswerForAPoolThatIsOnlyThoughtOf() throws IOException {
         String pool = file("pool.csv", CSV);
         String grown = run(pool, "--change", "add-host h4=64 GiB,vcpus=32");
-        assertTrue(grown.startsWith("Host failures to tolerate as it is: 1."), grown);
+        assertTrue(grown.startsWith("Host failures to tolerate before the changes: 1."), grown);
         assertTrue(grown.contains("After add-host h4=64 GiB,vcpus=32:"), grown);
         assertTrue(grown.contains("4 hosts, 5 VMs."), grown);
         assertTrue(grown.contains("Host failures to tolerate: 2"), grown);
@@ -231,9 +231,11 @@ class WhatIfCommandTest {
                 1, pool, "--change", "start-vm halted=c", "--change", "add-vm big=25 MiB,a", "--json", json.toString());
         assertTrue(
                 report.contains(
-                        "start-vm halted=c: allowed, 1 host failure can be tolerated then too, by the packing test."),
+                        "start-vm halted=c: allowed; the pool can still tolerate 1 host failure, as shown by the packing test."),
                 report);
-        assertTrue(report.contains("add-vm big=25 MiB,a: refused, then the plan breaks by the loss of b."), report);
+        assertTrue(
+                report.contains("add-vm big=25 MiB,a: refused; the pool could no longer tolerate the loss of b."),
+                report);
         assertTrue(report.contains("Host failures to tolerate: 0"), report);
         JsonValue answers = JsonReader.read("answers", 1, Files.readString(json));
         List<JsonValue> changes = answers.object("answers").get("changes").list("changes");
@@ -242,10 +244,13 @@ class WhatIfCommandTest {
                 changes.stream()
                         .map(change -> change.object("change").get("verdict").text("verdict"))
                         .toList());
-        assertTrue(run(pool, "--target", "0", "--change", "add-vm big=25 MiB,a").contains("big=25 MiB,a: allowed, 0"));
+        assertTrue(run(pool, "--target", "0", "--change", "add-vm big=25 MiB,a")
+                .contains("big=25 MiB,a: allowed; the pool can still tolerate 0"));
         assertTrue(run(pool, "--target", "2", "--change", "stop-vm two")
-                .contains("stop-vm two: allowed, 2 host failures cannot be tolerated without it either."));
-        assertTrue(run(pool, "--change", "migrate-vm one=b").contains("migrate-vm one=b: allowed, 1 host failure can"));
+                .contains(
+                        "stop-vm two: allowed; the pool cannot tolerate 2 host failures without this change either."));
+        assertTrue(run(pool, "--change", "migrate-vm one=b")
+                .contains("migrate-vm one=b: allowed; the pool can still tolerate 1 host failure"));
         assertThrows(LivesetException.class, () -> call(pool, "--target", "1"));
         assertThrows(LivesetException.class, () -> call(pool, "--target", "-1", "--change", "stop-vm two"));
     }
@@ -279,7 +284,7 @@ class WhatIfCommandTest {
         String brief = run(pool);
         String full = run(pool, "-v");
         assertTrue(!brief.contains("If h1 is lost") && full.contains("If h1 is lost: "), full);
-        assertTrue(brief.contains("Broken by the loss of "), brief);
+        assertTrue(brief.contains("Cannot tolerate the loss of "), brief);
         assertTrue(brief.lines().count() < full.lines().count(), brief);
     }
 
@@ -322,11 +327,11 @@ class WhatIfCommandTest {
         assertTrue(proof.contains("Survives the loss of any one rack: yes"), proof);
         assertTrue(proof.contains("If rack a is lost: web to h3, mail to h4."), proof);
         String refusal = ends(1, good, "--target", "1", "--change", "add-vm big=8 GiB,h3");
-        assertTrue(refusal.contains("refused, then the plan breaks by the loss of h1, h2"), refusal);
+        assertTrue(refusal.contains("refused; the pool could no longer tolerate the loss of h1, h2"), refusal);
 
         String apart = file("apart.csv", racks + "vm,db1,1024,h1,group=db\nvm,db2,1024,h3,group=db\n");
         String example = ends(1, apart, "--fail-on-rack");
-        assertTrue(example.contains("Broken by the loss of rack a (h1, h2): no placement exists."), example);
+        assertTrue(example.contains("Cannot tolerate the loss of rack a (h1, h2): no placement exists."), example);
         assertTrue(run(apart, "--json", "-").contains("\"survives\": false, \"broken_by\": \"a\""));
         assertTrue(run(apart, "--change", "add-host h5=16 GiB,rack=c").contains("any one rack: yes"));
     }
