@@ -56,7 +56,7 @@ class SimulateCommandTest {
         assertTrue(out.toString().contains("schedules=6 violations=0"), out::toString);
         assertTrue(out.toString().contains("evictions by "), out::toString);
         assertEquals(1, run("simulate", "--mixed", "--pool", "none"));
-        assertTrue(err.toString().contains("give no --pool with --mixed"), err::toString);
+        assertTrue(err.toString().contains("--mixed cannot be combined with --pool"), err::toString);
     }
 
     @Test
@@ -68,7 +68,7 @@ class SimulateCommandTest {
         assertTrue(out.toString().contains("schedules=5 violations=0"), out::toString);
         assertTrue(out.toString().contains("eventsPerSecond="), out::toString);
         assertEquals(1, run("simulate", "--hosts", "2-4", "--schedules", "5", "--campaign", file));
-        assertTrue(err.toString().contains("was begun with --hosts 2-3 --networks 1 --seed 1;"), err::toString);
+        assertTrue(err.toString().contains("was started with --hosts 2-3 --networks 1 --seed 1;"), err::toString);
     }
 
     @Test
@@ -100,7 +100,7 @@ class SimulateCommandTest {
         assertEquals(joined.size(), joined.stream().distinct().count());
 
         assertEquals(1, run(with(all, "--join", folder.resolve("part9").toString())));
-        assertTrue(err.toString().contains("is not there; let that part run"), err::toString);
+        assertTrue(err.toString().contains("does not exist; run that part first"), err::toString);
         assertEquals(1, run("simulate", "--part", "3/3"));
         assertTrue(err.toString().contains("'3/3' is not valid"), err::toString);
     }

@@ -147,11 +147,11 @@ class CampaignTest {
     void shouldRefuseAFileOfSomethingElse() throws IOException {
         file().close();
         Path path = folder.resolve("campaign");
-        assertRefused("was begun with --hosts 2-4 --seed 5;", path, "--hosts 2-5 --seed 5", "one");
+        assertRefused("was started with --hosts 2-4 --seed 5;", path, "--hosts 2-5 --seed 5", "one");
         assertRefused("another version of the simulator", path, SETTINGS, "two");
         Path poem = folder.resolve("poem");
         Files.writeString(poem, "Roses are red\nViolets are blue\n");
-        assertRefused("is not one; give another name", poem, SETTINGS, "one");
+        assertRefused("is some other kind of file; give another name", poem, SETTINGS, "one");
         assertEquals("Roses are red\nViolets are blue\n", Files.readString(poem));
         try (CampaignFile held = file()) {
             assertRefused("in use by another run", path, SETTINGS, "one");
