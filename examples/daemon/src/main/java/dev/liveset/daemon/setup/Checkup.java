@@ -141,7 +141,8 @@ public final class Checkup {
             findings.add(Finding.problem("This host is not online.", online.text()));
         } else if (ask("pool", "get", "ha-enabled").text().equals("false")) {
             findings.add(Finding.problem("HA is off.", "Turn it on: liveset ha on"));
-        } else if (ask("pool", "get", "ha-plan-exists-for").text().equals("0")) {
+        } else if (ask("--json", "ha", "max").text().contains("\"ha_plan_exists_for\":0")) {
+            // 'pool get' would not do: it also says 0 when the statefile is too slow to answer.
             findings.add(Finding.problem(
                     "The pool could not restart all protected VMs after a host failure.",
                     "To see why: liveset status"));
