@@ -55,6 +55,23 @@ class EditionVoteTest {
         assertEquals(first, cycle().held());
     }
 
+    /** The counter-example that editions.pml finds without the rule OLDER_SECTION_SETTLES_NOTHING. */
+    @Test
+    void shouldKeepItsPromiseWhenTheProposersOwnLateWriteShowsAnotherDecision() {
+        snapshot.section[2].longSequence = 20;
+        words[2] = new PoolWord(0, pool, second, OF_HOST_2);
+        assertEquals(second, cycle().next());
+
+        snapshot.section[2].longSequence = 10;
+        words[2] = new PoolWord(0, first, null, 0);
+        cycle();
+        assertEquals(pool, vote.held());
+
+        snapshot.section[2].longSequence = 21;
+        words[2] = new PoolWord(0, second, null, 0);
+        assertEquals(second, cycle().held());
+    }
+
     @Test
     void shouldRefuseARestartThatADeadHostWouldBlock() {
         cycle();

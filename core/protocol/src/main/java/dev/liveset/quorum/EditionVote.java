@@ -64,6 +64,10 @@ public final class EditionVote {
     private long promisedProposal = NO_PROPOSAL;
 
     private long promisedNumber;
+    /** The incarnation and sequence number of the proposer's section in which this host read that proposal. */
+    private long proposedIncarnation;
+
+    private long proposedSequence;
 
     private long missing;
     private StatefileSnapshot read;
@@ -290,7 +294,9 @@ public final class EditionVote {
         if (promisedProposal != NO_PROPOSAL && HostSet.contains(members, proposer)) {
             // Another member's section may be a late write of an agent whose successor has promised too. The proposer
             // settles that: it either decides its own proposal or follows.
-            if (read.status[proposer] != SectionStatus.VALID || isPromised(words[proposer])) {
+            if (read.status[proposer] != SectionStatus.VALID
+                    || isPromised(words[proposer])
+                    || predatesProposal(read.section[proposer])) {
                 return;
             }
             follow(words[proposer]);
@@ -312,6 +318,13 @@ public final class EditionVote {
                 && word.next() != null
                 && word.proposal() == promisedProposal
                 && number(word.next()) == promisedNumber;
+    }
+
+    /** A late write can hide the proposal behind a decision that the proposer's current agent knows nothing about. */
+    private boolean predatesProposal(HostSection section) {
+        return section.incarnation == proposedIncarnation
+                ? section.longSequence < proposedSequence
+                : section.incarnation < proposedIncarnation;
     }
 
     private boolean isAfter(PoolConfig pool) {
@@ -339,17 +352,19 @@ public final class EditionVote {
             outbid |= wish != null;
             PoolWord theirs = words[first];
             if (next != theirs.next()) {
-                answer(theirs);
+                answer(theirs, read.section[first]);
             }
         }
     }
 
-    private void answer(PoolWord theirs) {
+    private void answer(PoolWord theirs, HostSection section) {
         String reason = refusal.apply(theirs.next());
         if (reason == null) {
             promise(theirs.next(), theirs.proposal());
             promisedProposal = proposal;
             promisedNumber = number(next);
+            proposedIncarnation = section.incarnation;
+            proposedSequence = section.longSequence;
         } else if (reason.equals(NOT_YET)) {
             promise(null, NO_PROPOSAL);
         } else {
