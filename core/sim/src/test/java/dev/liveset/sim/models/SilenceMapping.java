@@ -1,0 +1,163 @@
+package dev.liveset.sim.models;
+
+import dev.liveset.HostSet;
+import dev.liveset.PoolConfig;
+import dev.liveset.agent.AgentConfig;
+import dev.liveset.agent.Effect;
+import dev.liveset.agent.Event;
+import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.quorum.roles.QuorumView;
+import dev.liveset.sim.models.Lines.Wide;
+import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.SectionStatus;
+import dev.liveset.statefile.StatefileSnapshot;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The actions of silence.pml: the agent feeds its own watchdog, and removes other hosts. */
+final class SilenceMapping implements Mapping {
+    private static final long OLD_MICROS = 1_000_000_000;
+    /** Times are rounded to microseconds, so a limit is relaxed by this much. */
+    private static final long ROUNDING_MICROS = 2;
+
+    private final AgentConfig config;
+    private final QuorumView quorum;
+    private final Lines lines;
+    private final long timeoutMicros;
+    private final long waitMicros;
+    private final Map<Integer, Long> sentNanos = new HashMap<>();
+    private final long[] memberIncarnation = new long[HostSet.MAX_HOSTS];
+    private boolean begun;
+    private long nowMicros;
+    private long toldMicros;
+    private long liveset;
+    private Wide writing;
+
+    SilenceMapping(AgentConfig config, QuorumView quorum) {
+        this.config = config;
+        this.quorum = quorum;
+        lines = new Lines(config.self(), "silence");
+        PoolConfig pool = config.pool();
+        timeoutMicros = micros(pool.timings().statefileWatchdogTimeoutNanos());
+        waitMicros = micros(pool.longestWatchdogNanos() + pool.timings().marginNanos(pool.longestWatchdogNanos()));
+    }
+
+    @Override
+    public void onStep(long nowNanos, Event event, List<Effect> effects) {
+        nowMicros = micros(nowNanos);
+        if (!begun) {
+            begun = true;
+            toldMicros = nowMicros;
+            boolean resumes = config.goesOn() != null;
+            add("armed", resumes ? timeoutMicros + age(config.goesOn().deadlineNanos) : OLD_MICROS);
+        }
+        if (event instanceof Event.PacketReceived packet) {
+            onPacket(nowNanos, packet.message());
+        } else if (event instanceof Event.StatefileRead read) {
+            onRead(read.snapshot());
+        } else if (event instanceof Event.SectionWritten written && written.ok) {
+            add("written", writing, age(written.beganNanos));
+        } else if (event instanceof Event.WatchdogArmed) {
+            add("armed", 0);
+        }
+        onLiveset(quorum.online() ? quorum.currentLiveset() : liveset);
+        if (quorum.sr2()) {
+            add("rule-2", HostSet.without(liveset, config.self()));
+        }
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.WriteSection write) {
+                writing = version(write.section);
+            } else if (effect instanceof Effect.SendHeartbeat beat) {
+                sentNanos.put(HeartbeatMessage.echo(beat.message.incarnation, beat.message.longSequence), nowNanos);
+            } else if (effect instanceof Effect.FeedWatchdog feed) {
+                add("FEED", -age(feed.deadlineNanos), timeoutMicros + ROUNDING_MICROS);
+            }
+        }
+    }
+
+    private void onPacket(long nowNanos, HeartbeatMessage beat) {
+        int host = beat.hostIndex;
+        boolean isMember = HostSet.contains(beat.currentLiveset, host);
+        if (isMember && quorum.heardNanos(host) == nowNanos) {
+            add("packet", host);
+            onMember(host, beat.incarnation);
+        } else if (!isMember && beat.incarnation > memberIncarnation[host] && beat.machine != 0) {
+            add("newer-boot", host);
+        }
+        onAnnouncement(host, beat.livesAtMostMillis);
+        if (beat.sr2 && sentNanos.containsKey(beat.heardEcho[config.self()])) {
+            add("echo", host, age(sentNanos.get(beat.heardEcho[config.self()])));
+        }
+    }
+
+    private void onRead(StatefileSnapshot read) {
+        HostSection own = read.section[config.self()];
+        boolean isOwn = read.status[config.self()].usable() && own.incarnation == config.incarnation();
+        add("own-section", isOwn ? version(own) : Wide.ZERO);
+        for (int host = 0; host < config.pool().hostCount(); host++) {
+            HostSection section = read.section[host];
+            if (host == config.self() || read.status[host] == SectionStatus.UNREADABLE) {
+                continue;
+            }
+            if (!read.status[host].usable()) {
+                add("section", host, -1 - (read.fingerprint[host] >>> 2), false, age(read.beganNanos));
+            } else if (section.incarnation <= quorum.incarnation(host)) { // A clone's section is not the host's.
+                boolean isMember = HostSet.contains(section.currentLiveset, host);
+                onMember(host, isMember ? section.incarnation : 0);
+                onAnnouncement(host, section.livesAtMostMillis);
+                add("section", host, version(section), isMember, age(read.beganNanos));
+            }
+        }
+    }
+
+    private void onAnnouncement(int host, int livesAtMostMillis) {
+        if (livesAtMostMillis > 0) {
+            add("announcement", host, livesAtMostMillis * 1_000L);
+        }
+    }
+
+    private void onMember(int host, long incarnation) {
+        if (incarnation > memberIncarnation[host]) {
+            memberIncarnation[host] = incarnation;
+            add("newer-member", host);
+        }
+    }
+
+    private void onLiveset(long next) {
+        for (long rest = HostSet.without(liveset ^ next, config.self()); rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if (HostSet.contains(next, host)) {
+                onMember(host, quorum.incarnation(host));
+            } else {
+                add("REMOVE", host, waitMicros - ROUNDING_MICROS);
+            }
+        }
+        liveset = next;
+    }
+
+    private void add(Object... words) {
+        if (nowMicros != toldMicros) {
+            lines.add("time", Math.min(nowMicros - toldMicros, OLD_MICROS));
+            toldMicros = nowMicros;
+        }
+        lines.add(words);
+    }
+
+    private long age(long nanos) {
+        return Math.min(nowMicros - micros(nanos), OLD_MICROS);
+    }
+
+    private static long micros(long nanos) {
+        return Math.floorDiv(nanos, 1_000L);
+    }
+
+    private static Wide version(HostSection section) {
+        return new Wide(section.incarnation, section.longSequence);
+    }
+
+    @Override
+    public void appendTo(StringBuilder trace) {
+        lines.appendTo(trace);
+    }
+}
