@@ -94,6 +94,16 @@ final class HostSectionCodec {
         memory.putInt(at, CHECKSUM, memory.sumWords(at, SEQUENCE, END_MARKER));
     }
 
+    /** Sets the excluded flag in a usable section. The sequence numbers stay, so this is not a sign of life. */
+    void exclude(CheckedMemory memory, int at) {
+        boolean sealed = trailer.check(memory, at, TRAILER, TrailerLayout.HOST_MAGIC) == Trailer.Found.VALID;
+        memory.putInt(at, EXCLUDED, 1);
+        memory.putInt(at, CHECKSUM, memory.sumWords(at, SEQUENCE, END_MARKER));
+        if (sealed) {
+            trailer.seal(memory, at, TRAILER);
+        }
+    }
+
     /**
      * Validates and decodes the section. The target is changed only if the resulting status is usable. Hosts that are
      * not configured are dropped from the livesets, the domains and the excluded hosts.

@@ -171,6 +171,29 @@ public final class StatefileFormat {
     }
 
     /**
+     * Marks a host as having left the pool, as xhad's offline tool does. The host's next start clears the mark.
+     *
+     * @param pool a pool in {@link PoolConfig.Mode#INTEROP} mode, without keys
+     * @param host the index of a host whose agent is not running
+     * @throws LivesetException if the statefile is not this pool's, or the host's section is damaged
+     */
+    public static void setExcluded(StatefileVdi vdi, PoolConfig pool, int host) throws IOException {
+        if (pool.mode() != PoolConfig.Mode.INTEROP) {
+            throw new IllegalArgumentException("in a strict pool, only a host itself sets its excluded flag");
+        }
+        inspect(vdi, pool, PoolKeys.none());
+        try (CheckedMemory page = CheckedMemory.allocate(SECTION);
+                PoolCodec codec = new PoolCodec(pool, host)) {
+            vdi.read(HostSectionLayout.offset(host), page.buffer(0, SECTION));
+            if (codec.section.checkFields(host, page, 0) == SectionStatus.CORRUPT) {
+                throw invalid("The host's section of the statefile is damaged; start the host to rewrite it.");
+            }
+            codec.section.exclude(page, 0);
+            vdi.write(HostSectionLayout.offset(host), page.buffer(0, SECTION));
+        }
+    }
+
+    /**
      * Checks that the pool can start on this disk.
      *
      * @throws LivesetException if it cannot; the message says what is wrong and what to do

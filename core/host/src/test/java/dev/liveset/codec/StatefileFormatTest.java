@@ -62,6 +62,32 @@ class StatefileFormatTest {
     }
 
     @Test
+    void shouldExcludeAHostWithoutChangingItsSequenceOrIncarnation() throws IOException {
+        PoolConfig pool = TestPool.interop();
+        ImageVdi disk = formatted(pool, PoolKeys.none());
+        try (StatefileStore host = new StatefileStore(new PoolCodec(pool, 0), 5, disk)) {
+            HostSection section = new HostSection();
+            section.sequence = 7;
+            section.incarnation = 5;
+            section.longSequence = 7;
+            host.writeSection(section);
+        }
+        StatefileFormat.setExcluded(disk, pool, 0);
+        StatefileFormat.setExcluded(disk, pool, 1);
+        try (CheckedMemory page = CheckedMemory.allocate(4096);
+                PoolCodec codec = new PoolCodec(pool, 0)) {
+            HostSection read = new HostSection();
+            disk.read(HostSectionLayout.offset(0), page.buffer(0, 4096));
+            assertTrue(codec.section.decode(0, page, 0, read).usable() && read.excluded);
+            assertEquals(List.of(7L, 5L, 7L), List.of((long) read.sequence, read.incarnation, read.longSequence));
+            disk.read(HostSectionLayout.offset(1), page.buffer(0, 4096));
+            assertTrue(codec.section.decode(1, page, 0, read).usable() && read.excluded && !read.trailer);
+        }
+        disk.bytes[HostSectionLayout.offset(2) + HostSectionLayout.WEIGHT] ^= 1;
+        assertThrows(LivesetException.class, () -> StatefileFormat.setExcluded(disk, pool, 2));
+    }
+
+    @Test
     void shouldAcceptWhatItFormatted() throws IOException {
         StatefileFormat.inspect(formatted(POOL, PoolKeys.none()), POOL, PoolKeys.none());
         StatefileFormat.inspect(formatted(TestPool.interop(), PoolKeys.none()), TestPool.interop(), PoolKeys.none());

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Defines the metrics of a host. Their names and labels are stable: never rename or reuse one. */
-final class HostMetrics {
+public final class HostMetrics {
     private static final List<Double> BOUNDS =
             List.of(0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 30.0);
 
@@ -31,11 +31,23 @@ final class HostMetrics {
     }
 
     static String of(PoolPicture picture, HostFigures figures, MeasuredTimes times) {
+        return of(picture, figures, times, true);
+    }
+
+    /** Returns the metrics of a host whose VMs and HA settings are kept by other software. */
+    public static String withoutVms(PoolPicture picture, HostFigures figures, MeasuredTimes times) {
+        return of(picture, figures, times, false);
+    }
+
+    private static String of(PoolPicture picture, HostFigures figures, MeasuredTimes times, boolean withVms) {
         HostMetrics metrics =
                 new HostMetrics(picture.pool(), picture.name(picture.status().host()));
         metrics.online(picture.status().online());
         metrics.host(picture);
         metrics.pool(picture);
+        if (withVms) {
+            metrics.vms(picture);
+        }
         metrics.peers(picture);
         metrics.times(times);
         metrics.refusals(figures);
@@ -79,6 +91,9 @@ final class HostMetrics {
                 "liveset_hosts_online",
                 "Hosts that are online, as this host sees it.",
                 HostSet.size(picture.status().liveset()));
+    }
+
+    private void vms(PoolPicture picture) {
         out.gauge("liveset_ha_enabled", "Whether HA is on.", picture.table().haEnabled());
         out.gauge(
                 "liveset_failures_to_tolerate",

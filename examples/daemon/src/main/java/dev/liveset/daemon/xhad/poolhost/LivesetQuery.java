@@ -60,7 +60,11 @@ final class LivesetQuery {
         if (status.online()) {
             return "Online";
         }
-        return HostSet.contains(status.liveset(), status.host()) ? "Stopping" : "Starting";
+        return isStopping(status) ? "Stopping" : "Starting";
+    }
+
+    static boolean isStopping(PoolStatus status) {
+        return !status.online() && HostSet.contains(status.liveset(), status.host());
     }
 
     private void identity(int host) {
@@ -162,7 +166,7 @@ final class LivesetQuery {
         new TreeMap<>(counted).forEach((why, count) -> xml.element(name + "_" + why, count));
     }
 
-    private static String dashed(String id) {
+    static String dashed(String id) {
         return String.join(
                 "-",
                 id.substring(0, 8),

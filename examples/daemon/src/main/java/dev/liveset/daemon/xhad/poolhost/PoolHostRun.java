@@ -4,23 +4,16 @@ import dev.liveset.LivesetException;
 import dev.liveset.agent.Command;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.daemon.support.Signals;
-import dev.liveset.daemon.watchdog.ReportingWatchdog;
 import dev.liveset.daemon.watchdog.WatchdogOptions;
 import dev.liveset.daemon.xhad.XhadConf;
-import dev.liveset.fencing.Watchdog;
-import dev.liveset.io.BlockDeviceVdi;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.StartResult;
-import dev.liveset.runtime.UdpHeartbeatChannel;
-import dev.liveset.statefile.StatefileVdi;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -91,48 +84,12 @@ final class PoolHostRun {
     }
 
     private LivesetHost build() throws IOException {
-        UdpHeartbeatChannel channel = UdpHeartbeatChannel.open(conf.pool(), conf.selfIndex(), System.err::println);
-        StatefileVdi disk = null;
-        Watchdog watchdog = null;
-        try {
-            disk = openStatefile(conf.statefile());
-            watchdog = new ReportingWatchdog(Watchdogs.open(watchdogName, watchdogOptions), this::fencing, false);
-            LivesetHost.Builder host = care.apply(LivesetHost.builder());
-            if (health != null) {
-                host.health(health, conf.health());
-            }
-            return host.pool(conf.pool(), conf.self())
-                    .statefile(disk)
-                    .heartbeat(channel)
-                    .watchdog(watchdog)
-                    .hypervisor(new NoVms(), 1)
-                    .stateDirectory(stateDirectory)
-                    .bootId(Watchdogs.resetsMachine(watchdogName) ? null : UUID.randomUUID())
-                    .keys(keys)
-                    .asksForMaster(false)
-                    .listener(lines)
-                    .build();
-        } catch (LivesetException e) {
-            channel.close();
-            if (disk != null) {
-                disk.close();
-            }
-            if (watchdog != null) {
-                watchdog.close();
-            }
-            throw e;
-        }
-    }
-
-    private void fencing(String reason) {
-        System.err.println("This host fences itself: " + reason);
-        lines.fenced();
-    }
-
-    private static StatefileVdi openStatefile(Path path) {
-        return Files.isRegularFile(path) || !Files.exists(path)
-                ? FileStatefileVdi.open(path)
-                : BlockDeviceVdi.open(path);
+        LivesetHost.Builder host = care.apply(LivesetHost.builder())
+                .stateDirectory(stateDirectory)
+                .bootId(Watchdogs.resetsMachine(watchdogName) ? null : UUID.randomUUID())
+                .keys(keys)
+                .listener(lines);
+        return XhadHost.build(conf, host, () -> Watchdogs.open(watchdogName, watchdogOptions), health, lines);
     }
 
     /** Reads commands from standard input. The host keeps running when the input ends. */

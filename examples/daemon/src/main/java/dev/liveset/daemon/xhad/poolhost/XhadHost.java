@@ -1,0 +1,72 @@
+package dev.liveset.daemon.xhad.poolhost;
+
+import dev.liveset.LivesetException;
+import dev.liveset.daemon.watchdog.ReportingWatchdog;
+import dev.liveset.daemon.xhad.XhadConf;
+import dev.liveset.fencing.Watchdog;
+import dev.liveset.io.BlockDeviceVdi;
+import dev.liveset.runtime.FileStatefileVdi;
+import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.UdpHeartbeatChannel;
+import dev.liveset.statefile.StatefileVdi;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Builds the host that an {@code xhad.conf} describes, for {@code pool-host} and for the cluster stack. */
+final class XhadHost {
+    private XhadHost() {}
+
+    /**
+     * Opens the devices and completes the builder. If that fails, the devices are closed again.
+     *
+     * @param health null for no health check
+     */
+    static LivesetHost build(
+            XhadConf conf,
+            LivesetHost.Builder host,
+            Supplier<Watchdog> watchdogs,
+            HealthPrograms health,
+            StateLines lines)
+            throws IOException {
+        UdpHeartbeatChannel channel = UdpHeartbeatChannel.open(conf.pool(), conf.selfIndex(), System.err::println);
+        StatefileVdi disk = null;
+        Watchdog watchdog = null;
+        Consumer<String> fencing = reason -> {
+            System.err.println("This host fences itself: " + reason);
+            lines.fenced();
+        };
+        try {
+            disk = openStatefile(conf);
+            watchdog = new ReportingWatchdog(watchdogs.get(), fencing, false);
+            if (health != null) {
+                host.health(health, conf.health());
+            }
+            return host.pool(conf.pool(), conf.self())
+                    .statefile(disk)
+                    .heartbeat(channel)
+                    .watchdog(watchdog)
+                    .hypervisor(new NoVms(), 1)
+                    .asksForMaster(false)
+                    .build();
+        } catch (LivesetException e) {
+            channel.close();
+            if (disk != null) {
+                disk.close();
+            }
+            if (watchdog != null) {
+                watchdog.close();
+            }
+            throw e;
+        }
+    }
+
+    static StatefileVdi openStatefile(XhadConf conf) {
+        Path path = conf.statefile();
+        return Files.isRegularFile(path) || !Files.exists(path)
+                ? FileStatefileVdi.open(path)
+                : BlockDeviceVdi.open(path);
+    }
+}
