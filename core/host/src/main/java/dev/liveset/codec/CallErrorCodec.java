@@ -23,7 +23,7 @@ final class CallErrorCodec {
     private static final int CRC = 4;
     private static final int BYTES = 8;
     private static final int COUNT = 12;
-    private static final int TEXTS = 16;
+    static final int TEXTS = 16;
     private static final int INDEX_BYTES = Integer.BYTES;
     private static final int MAX_TEXT = 236;
     private static final int TEXT_BYTES = INDEX_BYTES + Integer.BYTES + MAX_TEXT;
@@ -92,5 +92,10 @@ final class CallErrorCodec {
             }
         }
         return manifest.withAnswers(answers).withFitnessReason(reason);
+    }
+
+    /** Returns the length that the block's header states, or 0 if there is no block. */
+    static int bytes(CheckedMemory memory, int at) {
+        return memory.getInt(at + MAGIC) == MAGIC_VALUE ? Math.max(0, memory.getInt(at + BYTES)) : 0;
     }
 }

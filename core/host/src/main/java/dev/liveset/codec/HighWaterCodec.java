@@ -29,6 +29,7 @@ public final class HighWaterCodec {
 
     private final PoolConfig pool;
     private final int self;
+    private final TableFile tables = new TableFile();
     /** Cached with its bytes, because the table changes far less often than the rest. */
     private PoolTable encodedTable;
 
@@ -53,15 +54,17 @@ public final class HighWaterCodec {
         Manifest manifest = mark.manifest();
         try (PoolCodec codec = new PoolCodec(pool, self)) {
             if (!mark.table().equals(encodedTable)) {
-                tableBytes = TableFile.encode(codec, 0, mark.table());
+                tableBytes = tables.encodeNext(codec, 0, mark.table());
                 encodedTable = mark.table();
             }
             out.writeLong(manifest == null ? 0 : manifest.incarnation());
             writeBlock(manifest == null ? new byte[0] : ManifestFile.encode(codec, manifest), out);
         }
-        writeBlock(tableBytes, out);
-        out.writeInt(crc(bytes.toByteArray(), bytes.size()));
-        return bytes.toByteArray();
+        out.writeInt(tableBytes.length);
+        // The table can take megabytes, so it is copied only once.
+        ByteBuffer file = ByteBuffer.allocate(bytes.size() + tableBytes.length + Integer.BYTES);
+        file.put(bytes.toByteArray()).put(tableBytes);
+        return file.putInt(crc(file.array(), file.position())).array();
     }
 
     /**

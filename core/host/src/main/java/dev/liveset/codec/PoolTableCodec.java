@@ -117,6 +117,11 @@ final class PoolTableCodec {
 
     /** Writes the content and returns its length in bytes. */
     static int encode(PoolTable from, CheckedMemory memory, int at) {
+        return encode(from, new VmRecordCache(), memory, at);
+    }
+
+    /** Writes the content in the same way, and copies the unchanged records of the table that was written before. */
+    static int encode(PoolTable from, VmRecordCache cache, CheckedMemory memory, int at) {
         memory.putLong(at + EPOCH, from.epoch());
         memory.putLong(at + SEQUENCE, from.sequence());
         memory.putInt(at + HA_ENABLED, from.haEnabled() ? 1 : 0);
@@ -129,11 +134,8 @@ final class PoolTableCodec {
             memory.putLong(entry + DEAD_HOST, dead.host());
             entry += DEAD_BYTES;
         }
-        for (VmRecord vm : from.vms()) {
-            encodeVm(vm, memory, entry);
-            entry += VM_BYTES;
-        }
-        return entry - at;
+        cache.encode(from.vms(), memory, entry);
+        return bytes(from.confirmedDead().size(), from.vms().size());
     }
 
     static void encodeVm(VmRecord from, CheckedMemory memory, int at) {
@@ -158,6 +160,11 @@ final class PoolTableCodec {
 
     /** Decodes the table in a valid slot. Returns null if the content is malformed. */
     static PoolTable decode(CheckedMemory memory, int slot) {
+        return decode(new VmRecordCache(), memory, slot);
+    }
+
+    /** Decodes the table in the same way, and reuses the unchanged records of the table that was decoded before. */
+    static PoolTable decode(VmRecordCache cache, CheckedMemory memory, int slot) {
         int at = slot + SlotLayout.CONTENT;
         int length = memory.getInt(slot + SlotLayout.CONTENT_BYTES);
         if (length < ENTRIES) {
@@ -183,12 +190,9 @@ final class PoolTableCodec {
             }
             confirmedDead.add(new ConfirmedDead((int) host, memory.getLong(entry + DEAD_INCARNATION)));
         }
-        List<VmRecord> vms = new ArrayList<>(vmCount);
-        for (int i = 0; i < vmCount; i++, entry += VM_BYTES) {
-            if (!isVmValid(memory, entry)) {
-                return null;
-            }
-            vms.add(decodeVm(memory, entry));
+        List<VmRecord> vms = cache.decode(vmCount, memory, entry);
+        if (vms == null) {
+            return null;
         }
         int flags = memory.getInt(slot + SlotLayout.FLAGS);
         PoolTable table = new PoolTable(

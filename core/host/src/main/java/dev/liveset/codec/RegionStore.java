@@ -19,9 +19,18 @@ import java.util.Optional;
  */
 final class RegionStore implements AutoCloseable {
     private static final int BOTH_SLOTS = 0b11;
+    /**
+     * A region up to this size is read in one I/O, as the proven failover times assume. Storage splits a longer read
+     * anyway, and most of such a region is usually unused.
+     */
+    private static final int WHOLE_READ_BYTES = 1 << 20;
+    /** The first read of a slot in a larger region. It covers the manifest of a host with 500 VMs. */
+    private static final int HEAD_BYTES = 32 << 10;
 
     private final PoolCodec codec;
     private final StatefileVdi vdi;
+    private final VmRecordCache recordsRead = new VmRecordCache();
+    private final VmRecordCache recordsWritten = new VmRecordCache();
     private Geometry geometry;
     private CheckedMemory memory;
     private PoolWord signpost;
@@ -38,6 +47,12 @@ final class RegionStore implements AutoCloseable {
             }
         } catch (IOException e) {
             return RegionContent.UNREADABLE;
+        }
+        int newest = readNewestAlone(host, kind);
+        // A host must also check the other copy of its own regions, so that it can repair it.
+        if (newest >= 0 && (host != codec.self || isCompleted(host, kind, 1 - newest))) {
+            Object content = decode(host, kind, newest * geometry.slotBytes(kind));
+            return content == null ? RegionContent.NO_VALID_SLOT : new RegionContent(RegionStatus.VALID, content);
         }
         int readable = readSlots(host, kind);
         int valid = validSlots(host, kind, readable);
@@ -93,7 +108,7 @@ final class RegionStore implements AutoCloseable {
     List<SlotWrite> tableWrites(PoolTable table, long incarnation, long sequence) throws IOException {
         int content = PoolTableCodec.bytes(table);
         int first = prepare(RegionKind.MASTER, content);
-        int length = codec.slot.putTable(memory, table, codec.self, incarnation, sequence);
+        int length = codec.slot.putTable(memory, table, recordsWritten, codec.self, incarnation, sequence);
         return writes(RegionKind.MASTER, first, length);
     }
 
@@ -121,8 +136,51 @@ final class RegionStore implements AutoCloseable {
                             + " it for more",
                     geometry.maxVms()));
         }
-        int newest = newestOwnSlot(kind);
-        return newest == 0 ? 1 : 0;
+        int newest = readNewestAlone(codec.self, kind);
+        return (newest < 0 ? newestOwnSlot(kind) : newest) == 0 ? 1 : 0;
+    }
+
+    /**
+     * Reads the start of both slots of a large region, and the used part of the one whose header is newer. Returns that
+     * slot if it is valid, which makes it the newest valid one. Returns -1 if the whole region must be read instead.
+     */
+    private int readNewestAlone(int host, RegionKind kind) {
+        if (geometry.regionBytes(kind) <= WHOLE_READ_BYTES
+                || !readPart(host, kind, 0, 0, HEAD_BYTES)
+                || !readPart(host, kind, 1, 0, HEAD_BYTES)) {
+            return -1;
+        }
+        int newest = newestOf(kind, BOTH_SLOTS);
+        return isCompleted(host, kind, newest) ? newest : -1;
+    }
+
+    /** Reads what a slot uses beyond its start, which is in memory. Returns whether the slot is valid. */
+    private boolean isCompleted(int host, RegionKind kind, int slot) {
+        int slotBytes = geometry.slotBytes(kind);
+        int at = slot * slotBytes;
+        int read = HEAD_BYTES;
+        while (true) {
+            long used = SlotCodec.usedBytes(memory, at, read, kind);
+            int wanted = Geometry.toPages((int) Math.min(slotBytes, used));
+            if (wanted <= read) {
+                return codec.slot.isValid(memory, at, slotBytes, kind, host);
+            }
+            if (!readPart(host, kind, slot, read, wanted)) {
+                return false;
+            }
+            read = wanted;
+        }
+    }
+
+    private boolean readPart(int host, RegionKind kind, int slot, int from, int to) {
+        try {
+            vdi.read(
+                    geometry.slotOffset(host, kind, slot) + from,
+                    memory.buffer(slot * geometry.slotBytes(kind) + from, to - from));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private List<SlotWrite> writes(RegionKind kind, int first, long incarnation, long sequence, int content) {
@@ -191,7 +249,7 @@ final class RegionStore implements AutoCloseable {
                         ? null
                         : CallErrorCodec.decode(manifest, memory, words, slot + geometry.slotBytes(kind));
             }
-            case MASTER -> PoolTableCodec.decode(memory, slot);
+            case MASTER -> PoolTableCodec.decode(recordsRead, memory, slot);
             case LAST_WORDS -> LastWordsCodec.decode(host, memory, slot);
         };
     }

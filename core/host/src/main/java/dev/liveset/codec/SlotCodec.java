@@ -57,8 +57,9 @@ final class SlotCodec {
     /**
      * Writes a slot with this table at the start of the memory. Returns the number of bytes to write, in whole pages.
      */
-    int putTable(CheckedMemory memory, PoolTable table, int host, long incarnation, long sequence) {
-        int content = PoolTableCodec.encode(table, memory, CONTENT);
+    int putTable(
+            CheckedMemory memory, PoolTable table, VmRecordCache cache, int host, long incarnation, long sequence) {
+        int content = PoolTableCodec.encode(table, cache, memory, CONTENT);
         memory.zero(0, CONTENT);
         PoolTableCodec.encodeHeader(table, memory, 0);
         int length = finish(memory, 0, RegionKind.MASTER, host, incarnation, sequence, content);
@@ -143,6 +144,25 @@ final class SlotCodec {
         }
         seal.put(memory, at, at + CRC, at + SEALED_REST, end - SEALED_REST);
         return Geometry.toPages(hasAttributes(memory, at) ? sealAttributes(memory, at + end) - at : end);
+    }
+
+    /**
+     * Returns how many bytes of a slot are in use, including the attributes or messages after its content. If that is
+     * more than the {@code known} bytes that have been read, it is a lower bound. The slot need not be valid.
+     */
+    static long usedBytes(CheckedMemory memory, int at, int known, RegionKind kind) {
+        long end = (long) CONTENT + Math.max(0, memory.getInt(at + CONTENT_BYTES));
+        int header = kind == RegionKind.MANIFEST ? CallErrorCodec.TEXTS : AttributeCodec.ENTRIES;
+        if (end + header > known) {
+            return end + header;
+        }
+        int block = at + (int) end;
+        if (kind == RegionKind.MANIFEST) {
+            return end + CallErrorCodec.bytes(memory, block);
+        }
+        return hasAttributes(memory, at)
+                ? end + header + AttributeCodec.entryBytes(memory, block, memory.sizeBytes())
+                : end;
     }
 
     /** Whether the first slot was written after the second, by incarnation and then sequence. */

@@ -195,7 +195,7 @@ public final class StatefileCopy {
             // The file's slot has no region sequence, so it is encoded again.
             byte[] slot = TableFile.encode(codec, incarnation, table);
             try (CheckedMemory memory = CheckedMemory.allocate(slot.length)) {
-                codec.slot.putTable(memory, table, codec.self, incarnation, regionSequence);
+                codec.slot.putTable(memory, table, new VmRecordCache(), codec.self, incarnation, regionSequence);
                 memory.getBytes(0, slot, 0, slot.length);
             }
             slots[1] = slot;

@@ -12,15 +12,25 @@ import dev.liveset.recovery.RegionKind;
  */
 @Internal
 public final class TableFile {
-    private TableFile() {}
+    private final VmRecordCache cache = new VmRecordCache();
+    private CheckedMemory memory;
+
+    /** Creates an encoder for a series of tables. It is not thread-safe. */
+    public TableFile() {}
 
     public static byte[] encode(PoolCodec codec, long incarnation, PoolTable table) {
+        return new TableFile().encodeNext(codec, incarnation, table);
+    }
+
+    /** Like {@link #encode}, but encodes only the VMs that have changed since the last call. */
+    public byte[] encodeNext(PoolCodec codec, long incarnation, PoolTable table) {
         int content = PoolTableCodec.bytes(table);
         byte[] bytes = new byte[Geometry.toPages(SlotLayout.CONTENT + content)];
-        try (CheckedMemory memory = CheckedMemory.allocate(bytes.length)) {
-            codec.slot.putTable(memory, table, codec.self, incarnation, 0);
-            memory.getBytes(0, bytes, 0, bytes.length);
+        if (memory == null || memory.sizeBytes() < bytes.length) {
+            memory = CheckedMemory.allocate(Geometry.toPages(bytes.length + bytes.length / 8));
         }
+        codec.slot.putTable(memory, table, cache, codec.self, incarnation, 0);
+        memory.getBytes(0, bytes, 0, bytes.length);
         return bytes;
     }
 

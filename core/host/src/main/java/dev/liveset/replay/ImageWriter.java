@@ -45,6 +45,11 @@ final class ImageWriter {
         this.pseudonyms = pseudonyms;
     }
 
+    /** Returns a writer that uses the same pseudonyms. */
+    ImageWriter forAnotherThread() {
+        return new ImageWriter(pseudonyms);
+    }
+
     byte[] write(Object root) {
         out.clear();
         seen = new IdentityHashMap<>();

@@ -19,7 +19,8 @@ final class Pseudonyms {
     /** A VM name has at most 63 bytes. The pseudonym of a longer name must also be too long. */
     private static final int LONGEST_NAME = 63;
 
-    private static final int MOST_KNOWN = 10_000;
+    /** More than the VMs of the largest pool, whose names would otherwise be hashed again for every table. */
+    private static final int MOST_KNOWN = 100_000;
 
     private final byte[] secret = new byte[SECRET_BYTES];
     private final Map<String, String> marks = new HashMap<>();
@@ -35,7 +36,7 @@ final class Pseudonyms {
     }
 
     /** Returns the pseudonym for a text. A blank text is returned unchanged. */
-    String cover(String text) {
+    synchronized String cover(String text) {
         if (text.isBlank()) {
             return text;
         }

@@ -2,10 +2,13 @@ package dev.liveset.replay;
 
 import dev.liveset.VmId;
 import dev.liveset.agent.Event;
+import dev.liveset.recovery.PoolTable;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.IntBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 
 /** An in-memory piece of a recording: the agent's inputs for a run of consecutive steps (FORMATS.md, "Recordings"). */
@@ -25,10 +28,18 @@ final class Segment implements FieldCodec {
     static final int KIND_BITS = 4;
 
     private static final int HEAD_BYTES = 64;
+    /** The image of a table with this many VMs takes too long for the agent's thread. */
+    private static final int MANY_VMS = 500;
+
+    private static final int MOST_DEFERRED = 16;
+
+    /** An immutable event whose image belongs at the given position. */
+    private record Deferred(int position, Event event, ImageWriter images) {}
 
     private final int hosts;
     private final ByteBuffer bytes;
     private final IntBuffer ints;
+    private final List<Deferred> deferred = new ArrayList<>();
     private byte[] opening;
     private long beganNanos;
 
@@ -41,6 +52,7 @@ final class Segment implements FieldCodec {
     /** Clears the segment. It starts a new file unless {@code fileOpening} is null. */
     void begin(byte[] fileOpening) {
         bytes.clear();
+        deferred.clear();
         opening = fileOpening;
     }
 
@@ -57,9 +69,23 @@ final class Segment implements FieldCodec {
         return bytes.remaining();
     }
 
-    /** Returns the segment's data for reading. */
+    /** Returns the segment's data for reading. The calling thread serializes the large tables. */
     ByteBuffer content() {
-        return bytes.duplicate().order(ByteOrder.LITTLE_ENDIAN).flip();
+        ByteBuffer rest = bytes.duplicate().order(ByteOrder.LITTLE_ENDIAN).flip();
+        if (deferred.isEmpty()) {
+            return rest;
+        }
+        List<byte[]> images =
+                deferred.stream().map(one -> one.images.write(one.event)).toList();
+        int more = images.stream()
+                .mapToInt(image -> image.length + 2 * Integer.BYTES)
+                .sum();
+        ByteBuffer whole = ByteBuffer.allocate(rest.limit() + more).order(ByteOrder.LITTLE_ENDIAN);
+        for (int i = 0; i < images.size(); i++) {
+            whole.put(rest.limit(deferred.get(i).position));
+            put(images.get(i), whole);
+        }
+        return whole.put(rest.limit(bytes.position())).flip();
     }
 
     /**
@@ -86,13 +112,21 @@ final class Segment implements FieldCodec {
             next(written.beganNanos);
         } else if (event instanceof Event.VmsListed listed && listed.sights() == null && listed.running() != null) {
             return addVms(nowNanos, listed.running());
+        } else if (event instanceof Event.RegionRead read
+                && read.content() instanceof PoolTable table
+                && table.vms().size() >= MANY_VMS) {
+            if (deferred.size() == MOST_DEFERRED) {
+                return false;
+            }
+            begin(OTHER, nowNanos);
+            deferred.add(new Deferred(bytes.position(), event, images.forAnotherThread()));
         } else {
             byte[] image = images.write(event);
             if (image.length + HEAD_BYTES > bytes.remaining()) {
                 return false;
             }
             begin(OTHER, nowNanos);
-            put(image);
+            put(image, bytes);
         }
         return true;
     }
@@ -119,9 +153,9 @@ final class Segment implements FieldCodec {
     }
 
     /** Every item starts at a multiple of four bytes. */
-    private void put(byte[] some) {
-        bytes.putInt(some.length).put(some);
-        bytes.position(bytes.position() + 3 & -4);
+    private static void put(byte[] some, ByteBuffer into) {
+        into.putInt(some.length).put(some);
+        into.position(into.position() + 3 & -4);
     }
 
     @Override
@@ -147,7 +181,7 @@ final class Segment implements FieldCodec {
         if (now.isEmpty()) {
             bytes.putInt(0);
         } else {
-            put(now.getBytes(StandardCharsets.UTF_8));
+            put(now.getBytes(StandardCharsets.UTF_8), bytes);
         }
         return now;
     }

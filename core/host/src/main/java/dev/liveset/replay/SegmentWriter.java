@@ -20,7 +20,7 @@ final class SegmentWriter {
     private static final int SHEET_BYTES = 512 << 10;
 
     private static final int SHEET_BYTES_OF_A_HOST = 32 << 10;
-    /** Makes room for a larger pool's table. An event that does not fit forces an image of the whole agent. */
+    /** Makes room for a larger pool's manifests. An event that does not fit forces an image of the whole agent. */
     private static final int SHEET_BYTES_OF_A_VM = 400;
     /** The minimum pause after a large image, per byte. It limits images to a small share of the thread's time. */
     private static final long PAUSE_NANOS_PER_BYTE = 4_000;

@@ -13,6 +13,7 @@ final class ImageVdi implements StatefileVdi {
     final byte[] bytes;
     final List<Integer> badPages = new ArrayList<>();
     int reads;
+    long bytesRead;
     int writes;
 
     ImageVdi(byte[] bytes) {
@@ -42,6 +43,7 @@ final class ImageVdi implements StatefileVdi {
     @Override
     public void read(long offset, ByteBuffer into) throws IOException {
         reads++;
+        bytesRead += into.remaining();
         requireGood(offset, into);
         into.put(bytes, (int) offset, into.remaining());
     }

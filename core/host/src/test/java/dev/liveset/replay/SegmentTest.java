@@ -14,6 +14,10 @@ import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.recovery.CallOutcome;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.RegionKind;
+import dev.liveset.recovery.RegionStatus;
+import dev.liveset.recovery.VmRecord;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
@@ -23,6 +27,7 @@ import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Whatever an agent can get comes out of a sheet as it went in. */
@@ -94,6 +99,30 @@ class SegmentTest {
     }
 
     @Test
+    void shouldKeepLargeTablesInOrderAlthoughTheyAreSerializedLater() {
+        List<VmRecord> vms = IntStream.range(0, 600)
+                .mapToObj(vm -> VmRecord.agile(new VmId(1, vm), "vm" + vm, 512, VmRecord.Protection.RESTART))
+                .toList();
+        PoolTable table = new PoolTable(64, 1, true, 1, List.of(), vms);
+        Event read = new Event.RegionRead(0, RegionKind.MASTER, 1, RegionStatus.VALID, table);
+        List<Event> events = List.of(read, Event.Tick.INSTANCE, read, read);
+        segment.begin(null);
+        for (int step = 0; step < events.size(); step++) {
+            assertTrue(segment.add(step, events.get(step), images));
+            segment.decided(step + 1);
+        }
+        assertTrue(segment.left() > (1 << 20) - 100);
+
+        SegmentReader reader = new SegmentReader(HOSTS, segment.content());
+        for (int step = 0; step < events.size(); step++) {
+            assertEquals(events.get(step), reader.next());
+            assertEquals(step, reader.nowNanos());
+            assertEquals(step + 1, reader.decisions());
+        }
+        assertNull(reader.next());
+    }
+
+    @Test
     void shouldTellTwoDecisionsApart() {
         DecisionDigest decisions = new DecisionDigest(HOSTS);
         Effect.SendHeartbeat beat = new Effect.SendHeartbeat();
@@ -105,8 +134,8 @@ class SegmentTest {
         beat.message.sinceHeartbeatMillis[HOSTS - 1]++;
         assertNotEquals(later, decisions.of(List.of(beat, feed)));
         assertNotEquals(
-                decisions.of(List.of(new Effect.ReadRegion(1, dev.liveset.recovery.RegionKind.MANIFEST))),
-                decisions.of(List.of(new Effect.ReadRegion(2, dev.liveset.recovery.RegionKind.MANIFEST))));
+                decisions.of(List.of(new Effect.ReadRegion(1, RegionKind.MANIFEST))),
+                decisions.of(List.of(new Effect.ReadRegion(2, RegionKind.MANIFEST))));
         assertEquals(DecisionDigest.NOTHING, decisions.of(List.of()));
     }
 

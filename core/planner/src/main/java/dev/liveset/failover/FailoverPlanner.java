@@ -52,6 +52,14 @@ public interface FailoverPlanner {
     }
 
     /**
+     * Returns the number {@link FailoverPromise#tolerate()} of {@link #maxHostFailuresToTolerate}. The master asks this
+     * after every change. Override it only if the number alone is cheaper to calculate.
+     */
+    default int toleratedHostFailures(PlannerPool pool) {
+        return maxHostFailuresToTolerate(pool).tolerate();
+    }
+
+    /**
      * Chooses hosts for the VMs that need one now. This is what the master asks. Unlike {@link #plan}, it considers where
      * each VM would like to run.
      *

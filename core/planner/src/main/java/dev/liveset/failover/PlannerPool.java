@@ -19,13 +19,18 @@ public final class PlannerPool {
     private final List<String> resources;
     private final PoolArrays arrays;
 
+    /** @param largestFirst the order of the VMs by size, or null if it is not known yet */
     private PlannerPool(
-            List<PlannerHost> hosts, List<PlannerVm> vms, List<AntiAffinityGroup> groups, List<String> resources) {
+            List<PlannerHost> hosts,
+            List<PlannerVm> vms,
+            List<AntiAffinityGroup> groups,
+            List<String> resources,
+            int[] largestFirst) {
         this.hosts = List.copyOf(hosts);
         this.vms = List.copyOf(vms);
         this.groups = List.copyOf(groups);
         this.resources = List.copyOf(resources);
-        this.arrays = new PoolArrays(this.hosts, this.vms, this.groups, this.resources);
+        this.arrays = new PoolArrays(this.hosts, this.vms, this.groups, this.resources, largestFirst);
     }
 
     /** Returns a builder for an empty pool. */
@@ -112,7 +117,8 @@ public final class PlannerPool {
                 builder.set(v, survivor(vm, dead));
             }
         }
-        return builder.build();
+        boolean isSame = builder.hosts.equals(hosts) && builder.vms.equals(vms);
+        return isSame ? this : new PlannerPool(builder.hosts, builder.vms, groups, resources, arrays.largestFirst);
     }
 
     private static PlannerVm survivor(PlannerVm vm, BitSet dead) {
@@ -223,7 +229,7 @@ public final class PlannerPool {
          * @throws IllegalArgumentException if a VM refers to a host, group or resource that is not in the pool
          */
         public PlannerPool build() {
-            return new PlannerPool(hosts, vms, groups, resources);
+            return new PlannerPool(hosts, vms, groups, resources, null);
         }
     }
 }

@@ -60,7 +60,7 @@ public record PlannerVm(
                     "VM " + name + " migrates to the host that it is on; give another incomingHost");
         }
         allowedHosts = allowedHosts == null ? null : (BitSet) allowedHosts.clone();
-        resources = Checks.resources(resources, "VM " + name);
+        resources = resources.isEmpty() ? Map.of() : Checks.resources(resources, "VM " + name);
     }
 
     /**

@@ -64,7 +64,13 @@ final class PoolArrays {
     /** Whether only memory matters: there is no other resource, no host restriction and no anti-affinity. */
     final boolean isPlain;
 
-    PoolArrays(List<PlannerHost> hosts, List<PlannerVm> vms, List<AntiAffinityGroup> groups, List<String> resources) {
+    /** @param knownOrder the value of {@link #largestFirst} in a pool with the same VMs, or null */
+    PoolArrays(
+            List<PlannerHost> hosts,
+            List<PlannerVm> vms,
+            List<AntiAffinityGroup> groups,
+            List<String> resources,
+            int[] knownOrder) {
         hostCount = hosts.size();
         vmCount = vms.size();
         resourceCount = 1 + resources.size();
@@ -101,7 +107,7 @@ final class PoolArrays {
         for (int i = 0; i < free.length; i++) {
             free[i] = Math.max(0, free[i]);
         }
-        largestFirst = largestFirst();
+        largestFirst = knownOrder == null ? largestFirst() : knownOrder;
         sizes = new SizeChain(this);
         memoryDecides = memoryDecides();
         isPlain =
@@ -165,11 +171,12 @@ final class PoolArrays {
     }
 
     private void addVm(int v, PlannerVm vm, List<String> resources) {
-        String owner = "VM " + vm.name();
-        requireDeclared(vm.resources(), resources, owner);
-        requireInRange(vm.host(), hostCount, "host", owner);
-        requireInRange(vm.incomingHost(), hostCount, "incomingHost", owner);
-        requireInRange(vm.group(), groupCount, "group", owner);
+        if (!vm.resources().isEmpty()) {
+            requireDeclared(vm.resources(), resources, "VM " + vm.name());
+        }
+        requireInRange(vm.host(), hostCount, "host", vm);
+        requireInRange(vm.incomingHost(), hostCount, "incomingHost", vm);
+        requireInRange(vm.group(), groupCount, "group", vm);
         vmHost[v] = vm.host();
         vmIncoming[v] = vm.incomingHost();
         protection[v] = vm.protection();
@@ -204,10 +211,10 @@ final class PoolArrays {
         }
     }
 
-    private static void requireInRange(int index, int count, String what, String owner) {
+    private static void requireInRange(int index, int count, String what, PlannerVm vm) {
         if (index < -1 || index >= count) {
             throw new IllegalArgumentException(
-                    what + " " + index + " of " + owner + " is not in the pool; it has " + count);
+                    what + " " + index + " of VM " + vm.name() + " is not in the pool; it has " + count);
         }
     }
 

@@ -55,6 +55,30 @@ final class Promise {
         return upTo(live.length);
     }
 
+    /**
+     * Returns the {@link FailoverPromise#tolerate number} of {@link #make}. In a pool of many hosts no sequences are
+     * searched, so a search of simultaneous losses cannot raise the number above the sequential test and is skipped.
+     */
+    int tolerated() {
+        return toleratedUpTo(live.length);
+    }
+
+    /** Returns the number of {@link #upTo} in the same way. */
+    int toleratedUpTo(int enough) {
+        FailoverPlan plan = PlanMaking.plan(pool, new BitSet(), limits);
+        if (plan.isKept()) {
+            Survivors settled = settled(plan);
+            if (LossModel.of(settled) != null) {
+                int inSequence = PackingTest.inSequence(settled);
+                if (inSequence >= fewOrders(usedHosts())
+                        && PackingTest.atOnce(now).losses() >= inSequence) {
+                    return inSequence;
+                }
+            }
+        }
+        return upTo(enough).tolerate();
+    }
+
     /** Returns the guarantee, searching only up to {@code enough} losses. */
     FailoverPromise upTo(int enough) {
         PoolArrays arrays = pool.arrays();

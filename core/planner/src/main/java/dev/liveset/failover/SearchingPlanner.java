@@ -33,6 +33,11 @@ public final class SearchingPlanner implements FailoverPlanner {
         return new Promise(pool, limits).make();
     }
 
+    @Override
+    public int toleratedHostFailures(PlannerPool pool) {
+        return new Promise(pool, limits).tolerated();
+    }
+
     /**
      * Returns VMs to their preferred or last hosts and spreads all others, as far as the proven failure tolerance allows.
      */

@@ -14,12 +14,13 @@ final class SizeChain {
     SizeChain(PoolArrays pool) {
         long[] all = new long[pool.vmCount];
         int count = 0;
-        for (int v = 0; v < pool.vmCount; v++) {
+        for (int i = pool.vmCount - 1; i >= 0; i--) {
+            int v = pool.largestFirst[i];
             if (pool.protection[v] != Protection.UNPROTECTED) {
                 all[count++] = pool.need[v];
             }
         }
-        Arrays.sort(all, 0, count);
+
         int distinct = 0;
         boolean chain = true;
         for (int i = 0; i < count; i++) {

@@ -9,15 +9,13 @@ package dev.liveset.failover;
 record Tolerance(int hosts, boolean rack) {
     static Tolerance of(PlannerPool pool, PlannerLimits limits) {
         return new Tolerance(
-                new Promise(pool, limits).make().tolerate(),
+                new Promise(pool, limits).tolerated(),
                 RackTolerance.of(pool, limits).survives());
     }
 
     /** Like {@link #of}, but counts no more host failures than the target, which is much faster. */
     static Tolerance upTo(int target, PlannerPool pool, PlannerLimits limits) {
-        int hosts = target <= 0
-                ? 0
-                : Math.min(target, new Promise(pool, limits).upTo(target).tolerate());
+        int hosts = target <= 0 ? 0 : Math.min(target, new Promise(pool, limits).toleratedUpTo(target));
         return new Tolerance(hosts, RackTolerance.of(pool, limits).survives());
     }
 

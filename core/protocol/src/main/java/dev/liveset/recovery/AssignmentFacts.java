@@ -18,13 +18,16 @@ final class AssignmentFacts {
     private final RegionCache regionCache;
     private final OwnManifest own;
     private final MasterTable table;
+    private final ClaimIndex claims;
 
     AssignmentFacts(
             RecoverySettings settings,
             RecoveryRules rules,
             RegionCache regionCache,
             OwnManifest own,
-            MasterTable table) {
+            MasterTable table,
+            ClaimIndex claims) {
+        this.claims = claims;
         this.settings = settings;
         this.rules = rules;
         this.regionCache = regionCache;
@@ -143,15 +146,40 @@ final class AssignmentFacts {
 
     /** Returns the member that claims the VM, other than as the destination of a move, or -1 if there is none. */
     int claimer(VmId vm, RecoveryView view) {
-        for (int host = 0; host < settings.hostCount(); host++) {
-            if (HostSet.contains(view.liveset, host)) {
-                Claim claim = claim(host, vm, view);
-                if (claim != null && claim.state() != ClaimState.INCOMING) {
-                    return host;
-                }
+        for (long rest = claims.claimers(vm); rest != 0; rest &= rest - 1) {
+            Claim claim = claim(HostSet.lowest(rest), vm, view);
+            if (claim != null && claim.state() != ClaimState.INCOMING) {
+                return HostSet.lowest(rest);
             }
         }
         return -1;
+    }
+
+    /**
+     * Whether the VM is exactly as the table wants it: either shut down and claimed by no member, or running without a
+     * problem on its assigned host and claimed by no other member. This must depend only on the VM's record and on what
+     * {@link ClaimIndex} follows.
+     */
+    boolean isSettled(VmRecord record, RecoveryView view) {
+        if (record.move() != null || record.hold() != VmRecord.Hold.NONE) {
+            return false;
+        }
+        long claimers = claims.claimers(record.vm());
+        if (!record.desiredRunning()) {
+            return claimers == HostSet.EMPTY;
+        }
+        Permit given = record.assignment();
+        if (given == null || claimers != HostSet.of(given.host()) || HostSet.contains(view.vacant, given.host())) {
+            return false;
+        }
+        Claim claim = claim(given.host(), record.vm(), view);
+        return claim != null
+                && claim.state() == ClaimState.RUNNING
+                && claim.permit().equals(given)
+                && claim.migration() == Claim.Migration.NONE
+                && claim.problem() == Claim.Problem.NONE
+                && claim.largerMib() <= record.memoryMib()
+                && answer(record.vm(), given) == null;
     }
 
     /** Whether the host that moved the VM away is still trying to find out where the VM is running (E6). */
@@ -202,7 +230,8 @@ final class AssignmentFacts {
      */
     int finder(VmId vm, int except, RecoveryView view) {
         int finder = -1;
-        for (int host = 0; host < settings.hostCount(); host++) {
+        for (long rest = claims.claimers(vm); rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
             Claim claim = host == except ? null : claim(host, vm, view);
             if (claim != null && claim.permit().epoch() > 0) {
                 return -1;

@@ -67,19 +67,17 @@ final class AttributeCheck {
     }
 
     private boolean fits(int growth, boolean addsVm, RecoveryView view) {
-        long used = (long) growth + bytes(table.poolAttributes());
+        long used = table.vmAttributeBytes() + growth + bytes(table.poolAttributes());
         for (int host = 0; host < HostSet.MAX_HOSTS; host++) {
             used += bytes(table.hostAttributes(host));
         }
-        for (int place = 0; place < table.size(); place++) {
-            used += bytes(table.at(place).attributes());
-        }
+
         long room = view.diskVms > 0 ? view.diskVms : settings.maxVms();
         long slot = (FIXED_BYTES + VM_BYTES * room + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
         return used == 0 || FIXED_BYTES + VM_BYTES * (table.size() + (addsVm ? 1L : 0)) + BLOCK_BYTES + used <= slot;
     }
 
-    private static int bytes(Attributes of) {
+    static int bytes(Attributes of) {
         return of.isEmpty() ? 0 : ENTRY_BYTES + of.text().getBytes(StandardCharsets.UTF_8).length;
     }
 }

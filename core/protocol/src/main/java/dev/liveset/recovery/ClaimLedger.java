@@ -60,7 +60,7 @@ final class ClaimLedger {
 
     /** Follows a newer table of the promised epoch. */
     void follow(PoolTable newer) {
-        table = new TableIndex(newer);
+        table = table.next(newer, settings.self());
         settings.highWater().note(newer);
         own.follow(table);
         monitor.follow(table);
@@ -96,7 +96,7 @@ final class ClaimLedger {
         }
         own.noteForeignMemory(foreignMib);
         if (usable) {
-            for (int i = 0; i < table.table().vms().size(); i++) {
+            for (int i = table.nextGiven(0); i >= 0; i = table.nextGiven(i + 1)) {
                 takeUp(table.table().vms().get(i), mayClaim, view, actions);
             }
         }

@@ -96,7 +96,7 @@ final class Evacuation {
     void advance(RecoveryView view) {
         long hosts = table.intent().draining() & view.liveset | degraded(view);
         boolean isBusy = false;
-        for (int place = 0; place < table.size(); place++) {
+        for (int place = next(0, hosts); place >= 0; place = next(place + 1, hosts)) {
             VmRecord record = table.at(place);
             boolean mustGo = isToGo(record, hosts, view) || needsRescue(record, view);
             isBusy |= mustGo || record.move() != null;
@@ -117,6 +117,11 @@ final class Evacuation {
             due.stream().forEach(place -> move(table.at(place), plan.hostOf(place), view));
             due.clear();
         }
+    }
+
+    /** Returns the next VM to look at, or -1. A settled VM matters only while a host is being evacuated. */
+    private int next(int place, long hosts) {
+        return hosts != HostSet.EMPTY && place < table.size() ? place : table.nextUnsettled(place);
     }
 
     /**

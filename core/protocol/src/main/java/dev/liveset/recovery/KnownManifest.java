@@ -1,7 +1,9 @@
 package dev.liveset.recovery;
 
 import dev.liveset.VmId;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -38,6 +40,27 @@ final class KnownManifest {
     Answer answer(VmId vm, Permit permit) {
         Answer answer = answers.get(vm);
         return answer != null && answer.permit().equals(permit) ? answer : null;
+    }
+
+    /** Returns the VMs whose claim or answer is not the same in the other manifest. A VM may be listed twice. */
+    List<VmId> differencesFrom(KnownManifest other) {
+        List<VmId> different = new ArrayList<>();
+        addDifferences(claims, other.claims, different);
+        addDifferences(answers, other.answers, different);
+        return different;
+    }
+
+    private static void addDifferences(Map<VmId, ?> some, Map<VmId, ?> others, List<VmId> different) {
+        for (Map.Entry<VmId, ?> entry : some.entrySet()) {
+            if (!entry.getValue().equals(others.get(entry.getKey()))) {
+                different.add(entry.getKey());
+            }
+        }
+        for (VmId vm : others.keySet()) {
+            if (!some.containsKey(vm)) {
+                different.add(vm);
+            }
+        }
     }
 
     /** Slots and reads are ordered by incarnation, then by sequence. */

@@ -13,6 +13,7 @@ final class MasterRole {
     private final OwnManifest own;
     private final ClaimLedger ledger;
     private final MasterTable table;
+    private final ClaimIndex claims;
     private final AssignmentFacts assignmentFacts;
     private final EpochAcquisition epochAcquisition;
     private final PromiseWatch promises;
@@ -45,7 +46,8 @@ final class MasterRole {
         this.own = own;
         this.ledger = ledger;
         this.table = table;
-        assignmentFacts = new AssignmentFacts(settings, rules, regionCache, own, table);
+        claims = new ClaimIndex(settings, regionCache, own, table);
+        assignmentFacts = new AssignmentFacts(settings, rules, regionCache, own, table, claims);
         PendingStarts needs = new PendingStarts(settings, table, assignmentFacts, wake);
         PoolModel model = new PoolModel(settings, table, regionCache, assignmentFacts, needs);
         epochAcquisition = new EpochAcquisition(settings, regionCache, own, table, wake);
@@ -115,6 +117,7 @@ final class MasterRole {
             commandQueue.answer(view, actions);
             return null;
         }
+        claims.update(view);
         boolean isOvertaken = epochAcquisition.isTaken() && promises.isOvertaken();
         if (isOvertaken) {
             epochAcquisition.reset();
@@ -178,6 +181,7 @@ final class MasterRole {
         if (!promises.haveAllPromised(view, actions)) {
             return RuleBranch.E2_WAITS_FOR_A_PROMISE;
         }
+        long edits = table.edits();
         migrations.advance(view, actions);
         correctSizes(view);
         restarts.forgetRoom();
@@ -188,7 +192,11 @@ final class MasterRole {
             restarts.advance(view, actions);
             evacuation.advance(view);
             failback.advance(view);
-            overcommit.advance(view, actions);
+            if (table.size() >= TableRecovery.MANY_VMS && table.edits() != edits) {
+                overcommit.postpone(view);
+            } else {
+                overcommit.advance(view, actions);
+            }
         }
         stops.advance(view);
         return null;
@@ -196,7 +204,7 @@ final class MasterRole {
 
     /** A VM that is larger than its record says would otherwise be sent to a host that has no room for it. */
     private void correctSizes(RecoveryView view) {
-        for (int place = 0; place < table.size(); place++) {
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             VmRecord record = table.at(place);
             Permit given = record.assignment();
             Claim claim = given == null ? null : assignmentFacts.claim(given.host(), record.vm(), view);

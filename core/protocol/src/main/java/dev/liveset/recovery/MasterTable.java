@@ -3,6 +3,7 @@ package dev.liveset.recovery;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,8 @@ final class MasterTable {
     private final WakeTime wake;
     private final List<VmRecord> vms = new ArrayList<>();
     private final Map<VmId, Integer> places = new HashMap<>();
+    private final BitSet unsettled = new BitSet();
+    private long vmAttributeBytes;
     private final List<ConfirmedDead> confirmedDead = new ArrayList<>();
     private boolean haEnabled;
     private boolean haOff;
@@ -131,9 +134,10 @@ final class MasterTable {
         vms.clear();
         places.clear();
         confirmedDead.clear();
+        unsettled.clear();
+        vmAttributeBytes = 0;
         for (VmRecord record : newest.vms()) {
-            places.put(record.vm(), vms.size());
-            vms.add(record);
+            append(record);
         }
         confirmedDead.addAll(newest.confirmedDead());
         haEnabled = newest.haEnabled();
@@ -182,21 +186,60 @@ final class MasterTable {
     void put(VmRecord record) {
         Integer place = places.get(record.vm());
         if (place == null) {
-            places.put(record.vm(), vms.size());
-            vms.add(record);
+            append(record);
         } else {
-            vms.set(place, record);
+            VmRecord former = vms.set(place, record);
+            vmAttributeBytes += AttributeCheck.bytes(record.attributes()) - AttributeCheck.bytes(former.attributes());
+            unsettled.set(place);
         }
         change();
     }
 
+    private void append(VmRecord record) {
+        places.put(record.vm(), vms.size());
+        unsettled.set(vms.size());
+        vms.add(record);
+        vmAttributeBytes += AttributeCheck.bytes(record.attributes());
+    }
+
     void remove(VmId vm) {
-        vms.remove(places.get(vm).intValue());
-        places.clear();
-        for (int place = 0; place < vms.size(); place++) {
+        int removed = places.remove(vm);
+        vmAttributeBytes -= AttributeCheck.bytes(vms.remove(removed).attributes());
+        for (int place = removed; place < vms.size(); place++) {
             places.put(vms.get(place).vm(), place);
+            unsettled.set(place, unsettled.get(place + 1));
         }
+        unsettled.clear(vms.size());
         change();
+    }
+
+    /**
+     * Returns the position of the first unsettled VM from {@code place} on, or -1. The master has nothing to do for a
+     * settled VM ({@link AssignmentFacts#isSettled}), so its passes skip it until its record or a claim on it changes.
+     */
+    int nextUnsettled(int place) {
+        return unsettled.nextSetBit(place);
+    }
+
+    boolean isSettled(int place) {
+        return !unsettled.get(place);
+    }
+
+    void settle(int place) {
+        unsettled.clear(place);
+    }
+
+    /** Does nothing for a VM that is not in the table. */
+    void unsettle(VmId vm) {
+        Integer place = places.get(vm);
+        if (place != null) {
+            unsettled.set(place);
+        }
+    }
+
+    /** Returns the bytes that the attributes of all VMs take on the statefile. */
+    long vmAttributeBytes() {
+        return vmAttributeBytes;
     }
 
     boolean isHaEnabled() {

@@ -19,7 +19,7 @@ final class MigrationWatch {
     }
 
     void advance(RecoveryView view, RecoveryActions actions) {
-        for (int place = 0; place < table.size(); place++) {
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             VmRecord record = table.at(place);
             if (record.gone()) {
                 adoptIfBack(record, view);

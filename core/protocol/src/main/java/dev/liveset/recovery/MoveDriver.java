@@ -29,7 +29,7 @@ final class MoveDriver {
     }
 
     void advance(RecoveryView view) {
-        for (int place = 0; place < table.size(); place++) {
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             VmRecord record = table.at(place);
             if (record.move() != null) {
                 rules.hit(record.hasMoveTurned() ? finish(record, view) : begin(record, view));

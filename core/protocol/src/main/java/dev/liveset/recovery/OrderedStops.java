@@ -117,7 +117,7 @@ final class OrderedStops {
     }
 
     private boolean hasHolds() {
-        for (int place = 0; place < table.size(); place++) {
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             if (isHeld(table.at(place))) {
                 return true;
             }

@@ -63,6 +63,11 @@ final class OvercommitWatch {
         }
     }
 
+    /** Leaves the calculation to the next pass, so that it does not delay the write of an edited table. */
+    void postpone(RecoveryView view) {
+        wake.at(view.nowNanos);
+    }
+
     /** Runs the planner when its input may have changed, at most twice a second. */
     void advance(RecoveryView view, RecoveryActions actions) {
         long state = ((table.edits() * 31 + regionCache.news()) * 31 + own.durableSequence()) * 31 + view.liveset;
@@ -79,7 +84,7 @@ final class OvercommitWatch {
         PlannerPool pool = model.build(view, false);
         if (!pool.equals(plannedFor)) {
             plannedFor = pool;
-            promised = planner.maxHostFailuresToTolerate(pool).tolerate();
+            promised = planner.toleratedHostFailures(pool);
         }
         watchRacks(pool, actions);
         planExistsFor = Math.max(0, promised);

@@ -137,6 +137,11 @@ final class PendingStarts {
         known.expire(isProtected(record) || isOwed(record), view.nowNanos, wake);
     }
 
+    /** Whether {@link #runs} must still be called for the VM, so that its failures are forgotten in time. */
+    boolean remembersFailures(VmId vm) {
+        return failures.containsKey(vm);
+    }
+
     boolean hasFailed(VmId vm) {
         StartFailures known = failures.get(vm);
         return known != null && known.hasFailed();

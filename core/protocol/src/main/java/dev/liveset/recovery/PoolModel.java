@@ -7,6 +7,7 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -22,6 +23,11 @@ final class PoolModel {
     private final RegionCache regionCache;
     private final AssignmentFacts assignmentFacts;
     private final PendingStarts needs;
+    /** The models of settled VMs, by position. They spare a large pool from translating every VM for every plan. */
+    private Settled[] settled = new Settled[0];
+
+    /** The model of a settled VM, with everything that it depends on. */
+    private record Settled(VmRecord record, boolean haEnabled, PlannerVm vm) {}
 
     PoolModel(
             RecoverySettings settings,
@@ -55,10 +61,29 @@ final class PoolModel {
                                 new AntiAffinityGroup("group " + group, record.hardGroup(), byRack.contains(group))));
             }
         }
+        if (settled.length != table.size()) {
+            settled = Arrays.copyOf(settled, table.size());
+        }
         for (int place = 0; place < table.size(); place++) {
-            pool.add(vm(table.at(place), view, placing, groups));
+            pool.add(
+                    table.isSettled(place)
+                            ? settledVm(place, view, groups)
+                            : vm(table.at(place), view, placing, groups));
         }
         return pool.build();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // An edit replaces the record.
+    private PlannerVm settledVm(int place, RecoveryView view, Map<Integer, Integer> groups) {
+        VmRecord record = table.at(place);
+        Settled known = settled[place];
+        if (known == null
+                || known.record != record
+                || known.haEnabled != table.isHaEnabled()
+                || record.group() != 0 && known.vm.group() != groups.get(record.group())) {
+            settled[place] = new Settled(record, table.isHaEnabled(), vm(record, view, false, groups));
+        }
+        return settled[place].vm;
     }
 
     private PlannerHost host(int host, RecoveryView view) {

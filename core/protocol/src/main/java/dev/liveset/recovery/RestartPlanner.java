@@ -93,7 +93,7 @@ final class RestartPlanner {
         }
         pacer.update(table, view);
         boolean planNeeded = false;
-        for (int place = 0; place < table.size(); place++) {
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             VmRecord record = heed(table.at(place), view);
             if (needs.isNeeded(record, view)) {
                 noteFailure(record, view);
@@ -101,6 +101,9 @@ final class RestartPlanner {
             } else {
                 tell(record, view, actions);
                 shutDownAgain(record, view);
+                if (!needs.remembersFailures(record.vm()) && assignmentFacts.isSettled(table.at(place), view)) {
+                    table.settle(place);
+                }
             }
         }
         if (planNeeded) {

@@ -1,21 +1,56 @@
 package dev.liveset.recovery;
 
 import dev.liveset.VmId;
+import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
-/** A pool table with its VMs indexed by id. */
+/** A pool table with its VMs indexed by id, and with the VMs marked that it gives to one host. Immutable. */
 final class TableIndex {
-    static final TableIndex EMPTY = new TableIndex(PoolTable.EMPTY);
+    static final TableIndex EMPTY = new TableIndex(PoolTable.EMPTY, new HashMap<>(), new BitSet());
 
     private final PoolTable table;
-    private final Map<VmId, VmRecord> records = new HashMap<>();
+    private final Map<VmId, Integer> places;
+    private final BitSet given;
 
-    TableIndex(PoolTable table) {
+    private TableIndex(PoolTable table, Map<VmId, Integer> places, BitSet given) {
         this.table = table;
-        for (VmRecord record : table.vms()) {
-            records.put(record.vm(), record);
+        this.places = places;
+        this.given = given;
+    }
+
+    /**
+     * Returns the index of a later table. Tables share the records that have not changed, so only the others are read.
+     *
+     * @param host the same in every call
+     */
+    @SuppressWarnings("ReferenceEquality")
+    TableIndex next(PoolTable newer, int host) {
+        List<VmRecord> before = table.vms();
+        List<VmRecord> after = newer.vms();
+        BitSet nowGiven = given.get(0, after.size());
+        boolean hasSameIds = before.size() == after.size();
+        for (int place = 0; place < after.size(); place++) {
+            VmRecord record = after.get(place);
+            if (place >= before.size() || record != before.get(place)) {
+                hasSameIds = hasSameIds && record.vm().equals(before.get(place).vm());
+                nowGiven.set(place, isFor(host, record.assignment()) || isFor(host, record.move()));
+            }
         }
+        return new TableIndex(newer, hasSameIds ? places : placesIn(after), nowGiven);
+    }
+
+    private static boolean isFor(int host, Permit permit) {
+        return permit != null && permit.host() == host;
+    }
+
+    private static Map<VmId, Integer> placesIn(List<VmRecord> vms) {
+        Map<VmId, Integer> places = new HashMap<>(2 * vms.size());
+        for (int place = 0; place < vms.size(); place++) {
+            places.put(vms.get(place).vm(), place);
+        }
+        return places;
     }
 
     PoolTable table() {
@@ -23,6 +58,12 @@ final class TableIndex {
     }
 
     VmRecord find(VmId vm) {
-        return records.get(vm);
+        Integer place = places.get(vm);
+        return place == null ? null : table.vms().get(place);
+    }
+
+    /** Returns the first position from {@code place} on whose VM is assigned or moving to the host, or -1. */
+    int nextGiven(int place) {
+        return given.nextSetBit(place);
     }
 }

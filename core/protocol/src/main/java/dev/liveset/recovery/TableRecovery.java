@@ -16,8 +16,10 @@ import java.util.Set;
  */
 @Internal
 public final class TableRecovery implements VmRecovery {
-    private static final int MANY_VMS = 200;
-    private static final long PAUSE_NANOS_PER_VM = 20_000;
+    /** From this size on, a pass over all VMs takes long enough to be rationed. */
+    static final int MANY_VMS = 200;
+
+    private static final long PAUSE_NANOS_PER_VM = 2_000;
 
     private final RecoverySettings settings;
     private final RecoveryRules rules;
@@ -97,8 +99,8 @@ public final class TableRecovery implements VmRecovery {
     }
 
     /**
-     * Limits the rate of passes. Each pass visits every VM, so a pass per started VM or command would take quadratic
-     * time.
+     * Limits the rate of passes. A pass that makes a plan visits every VM, so a pass per started VM or command would
+     * take quadratic time.
      */
     private boolean mayPassAgain(long nowNanos) {
         int vms = table().vms().size();

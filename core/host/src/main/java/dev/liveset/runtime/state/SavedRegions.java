@@ -52,11 +52,12 @@ public final class SavedRegions implements AutoCloseable {
         this.codecs = codecs;
         this.self = self;
         this.thread = thread;
+        TableFile tables = new TableFile();
         table = new Kept<>(
                 TABLE,
                 PoolTable.class,
                 PoolTable::sequence,
-                (codec, last) -> TableFile.encode(codec, incarnation, last));
+                (codec, last) -> tables.encodeNext(codec, incarnation, last));
         manifest = new Kept<>(MANIFEST, Manifest.class, found -> rank(found, incarnation), ManifestFile::encode);
         if (resumes) {
             table.read((codec, bytes) -> TableFile.decode(codec, incarnation, bytes));

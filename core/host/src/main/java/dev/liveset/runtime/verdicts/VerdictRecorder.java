@@ -143,10 +143,22 @@ public final class VerdictRecorder {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // tables share the records that have not changed
     private void compare(PoolTable before, PoolStatus now) {
+        List<VmRecord> after = now.table().vms();
         Map<VmId, VmRecord> former = new HashMap<>();
-        before.vms().forEach(vm -> former.put(vm.vm(), vm));
-        for (VmRecord vm : now.table().vms()) {
+        List<VmRecord> changed = new ArrayList<>();
+        for (int place = 0; place < Math.max(before.vms().size(), after.size()); place++) {
+            VmRecord old = place < before.vms().size() ? before.vms().get(place) : null;
+            VmRecord vm = place < after.size() ? after.get(place) : null;
+            if (old != vm && old != null) {
+                former.put(old.vm(), old);
+            }
+            if (old != vm && vm != null) {
+                changed.add(vm);
+            }
+        }
+        for (VmRecord vm : changed) {
             VmRecord old = former.get(vm.vm());
             boolean given = vm.assignment() != null
                     && !vm.assignment().isRevoked()

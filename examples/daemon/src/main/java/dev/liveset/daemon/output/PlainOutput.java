@@ -15,14 +15,21 @@ import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The human-readable output of a host. Each line starts with the seconds since the process started. */
 public final class PlainOutput implements HostOutput {
     /** Long enough for a serial line on a busy machine; the watchdog's timer runs meanwhile. */
     private static final long LAST_LINE_MILLIS = 250;
+    /** With more VMs, the host's state only counts them, and a change names the VMs that came or went. */
+    private static final int MOST_NAMED = 8;
 
     /** Where the lines go. */
     @FunctionalInterface
@@ -35,6 +42,8 @@ public final class PlainOutput implements HostOutput {
     private final Sink sink;
     private volatile PoolTable table = PoolTable.EMPTY;
     private volatile long excluded;
+    private String lastState = "";
+    private Set<VmId> lastRunning = Set.of();
     private String lastPicture = "";
     private String lastFailure = "";
     private boolean joined;
@@ -112,13 +121,9 @@ public final class PlainOutput implements HostOutput {
     @Override
     public void onEvent(PoolEvent event) {
         if (event instanceof PoolEvent.StatusChanged changed) {
+            sayChanges(changed.status());
             table = changed.status().table();
             excluded = changed.status().excluded();
-            String picture = picture(pool, changed.status());
-            if (!picture.equals(lastPicture)) {
-                lastPicture = picture;
-                say(picture, 0);
-            }
         } else if (event instanceof PoolEvent.HostRemoved removed) {
             int host = removed.verdict().host();
             boolean hasLeft = HostSet.contains(excluded, host);
@@ -157,26 +162,70 @@ public final class PlainOutput implements HostOutput {
         warning(NewsText.of(news, pool));
     }
 
+    private void sayChanges(PoolStatus status) {
+        String state = state(pool, status);
+        Set<VmId> running = running(status);
+        boolean isCounted = running.size() > MOST_NAMED;
+        String picture = isCounted ? state + ", runs " + running.size() + " VMs" : picture(pool, status);
+        if (isCounted ? !state.equals(lastState) : !picture.equals(lastPicture)) {
+            say(picture, 0);
+        }
+        if (isCounted && !running.equals(lastRunning)) {
+            say(
+                    "runs " + running.size() + " VMs" + difference("now", running, lastRunning, status.table())
+                            + difference("no longer", lastRunning, running, table),
+                    0);
+        }
+        lastState = state;
+        lastRunning = running;
+        lastPicture = picture;
+    }
+
+    private static String difference(String label, Set<VmId> some, Set<VmId> others, PoolTable table) {
+        Set<VmId> rest = new LinkedHashSet<>(some);
+        rest.removeAll(others);
+        return rest.isEmpty() ? "" : ", " + label + " " + names(rest, table);
+    }
+
     /** The host's state in one line, for example {@code online, liveset h1 h2, master h1, armed, runs vm1}. */
     public static String picture(PoolConfig pool, PoolStatus status) {
+        Set<VmId> running = running(status);
+        return state(pool, status) + ", runs " + (running.isEmpty() ? "nothing" : names(running, status.table()));
+    }
+
+    private static Set<VmId> running(PoolStatus status) {
+        Set<VmId> running = new LinkedHashSet<>();
+        for (Claim claim : status.claims()) {
+            if (claim.state() != ClaimState.CLAIMED && claim.state() != ClaimState.INCOMING) {
+                running.add(claim.vm());
+            }
+        }
+        return running;
+    }
+
+    private static String names(Set<VmId> vms, PoolTable table) {
+        Map<VmId, String> known = new HashMap<>();
+        for (VmRecord record : table.vms()) {
+            if (vms.contains(record.vm())) {
+                known.put(record.vm(), record.name());
+            }
+        }
+        return vms.stream().map(vm -> known.getOrDefault(vm, vm.toString())).collect(Collectors.joining(" "));
+    }
+
+    private static String state(PoolConfig pool, PoolStatus status) {
         StringJoiner liveset = new StringJoiner(" ");
         for (long left = status.liveset(); left != 0; left &= left - 1) {
             liveset.add(pool.host(HostSet.lowest(left)).name());
         }
-        StringJoiner runs = new StringJoiner(" ");
-        for (Claim claim : status.claims()) {
-            if (claim.state() != ClaimState.CLAIMED && claim.state() != ClaimState.INCOMING) {
-                runs.add(name(status.table(), claim.vm()));
-            }
-        }
+
         return (status.online() ? "online" : "offline")
                 + ", liveset " + (status.liveset() == 0 ? "nobody" : liveset)
                 + ", master "
                 + (status.master() < 0 ? "nobody" : pool.host(status.master()).name())
                 + (status.armed() ? ", armed" : ", not armed")
                 + (status.statefileAccess() ? "" : ", without statefile")
-                + (status.sr2() ? ", survival rule 2" : "")
-                + ", runs " + (runs.length() == 0 ? "nothing" : runs);
+                + (status.sr2() ? ", survival rule 2" : "");
     }
 
     /** The VM's name, or its id if the VM is not in the table. */

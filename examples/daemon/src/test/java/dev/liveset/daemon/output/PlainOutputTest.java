@@ -18,6 +18,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PlainOutputTest {
@@ -67,6 +68,23 @@ class PlainOutputTest {
                         "offline, liveset nobody, master nobody, not armed, runs nothing",
                         "online, liveset h1 h2 h3, master h1, armed, runs web"),
                 said());
+    }
+
+    @Test
+    void shouldNameOnlyTheChangesOnAHostWithManyVms() {
+        List<Claim> claims = IntStream.range(7, 17)
+                .mapToObj(vm -> new Claim(new VmId(0, vm), new Permit(64, vm, 0, 1), ClaimState.RUNNING))
+                .toList();
+        lines.onEvent(new PoolEvent.StatusChanged(status(0b111, 0, true, 1, claims.subList(1, 10))));
+        lines.onEvent(new PoolEvent.StatusChanged(status(0b111, 0, true, 1, claims)));
+        lines.onEvent(new PoolEvent.StatusChanged(status(0b011, 0, true, 1, claims)));
+        lines.onEvent(new PoolEvent.StatusChanged(status(0b011, 0, true, 1, claims.subList(1, 10))));
+        assertEquals(
+                List.of(
+                        "runs 10 VMs, now web",
+                        "online, liveset h1 h2, master h1, armed, runs 10 VMs",
+                        "runs 9 VMs, no longer web"),
+                said().stream().skip(2).toList());
     }
 
     @Test
