@@ -88,6 +88,8 @@ import picocli.CommandLine.TypeConversionException;
             "      The host's state, whenever it changes. Other values: offline;",
             "      liveset nobody; master nobody; not armed; runs nothing; in a fault also,",
             "      before 'runs': without statefile; survival rule 2.",
+            "  runs 40 VMs, now vm3, no longer vm1",
+            "      With more than eight VMs, only the changes are named.",
             "  joined; not joined: REASON; stopped: REASON; left",
             "  vm1 started; vm1 did not start: REASON; vm1 stopped",
             "  removed h3: REASON   it has left the pool; its VMs may restart elsewhere",

@@ -1,0 +1,235 @@
+package dev.liveset.runtime;
+
+import static dev.liveset.runtime.VirtualPool.SECOND;
+
+import dev.liveset.HostSet;
+import dev.liveset.VmId;
+import dev.liveset.agent.Command;
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Measures commands, a mass restart and an import in a {@link VirtualPool}. The arguments are the number of hosts, the
+ * numbers of VMs with commas between them, and any of the words {@code commands}, {@code restart}, {@code import},
+ * {@code key} (sign with a pool key) and {@code record} (the master and one member record their input).
+ */
+final class LargePool {
+    private static final int WARM_UP_COMMANDS = 6;
+    private static final int COMMANDS = 10;
+    private static final long COMMAND_NANOS = 2 * SECOND;
+    /** The size of the batches in which {@code liveset vm import} submits its commands. */
+    private static final int IMPORT_BATCH = 125;
+
+    private final List<VmRecord> vms = new ArrayList<>();
+    private final VirtualPool pool;
+    private final MeasuredHost master;
+
+    private LargePool(int hosts, int vmCount, boolean isEmpty, List<String> words, Path recordings) throws IOException {
+        Random random = new Random(39);
+        for (int vm = 0; vm < vmCount; vm++) {
+            VmId id = new VmId(random.nextLong(), random.nextLong());
+            vms.add(VmRecord.agile(id, "vm" + vm, 512L * (1 + random.nextInt(24)), VmRecord.Protection.RESTART));
+        }
+        // As after a power cut of the whole pool, each VM returns to the host on which it last ran.
+        List<VmRecord> first = IntStream.range(0, isEmpty ? 0 : vmCount)
+                .mapToObj(vm -> vms.get(vm)
+                        .withDesired(true)
+                        .withAssignment(new Permit(Permit.epoch(1, 0), vm + 1, vm % hosts, 1)))
+                .toList();
+        long usedMib = vms.stream().mapToLong(VmRecord::memoryMib).sum();
+        long hostMib = Math.max(64 << 10, usedMib * 3 / 2 / hosts);
+        PoolKeys keys = words.contains("key") ? PoolKeys.of(new byte[32]) : PoolKeys.none();
+        pool = new VirtualPool(hosts, vmCount, keys, new PoolTable(Permit.epoch(1, 0), 1, true, 1, List.of(), first));
+        for (int host = 0; host < hosts; host++) {
+            boolean records = host < 2 && words.contains("record");
+            pool.hosts.add(
+                    new MeasuredHost(pool, host, hostMib, records ? Files.createTempDirectory(recordings, "h") : null));
+        }
+        pool.hosts.forEach(MeasuredHost::start);
+        master = pool.hosts.get(0);
+        pool.runUntil(
+                "the pool has a master",
+                () -> master.host.status() != null && master.host.status().planExistsFor() >= 0);
+        awaitRunning(first.size());
+        pool.runFor(3 * SECOND);
+    }
+
+    private void awaitRunning(int count) {
+        pool.runUntil(
+                count + " VMs run",
+                () -> pool.hosts.stream().mapToInt(host -> host.running.size()).sum() == count);
+    }
+
+    private void submit(List<? extends PoolCommand> commands) {
+        List<CompletableFuture<CommandResult>> results = commands.stream()
+                .map(command -> master.host.submit(new Command.ForPool(command)))
+                .toList();
+        pool.runUntil("the commands are answered", () -> results.stream().allMatch(CompletableFuture::isDone));
+        for (CompletableFuture<CommandResult> result : results) {
+            if (result.join().status() != CommandResult.Status.DONE) {
+                throw new IllegalStateException(result.join().sentence());
+            }
+        }
+    }
+
+    /** Stops and starts VMs in turn, and subtracts what the idle pool uses in the same time. */
+    private void commands() {
+        IntConsumer command = number -> {
+            VmId vm = vms.get(number / 2).vm();
+            submit(List.of(number % 2 == 0 ? new PoolCommand.ShutdownVm(vm) : new PoolCommand.StartVm(vm, -1)));
+            awaitRunning(vms.size() - 1 + number % 2);
+        };
+        resetLongest();
+        usedBy(WARM_UP_COMMANDS, command);
+        printLongest("the first commands");
+        double[] idle = usedBy(COMMANDS, number -> {});
+        resetLongest();
+        double[] busy = usedBy(COMMANDS, command);
+        List<String> names = List.of("agent ms", "other threads ms", "read MB", "written MB", "state directory MB");
+        for (int i = 0; i < busy.length; i++) {
+            String who = i < names.size() ? "master" : "member";
+            print("one command, %s, %s: %.3f", who, names.get(i % names.size()), (busy[i] - idle[i]) / 1e6);
+        }
+        printLongest("later commands");
+    }
+
+    private double[] usedBy(int times, IntConsumer work) {
+        double[] before = counters();
+        for (int number = 0; number < times; number++) {
+            long endNanos = pool.nowNanos() + COMMAND_NANOS;
+            work.accept(number);
+            pool.runFor(Math.max(0, endNanos - pool.nowNanos()));
+        }
+        double[] used = counters();
+        for (int i = 0; i < used.length; i++) {
+            used[i] = (used[i] - before[i]) / times;
+        }
+        return used;
+    }
+
+    /** Returns the master's counters, followed by the means of the other hosts' counters. */
+    private double[] counters() {
+        List<ToLongFunction<MeasuredHost>> counters = List.of(
+                host -> host.agentNanos,
+                host -> host.otherNanos,
+                host -> host.disk.bytesRead,
+                host -> host.disk.bytesWritten,
+                host -> host.fileBytes);
+        return Stream.of(List.of(master), members())
+                .flatMapToDouble(hosts -> counters.stream()
+                        .mapToDouble(counter ->
+                                hosts.stream().mapToLong(counter).average().orElseThrow()))
+                .toArray();
+    }
+
+    private List<MeasuredHost> members() {
+        return pool.hosts.subList(1, pool.hosts.size());
+    }
+
+    /** Cuts the power of enough hosts to lose a tenth of the VMs. */
+    private void restart() {
+        int left = pool.hosts.size();
+        int lostVms = 0;
+        while (lostVms < vms.size() / 10) {
+            MeasuredHost lost = pool.hosts.get(--left);
+            lostVms += lost.running.size();
+            lost.powerOff();
+        }
+        long survivors = HostSet.firstHosts(left);
+        resetLongest();
+        pool.runUntil("the hosts are removed", () -> master.host.status().liveset() == survivors);
+        long removedNanos = pool.nowNanos();
+        awaitRunning(vms.size());
+        long lastStartNanos = longest(pool.hosts, host -> host.lastStartNanos);
+        pool.runFor(3 * SECOND);
+        print(
+                "%d VMs of %d lost hosts, removal to last start call: %.2f s",
+                lostVms, pool.hosts.size() - left, (lastStartNanos - removedNanos) / 1e9);
+        printLongest("the restart");
+    }
+
+    private void importAll() {
+        resetLongest();
+        long beganNanos = pool.nowNanos();
+        submitInBatches(vms.stream().map(PoolCommand.DefineVm::new).toList());
+        print("import, all defined: %.1f s", (pool.nowNanos() - beganNanos) / 1e9);
+        submitInBatches(
+                vms.stream().map(vm -> new PoolCommand.StartVm(vm.vm(), -1)).toList());
+        awaitRunning(vms.size());
+        print("import, all running: %.1f s", (pool.nowNanos() - beganNanos) / 1e9);
+        printLongest("the import");
+    }
+
+    private void submitInBatches(List<? extends PoolCommand> commands) {
+        for (int from = 0; from < commands.size(); from += IMPORT_BATCH) {
+            submit(commands.subList(from, Math.min(commands.size(), from + IMPORT_BATCH)));
+        }
+    }
+
+    private void resetLongest() {
+        for (MeasuredHost host : pool.hosts) {
+            host.longestStepNanos = 0;
+            host.longestBeatGapNanos = 0;
+        }
+    }
+
+    private void printLongest(String during) {
+        print(
+                "longest step during %s: master %.1f ms, member %.1f ms; longest time between heartbeats %.0f ms",
+                during,
+                master.longestStepNanos / 1e6,
+                longest(members(), host -> host.longestStepNanos) / 1e6,
+                longest(pool.hosts, host -> host.longestBeatGapNanos) / 1e6);
+    }
+
+    private static long longest(List<MeasuredHost> hosts, ToLongFunction<MeasuredHost> nanos) {
+        return hosts.stream().mapToLong(nanos).max().orElseThrow();
+    }
+
+    private void print(String format, Object... values) {
+        System.out.println(
+                pool.hosts.size() + " hosts, " + vms.size() + " VMs: " + String.format(Locale.ROOT, format, values));
+    }
+
+    public static void main(String[] arguments) throws IOException {
+        List<String> words = List.of(arguments);
+        Path recordings = Files.createTempDirectory("large-pool");
+        for (String vmCount : arguments[1].split(",", -1)) {
+            boolean imports = words.contains("import");
+            LargePool run = new LargePool(
+                    Integer.parseInt(arguments[0]), Integer.parseInt(vmCount), imports, words, recordings);
+            if (imports) {
+                run.importAll();
+            }
+            if (words.contains("commands")) {
+                run.commands();
+            }
+            if (words.contains("restart")) {
+                run.restart();
+            }
+            run.pool.hosts.forEach(MeasuredHost::powerOff);
+        }
+        try (Stream<Path> files = Files.walk(recordings)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}
