@@ -1,5 +1,7 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.HostSet;
+import dev.liveset.Phase;
 import dev.liveset.agent.Effect;
 import dev.liveset.sim.faults.RecoveryTimes;
 import dev.liveset.sim.world.Checker;
@@ -17,6 +19,9 @@ final class SplitsEnd extends Checker {
     private final long[] togetherNanos;
     private final long[] beatNanos;
     private final long patienceNanos;
+    /** Members that sent nothing for T1, and that a peer has not taken back into its heartbeat domain yet. */
+    private long stalled;
+
     private long allLostNanos = Long.MIN_VALUE / 4;
 
     SplitsEnd(SimPool pool) {
@@ -36,7 +41,9 @@ final class SplitsEnd extends Checker {
         }
         long now = pool.queue().now();
         allLostNanos = isLostForAll() || areAllDeaf(now) ? now : allLostNanos;
-        beatNanos[host.index()] = beat ? now : beatNanos[host.index()];
+        if (beat) {
+            onBeat(host, now);
+        }
         for (SimHost other : pool.hosts()) {
             int pair = host.index() * pool.hosts().size() + other.index();
             if (other == host || !separated(host, other) || now - allLostNanos <= COMES_BACK_NANOS) {
@@ -46,6 +53,20 @@ final class SplitsEnd extends Checker {
                         + " both stay online although nothing passes between them");
             }
         }
+    }
+
+    /** No host enters a domain during a round, so a stall has its effect until the round that it caused has ended. */
+    private void onBeat(SimHost host, long now) {
+        int index = host.index();
+        boolean isMissed = !sends(host, now)
+                && host.membership().lives()
+                && pool.hosts().stream()
+                        .anyMatch(peer -> peer.isOnline()
+                                && peer.published().phase != Phase.STARTED.ordinal()
+                                && pool.network().reaches(index, peer.index())
+                                && !HostSet.contains(peer.published().hbdomain, index));
+        stalled = isMissed ? HostSet.with(stalled, index) : HostSet.without(stalled, index);
+        beatNanos[index] = now;
     }
 
     /**
@@ -90,6 +111,7 @@ final class SplitsEnd extends Checker {
 
     private boolean sends(SimHost host, long now) {
         return host.membership().lives()
+                && !HostSet.contains(stalled, host.index())
                 && now - beatNanos[host.index()] < pool.config().timings().heartbeatTimeoutNanos();
     }
 

@@ -12,7 +12,7 @@ public final class DiskWrite {
         this.bytes = bytes;
     }
 
-    long offset() {
+    public long offset() {
         return offset;
     }
 

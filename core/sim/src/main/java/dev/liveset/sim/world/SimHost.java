@@ -224,7 +224,6 @@ public final class SimHost {
                 && manifest.incarnation() == written.incarnation()
                 && manifest.sequence() > written.sequence();
         manifest = older ? manifest : written;
-        pool.otherHands().manifestShown(this, written);
     }
 
     /** Returns the newest readable manifest that an agent has written since the machine booted, or null. */

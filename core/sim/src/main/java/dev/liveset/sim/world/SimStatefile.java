@@ -1,5 +1,6 @@
 package dev.liveset.sim.world;
 
+import dev.liveset.StatefilePlace;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.RegionKind;
@@ -230,7 +231,7 @@ public final class SimStatefile {
                     DiskWrite write = notLanded.remove(0);
                     write.land(disk);
                     vdi.landed(write);
-                    shown();
+                    shown(write);
                     if (ok && notLanded.isEmpty()) {
                         landed();
                     }
@@ -258,11 +259,20 @@ public final class SimStatefile {
         }
 
         /** One slot is enough to make the write readable. */
-        private void shown() {
+        private void shown(DiskWrite write) {
             if (effect instanceof Effect.WriteManifest written
                     && (host.isServedBy(SimStatefile.this) || isNewest(written.manifest()))) {
                 host.manifestShown(written.manifest());
+                if (!isOnMirror(write)) {
+                    host.pool().otherHands().manifestShown(host, written.manifest());
+                }
             }
+        }
+
+        /** While the statefile moves, each write goes first to the disk that the host does not read. */
+        private boolean isOnMirror(DiskWrite write) {
+            StatefilePlace mirror = host.config().edition().mirror();
+            return mirror != null && StatefileSwap.isOn(mirror, host.pool().config(), write.offset());
         }
 
         /** The kernel completes a write of a process that has died, and the other hosts read it like any other. */
@@ -304,9 +314,9 @@ public final class SimStatefile {
                     host.pool().checkers().forEach(checker -> checker.onLandedLate(host, effect));
                     if (!torn) {
                         write.land(disk);
-                        shown();
+                        shown(write);
                     } else if (write.tear(disk, random)) {
-                        shown(); // The padding after the content does not count.
+                        shown(write); // The padding after the content does not count.
                     }
                 });
             }

@@ -36,9 +36,8 @@ public final class StatefileSwap {
 
     /** Takes a snapshot of the given disk. */
     void snapshot(StatefilePlace place, PoolConfig whole) {
-        long bytes = StatefileFormat.sizeBytes(whole, Math.max(SimPool.MAX_VMS, place.maxVms()));
         snapshotPlace = place;
-        snapshot = disk.image(begin(place), Math.toIntExact(bytes));
+        snapshot = disk.image(begin(place), Math.toIntExact(bytes(place, whole)));
         if (isReplaced() && begin(place) == 0) {
             // That fault ends on schedule, and must not come back with a restore.
             System.arraycopy(globalBefore, 0, snapshot, 0, globalBefore.length);
@@ -55,6 +54,15 @@ public final class StatefileSwap {
 
     public boolean wasRestored() {
         return wasRestored;
+    }
+
+    /** Whether the offset lies on the given disk. */
+    static boolean isOn(StatefilePlace place, PoolConfig whole, long offset) {
+        return offset >= begin(place) && offset < begin(place) + bytes(place, whole);
+    }
+
+    private static long bytes(StatefilePlace place, PoolConfig whole) {
+        return StatefileFormat.sizeBytes(whole, Math.max(SimPool.MAX_VMS, place.maxVms()));
     }
 
     private static int begin(StatefilePlace place) {
