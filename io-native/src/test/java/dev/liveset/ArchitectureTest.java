@@ -319,6 +319,14 @@ class ArchitectureTest {
                 impureUsersOf("dev.liveset.recovery.CommandPacket", "dev.liveset.codec.OrderMessage"));
     }
 
+    /** The runtime executes the actions of a change. Only {@code DiskSwitch} and its dry run still judge a proposal. */
+    @Test
+    void shouldVoteOnAConfigurationOnlyInTheStep() throws Exception {
+        Set<String> voters = impureUsersOf("dev.liveset.quorum.EditionVote", "dev.liveset.agent.SlotHandover");
+        voters.removeAll(Set.of("runtime.changes.DiskSwitch", "runtime.changes.DryRun"));
+        assertEquals(Set.of(), voters);
+    }
+
     /** Returns the classes that use one of the types, other than pure classes and codecs. */
     private static Set<String> impureUsersOf(String... types) throws Exception {
         Set<String> users = new TreeSet<>();

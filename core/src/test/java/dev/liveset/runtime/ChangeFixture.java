@@ -6,9 +6,9 @@ import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.StatefilePlace;
+import dev.liveset.agent.ChangePart;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.LifeNote;
-import dev.liveset.agent.SlotHandover;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolEditions;
 import dev.liveset.codec.PoolKeys;
@@ -18,7 +18,7 @@ import dev.liveset.codec.StatefileStore;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.changes.ChangeContext;
-import dev.liveset.runtime.changes.PoolChanges;
+import dev.liveset.runtime.changes.ChangeRunner;
 import dev.liveset.runtime.disk.HostDisks;
 import dev.liveset.runtime.state.ResumeNotes;
 import dev.liveset.runtime.support.BoundedLog;
@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The members of a pool as far as changes concern them: their statefile cycles and datagrams, with disks in memory and a
@@ -97,13 +98,17 @@ final class ChangeFixture implements AutoCloseable {
         Consumer<Runnable> threads = Runnable::run;
         /** Whether the datagrams to this host are lost. */
         boolean deaf;
+        /** Whether its section shows an armed watchdog. */
+        boolean showsArmed;
 
         PoolConfig running;
         /** What its agent has ended for; null while it runs. */
         PoolConfig handedOver;
 
         StatefileStore store;
-        PoolChanges changes;
+        private ChangeRunner changes;
+        private ChangePart agent;
+        private final List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
         boolean readable;
 
         private final ArrayDeque<Datagram> inbox = new ArrayDeque<>();
@@ -141,9 +146,9 @@ final class ChangeFixture implements AutoCloseable {
             store = new StatefileStore(new PoolCodec(config, index), 7, opened.statefile());
             ChangeContext context =
                     new ChangeContext(ports.clock(), () -> nowNanos / 1_000_000, BoundedLog.unread(), resumeNotes);
-            changes = new PoolChanges(
+            agent = new ChangePart(config, index, ports.clock(), this::carryOut);
+            changes = new ChangeRunner(
                     ports,
-                    index,
                     store,
                     opened,
                     files,
@@ -151,8 +156,9 @@ final class ChangeFixture implements AutoCloseable {
                     (why, later) -> {},
                     () -> {},
                     task -> threads.accept(task),
-                    new SlotHandover(config, true),
-                    () -> null);
+                    agent::queue,
+                    true,
+                    false);
             store.talkOfPool(changes);
             channel = changes.channel(this);
         }
@@ -164,9 +170,27 @@ final class ChangeFixture implements AutoCloseable {
             return disks.get(name);
         }
 
+        private void carryOut(Effect.AnswerCommand effect) {
+            if (effect.change() == null) {
+                answers.get((int) effect.commandId()).complete(effect.result());
+            } else {
+                changes.carryOut(effect.change());
+            }
+        }
+
         CompletableFuture<CommandResult> ask(PoolConfig wanted) {
+            return request(id -> changes.ask(wanted, PATIENCE_NANOS, id));
+        }
+
+        /** Asks for a new disk, and guarantees that the old one never returns. */
+        CompletableFuture<CommandResult> replaceForGood(StatefilePlace place) {
+            return request(id -> changes.replace(place, true, PATIENCE_NANOS, id));
+        }
+
+        private CompletableFuture<CommandResult> request(LongConsumer request) {
             CompletableFuture<CommandResult> answer = new CompletableFuture<>();
-            changes.ask(wanted, PATIENCE_NANOS, answer::complete);
+            answers.add(answer);
+            request.accept(answers.size() - 1L);
             return answer;
         }
 
@@ -185,14 +209,18 @@ final class ChangeFixture implements AutoCloseable {
             section.hbdomain = liveset;
             section.sfdomain = liveset;
             section.excludedHosts = excluded;
+            section.watchdogTimeoutMillis = showsArmed ? 4_000 : 0;
             try {
                 if (readable) {
+                    agent.beforeWrite(section);
                     store.writeSection(section);
                 }
                 store.read(snapshot, nowNanos);
                 readable = true;
+                agent.onRead(snapshot);
             } catch (IOException e) {
                 readable = false;
+                agent.onReadFailed();
             }
             Effect.SendHeartbeat beat = new Effect.SendHeartbeat();
             beat.message.phase = section.phase;

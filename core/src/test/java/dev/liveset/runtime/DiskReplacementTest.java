@@ -225,9 +225,7 @@ class DiskReplacementTest {
 
         old.fails = true;
         fixture.run(2);
-        CompletableFuture<CommandResult> answer = new CompletableFuture<>();
-        fixture.h(1).changes.replace(place, true, ChangeFixture.PATIENCE_NANOS, answer::complete);
-        assertEquals(CommandResult.OK, fixture.await(answer));
+        assertEquals(CommandResult.OK, fixture.await(fixture.h(1).replaceForGood(place)));
     }
 
     @Test

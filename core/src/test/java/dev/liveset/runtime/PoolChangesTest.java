@@ -165,6 +165,20 @@ class PoolChangesTest {
     }
 
     @Test
+    void shouldNotDropOutOfTheLivesetWhileAnArmedMemberNeedsAMajority() {
+        List<PoolConfig> steps = PoolSteps.between(pool, pool.withPolicy(PoolConfig.Policy.MAJORITY));
+        fixture.change(steps.get(0));
+        fixture.h(1).showsArmed = true;
+        assertEquals(CommandResult.OK, fixture.await(fixture.h(1).ask(steps.get(1))));
+        fixture.run(50);
+        assertNull(fixture.h(2).handedOver);
+
+        fixture.h(1).showsArmed = false;
+        fixture.run(3);
+        assertEquals(PoolConfig.Policy.MAJORITY, fixture.h(2).handedOver.policy());
+    }
+
+    @Test
     void shouldRecordTheConfigurationBeforeAChangeOfSeveralSteps() throws IOException {
         List<HostConfig> renamed = new ArrayList<>(pool.hosts());
         renamed.set(2, new HostConfig(pool.idOf(2), "gamma", List.of()));

@@ -31,7 +31,7 @@ final class OlderShapes {
             entry(Opening.class, List.of("policy")),
             entry(PoolConfig.class, List.of("countedHosts")),
             entry(AgentConfig.class, List.of("fates", "firstOfBoot")),
-            entry(Event.CommandGiven.class, List.of("packet", "untilNanos")),
+            entry(Event.CommandGiven.class, List.of("change", "packet", "untilNanos")),
             entry(Event.VmStarted.class, List.of("locked", "fenced")),
             // Stays null. Only an agent reads it, and no agent is created for an older recording.
             entry(LifeNote.class, List.of("facts")),

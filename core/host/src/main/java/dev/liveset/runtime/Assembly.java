@@ -12,7 +12,6 @@ import dev.liveset.agent.Event;
 import dev.liveset.agent.FateLink;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.agent.SlotHandover;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.StatefileStore;
 import dev.liveset.heartbeat.HeartbeatChannel;
@@ -28,7 +27,7 @@ import dev.liveset.runtime.calls.PowerCalls;
 import dev.liveset.runtime.calls.ProbeCalls;
 import dev.liveset.runtime.calls.ReadinessGate;
 import dev.liveset.runtime.changes.ChangeContext;
-import dev.liveset.runtime.changes.PoolChanges;
+import dev.liveset.runtime.changes.ChangeRunner;
 import dev.liveset.runtime.commands.CommandChannel;
 import dev.liveset.runtime.commands.VmWaits;
 import dev.liveset.runtime.disk.CloneWarning;
@@ -190,16 +189,15 @@ final class Assembly {
         EffectRunner effects = new EffectRunner(
                 hostContext, guard, heartbeats, statefile, calls, health, probes, power, news, futures, orders);
         boolean isStrict = pool.mode() == PoolConfig.Mode.STRICT;
-        PoolChanges changes = null;
+        ChangeRunner changes = null;
         if (isStrict) {
             Runnable leave = () -> {
                 var unused = requests.submitHere(new Command.Leave(false, true));
             };
             ChangeContext context =
                     new ChangeContext(spec.clock(), machine::wallClockMillis, log, machine.resumeNotes());
-            changes = new PoolChanges(
+            changes = new ChangeRunner(
                     spec.ports(),
-                    self,
                     store,
                     disks,
                     files,
@@ -207,10 +205,10 @@ final class Assembly {
                     effects::leaveToNext,
                     leave,
                     futures::call,
-                    scheduler == null
-                            ? new SlotHandover(pool, spec.recovery() == null)
-                            : new SlotHandover(pool, false, fates::current),
-                    this::status);
+                    input -> queue.put(new Event.CommandGiven(input)),
+                    scheduler == null && spec.recovery() == null,
+                    scheduler != null);
+            effects.runChangesWith(changes);
             store.talkOfPool(changes);
         }
         requests.begin(

@@ -10,6 +10,7 @@ import dev.liveset.runtime.calls.EmbedderCalls;
 import dev.liveset.runtime.calls.HealthCalls;
 import dev.liveset.runtime.calls.PowerCalls;
 import dev.liveset.runtime.calls.ProbeCalls;
+import dev.liveset.runtime.changes.ChangeRunner;
 import dev.liveset.runtime.commands.CommandChannel;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.metrics.FlightEvents;
@@ -48,6 +49,8 @@ final class EffectRunner implements Effect.Taker {
     private List<Effect> heldUp = List.of();
 
     private boolean ended;
+    /** Null in a pool with xhad, whose configuration never changes. */
+    private ChangeRunner changes;
 
     EffectRunner(
             HostContext hostContext,
@@ -77,6 +80,11 @@ final class EffectRunner implements Effect.Taker {
             flight.host = log.host();
         }
         selfFence = new SelfFenceAction(hostContext, guard, heartbeats, statefile, news, futures);
+    }
+
+    /** Call this before the first step. */
+    void runChangesWith(ChangeRunner runner) {
+        changes = runner;
     }
 
     boolean ended() {
@@ -260,6 +268,10 @@ final class EffectRunner implements Effect.Taker {
 
     @Override
     public void take(Effect.AnswerCommand answer) {
+        if (answer.change() != null) {
+            changes.carryOut(answer.change());
+            return;
+        }
         if (answer.packet() == null) {
             futures.answer(answer.commandId(), answer.result());
             return;

@@ -9,15 +9,14 @@ import dev.liveset.agent.LivesetReport;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.runtime.changes.PoolChanges;
+import dev.liveset.runtime.changes.ChangeRunner;
 import dev.liveset.runtime.commands.VmGoal;
 import dev.liveset.runtime.commands.VmWaits;
 import dev.liveset.runtime.support.EventQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 
 /** Accepts the embedder's commands and other requests, and returns a future for each. */
 final class HostRequests {
@@ -28,7 +27,7 @@ final class HostRequests {
     private volatile EffectRunner runner;
     private volatile VmWaits waits;
     /** Null in a pool with xhad. */
-    private volatile PoolChanges changes;
+    private volatile ChangeRunner changes;
 
     HostRequests(EventQueue queue, PendingFutures futures, LongSupplier clock, BooleanSupplier running) {
         this.queue = queue;
@@ -38,7 +37,7 @@ final class HostRequests {
     }
 
     /** Supplies the parts that exist only once the host is assembled. */
-    void begin(EffectRunner effects, VmWaits vmWaits, PoolChanges poolChanges) {
+    void begin(EffectRunner effects, VmWaits vmWaits, ChangeRunner poolChanges) {
         changes = poolChanges;
         waits = vmWaits;
         runner = effects;
@@ -73,20 +72,20 @@ final class HostRequests {
 
     /** @param patienceNanos how long the other hosts may take to agree */
     CompletableFuture<CommandResult> change(PoolConfig wanted, long patienceNanos) {
-        return change((pool, answer) -> pool.ask(wanted, patienceNanos, answer));
+        return change((pool, id) -> pool.ask(wanted, patienceNanos, id));
     }
 
     /**
-     * @param request requests a configuration change, and is given the callback for the result
+     * @param request requests a configuration change, and is given the command's id
      */
-    CompletableFuture<CommandResult> change(BiConsumer<PoolChanges, Consumer<CommandResult>> request) {
+    CompletableFuture<CommandResult> change(ObjLongConsumer<ChangeRunner> request) {
         CompletableFuture<CommandResult> answer = new CompletableFuture<>();
         long id = newCommand(answer, CommandResult.Status.UNKNOWN);
         if (id >= 0 && changes == null) {
             futures.answer(
                     id, CommandResult.refused("A pool with XenServer's daemon in it cannot be changed while it runs."));
         } else if (id >= 0) {
-            request.accept(changes, result -> futures.answer(id, result));
+            request.accept(changes, id);
             abandonIfOver();
         }
         return answer;

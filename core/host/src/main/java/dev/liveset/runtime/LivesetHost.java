@@ -219,8 +219,7 @@ public final class LivesetHost implements AutoCloseable {
     public CompletableFuture<CommandResult> replaceStatefile(
             StatefilePlace place, boolean neverReturns, Duration patience) {
         Objects.requireNonNull(place, "place");
-        return parts.requests()
-                .change((changes, answer) -> changes.replace(place, neverReturns, patience.toNanos(), answer));
+        return parts.requests().change((changes, id) -> changes.replace(place, neverReturns, patience.toNanos(), id));
     }
 
     /**

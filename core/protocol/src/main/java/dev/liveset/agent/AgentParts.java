@@ -37,6 +37,7 @@ final class AgentParts {
     final Reporter reporter;
     final PacketIntake packets;
     final StartConfirmations confirmations;
+    final PoolChanges changes;
 
     AgentParts(AgentConfig config, VmRecovery recovery, QuorumRules rules, FencingPolicy policy) {
         this.config = config;
@@ -66,5 +67,6 @@ final class AgentParts {
         reporter = new Reporter(config, quorum, beats, health, intake);
         packets = new PacketIntake(config, quorum, lease, reporter, eviction, verdicts, link.view, machineCheck);
         confirmations = new StartConfirmations(this);
+        changes = new PoolChanges(config, effects);
     }
 }

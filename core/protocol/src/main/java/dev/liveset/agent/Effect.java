@@ -408,14 +408,16 @@ public sealed interface Effect {
     }
 
     /**
-     * Answers a command, or sends a command packet to another host.
+     * Answers a command, sends a command packet to another host, or performs an action of a configuration change.
      *
      * @param order the command if this host has not acted on it because it is not the master, otherwise null
      * @param packet the command or answer to send; if it is not null, the other components have no meaning
+     * @param change the action to perform; if it is not null, the other components have no meaning
      * @hidden
      */
     @Internal
-    record AnswerCommand(long commandId, CommandResult result, PoolCommand order, CommandPacket packet)
+    record AnswerCommand(
+            long commandId, CommandResult result, PoolCommand order, CommandPacket packet, ChangeAction change)
             implements Effect {
         /**
          * The id of a command that the agent issues itself. It is forwarded like any other, but no caller waits for the
@@ -433,12 +435,17 @@ public sealed interface Effect {
 
         /** Creates the answer of a host that is not the master. */
         public AnswerCommand(long commandId, CommandResult result, PoolCommand order) {
-            this(commandId, result, order, null);
+            this(commandId, result, order, null, null);
         }
 
         /** Creates the effect that sends a packet. */
         public AnswerCommand(CommandPacket packet) {
-            this(OWN_COMMAND, null, null, packet);
+            this(OWN_COMMAND, null, null, packet, null);
+        }
+
+        /** Creates the effect that performs an action of a configuration change. */
+        public AnswerCommand(ChangeAction change) {
+            this(OWN_COMMAND, null, null, null, change);
         }
 
         @Override

@@ -428,26 +428,33 @@ public sealed interface Event {
      * An operator or the application has given a command, or another host has sent a command packet. The agent answers
      * a local command with an {@link Effect.AnswerCommand} that has the same id.
      *
-     * @param command null if the event is a packet
+     * @param command null if the event is a packet or about a change
      * @param untilNanos the deadline by which a master must accept a pool command; null if it must not be forwarded
      * @param packet an authenticated command or answer from another host, or null
+     * @param change an input about a configuration change, or null
      * @hidden
      */
     @Internal
-    record CommandGiven(long commandId, Command command, Long untilNanos, CommandPacket packet) implements Event {
+    record CommandGiven(long commandId, Command command, Long untilNanos, CommandPacket packet, ChangeInput change)
+            implements Event {
         /** Creates a command for this host only. */
         public CommandGiven(long commandId, Command command) {
-            this(commandId, command, null, null);
+            this(commandId, command, null);
         }
 
         /** Creates a command that is forwarded to the master unless the deadline is null. */
         public CommandGiven(long commandId, Command command, Long untilNanos) {
-            this(commandId, command, untilNanos, null);
+            this(commandId, command, untilNanos, null, null);
         }
 
         /** Creates the event for a received packet. */
         public CommandGiven(CommandPacket packet) {
-            this(0, null, null, packet);
+            this(0, null, null, packet, null);
+        }
+
+        /** Creates the event for an input about a configuration change. */
+        public CommandGiven(ChangeInput change) {
+            this(0, null, null, null, change);
         }
 
         @Override

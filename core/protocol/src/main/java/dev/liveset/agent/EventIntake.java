@@ -42,6 +42,7 @@ final class EventIntake implements Event.Taker {
     RuleBranch take(long now, Event event) {
         nowNanos = now;
         reason = null;
+        parts.changes.onStep(now);
         forwarding.begin(now);
         if (event instanceof Event.PacketReceived packet) {
             take(packet); // Nine out of ten events are packets or ticks, and dispatching over many types is slow.
@@ -70,6 +71,7 @@ final class EventIntake implements Event.Taker {
     @Override
     public void take(Event.StatefileRead read) {
         StatefileSnapshot snapshot = read.snapshot();
+        parts.changes.onRead(snapshot);
         statefile.onRead(true);
         startup.onRead(true);
         Code fatal = StatefileIntake.fatal(snapshot);
@@ -126,6 +128,7 @@ final class EventIntake implements Event.Taker {
 
     @Override
     public void take(Event.StatefileReadFailed failed) {
+        parts.changes.onReadFailed();
         startup.onRead(false);
         statefile.onRead(false);
         quorum.onStatefileFailed();
@@ -251,7 +254,11 @@ final class EventIntake implements Event.Taker {
 
     @Override
     public void take(Event.CommandGiven given) {
-        forwarding.take(given);
+        if (given.change() == null) {
+            forwarding.take(given);
+        } else {
+            parts.changes.take(given.change());
+        }
     }
 
     /** Completes the step's effects with the packets of forwarded commands. */

@@ -16,6 +16,7 @@ final class HeartbeatOutput {
     private final Publisher publisher;
     private final PacketIntake packets;
     private final Lease lease;
+    private final PoolChanges changes;
     private final QuorumView quorum;
     private final VmRecovery recovery;
     private final List<Effect> effects;
@@ -30,6 +31,7 @@ final class HeartbeatOutput {
         publisher = parts.publisher;
         packets = parts.packets;
         lease = parts.lease;
+        changes = parts.changes;
         quorum = parts.quorum;
         recovery = parts.recovery;
         effects = parts.effects;
@@ -60,6 +62,7 @@ final class HeartbeatOutput {
         Effect.WriteSection write = statefile.takeWrite();
         if (write != null) {
             publisher.fill(write.section, nowNanos);
+            changes.beforeWrite(write.section);
             effects.add(write);
             lease.writeBegins(write.section);
         }

@@ -89,6 +89,7 @@ final class StatusWatch {
         }
         wasOnline = quorum.online();
         told = picture();
+        parts.changes.onStatus(told);
         reportedManifest = recovery.manifest();
         tell(new PoolEvent.StatusChanged(told));
     }

@@ -463,8 +463,8 @@ public enum PlantedBug {
      * check first, and should return to the old configuration if the new one fails anyway.
      */
     AGREES_WITHOUT_A_DRY_RUN(
-            edit("runtime/changes/PoolChanges", "dryRun.refusal(next)", "null"),
-            edit("runtime/changes/PoolChanges", "dryRun.run(next)", "null"),
+            edit("agent/PoolChanges", "dryRun(next)", "null"),
+            edit("runtime/changes/ChangeRunner", "dryRun.run(next)", "null"),
             edit("runtime/Successor", "return build.apply(former);", "throw e;")),
     /**
      * A VM that is stopped because its host reboots stays down, as if an operator had shut it down. It should be

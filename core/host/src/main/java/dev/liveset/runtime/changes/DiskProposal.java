@@ -67,10 +67,6 @@ final class DiskProposal {
         this.messages = messages;
     }
 
-    boolean isCancelled() {
-        return stage == Stage.CANCELLED;
-    }
-
     /** Handles a member's answer. Returns false if it is not for a proposal that can still be decided. */
     boolean take(DiskMessage answer) {
         if (answer.proposal() != id || stage == Stage.CANCELLED) {

@@ -3,7 +3,6 @@ package dev.liveset.runtime.changes;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.DiskMessage;
 import dev.liveset.codec.DiskMessage.Kind;
-import dev.liveset.quorum.EditionVote;
 import dev.liveset.runtime.disk.HostDisks;
 import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.StatefileSnapshot;
@@ -20,7 +19,6 @@ final class DiskReplacement {
     private final int self;
     private final DiskSwitch member;
     private final DiskMessages messages;
-    private final EditionVote vote;
     private final HostDisks disks;
     private final ChangeContext context;
     private final Consumer<Runnable> embedder;
@@ -40,7 +38,6 @@ final class DiskReplacement {
             int self,
             DiskSwitch member,
             DiskMessages messages,
-            EditionVote vote,
             HostDisks disks,
             ChangeContext context,
             Consumer<Runnable> embedder) {
@@ -48,28 +45,17 @@ final class DiskReplacement {
         this.self = self;
         this.member = member;
         this.messages = messages;
-        this.vote = vote;
         this.disks = disks;
         this.context = context;
         this.embedder = embedder;
         lookNanos = context.nowNanos();
     }
 
-    /** Returns whether this host has requested a replacement that may still happen. */
-    boolean isAsked() {
-        return proposal != null && !proposal.isCancelled();
-    }
-
-    /** Whether this agent already uses a new disk, which its configuration does not name. */
-    boolean hasSwitched() {
-        return member.hasSwitched();
-    }
-
-    void ask(DiskProposal.Request request) {
+    void ask(DiskProposal.Request request, long edition) {
         lastId = Math.max(lastId + 1, context.wallClock().getAsLong());
         // Negative, so that it never equals the id of an EditionVote proposal.
         long id = Long.MIN_VALUE | lastId << 6 | self;
-        proposal = new DiskProposal(running, self, request, id, vote.unusedNumber(), member, messages);
+        proposal = new DiskProposal(running, self, request, id, edition, member, messages);
     }
 
     void beforeRead() {

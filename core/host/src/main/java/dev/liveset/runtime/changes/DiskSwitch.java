@@ -6,6 +6,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.StatefilePlace;
+import dev.liveset.agent.ChangeInput;
 import dev.liveset.codec.DiskMessage;
 import dev.liveset.codec.DiskMessage.Kind;
 import dev.liveset.codec.StatefileCopy;
@@ -24,6 +25,8 @@ import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * A member's role in replacing a lost statefile (EDITIONS.md, <i>Replacing a lost statefile</i>). It checks the new
@@ -72,7 +75,10 @@ final class DiskSwitch {
     private final HostDisks disks;
     private final HostFiles files;
     private final DryRun dryRun;
-    private final EditionVote vote;
+    /** Whether this host holds a newer configuration than its agent runs. */
+    private final BooleanSupplier isAhead;
+
+    private final Consumer<ChangeInput> agent;
     private final DiskMessages messages;
     private final ResumeNotes resumeNotes;
     private final BoundedLog log;
@@ -98,7 +104,8 @@ final class DiskSwitch {
             HostDisks disks,
             HostFiles files,
             DryRun dryRun,
-            EditionVote vote,
+            BooleanSupplier isAhead,
+            Consumer<ChangeInput> agent,
             DiskMessages messages,
             ChangeContext context) {
         this.running = running;
@@ -107,7 +114,8 @@ final class DiskSwitch {
         this.disks = disks;
         this.files = files;
         this.dryRun = dryRun;
-        this.vote = vote;
+        this.isAhead = isAhead;
+        this.agent = agent;
         this.messages = messages;
         resumeNotes = context.notes();
         log = context.log();
@@ -128,7 +136,9 @@ final class DiskSwitch {
      * Returns the liveset once it has agreed that this host continues without the statefile, otherwise an empty set.
      */
     long membersWithoutDisk() {
-        return lastReadWorked || vote.held() != running ? HostSet.EMPTY : resumeNotes.livesetWithoutDisk(self, running);
+        return lastReadWorked || hasSwitched() || isAhead.getAsBoolean()
+                ? HostSet.EMPTY
+                : resumeNotes.livesetWithoutDisk(self, running);
     }
 
     boolean hasSwitched() {
@@ -270,7 +280,7 @@ final class DiskSwitch {
             stage = Stage.SWITCHED;
             store.use(disk);
             disks.useReplacement();
-            vote.hold(next);
+            agent.accept(new ChangeInput.DiskReplaced(next));
             log.info("The statefile is on " + offer.text() + " now.");
         } else if (!voted && transfer.writeRegions(disk)) {
             if (!noted) {

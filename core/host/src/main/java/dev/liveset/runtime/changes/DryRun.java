@@ -87,11 +87,6 @@ final class DryRun {
         return clock.getAsLong() - beganNanos > DEADLINE_NANOS ? HANGS : EditionVote.NOT_YET;
     }
 
-    /** Makes the next call of {@link #refusal} try again, even with the same object. */
-    void forget() {
-        tried = null;
-    }
-
     /** Performs a dry run on the caller's thread, and may block. Returns the reason for refusing, or null. */
     String run(PoolConfig next) {
         try {

@@ -1,5 +1,6 @@
 package dev.liveset.runtime.support;
 
+import dev.liveset.agent.ChangeInput;
 import dev.liveset.agent.Event;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -60,7 +61,12 @@ public final class EventQueue {
                 || event instanceof Event.VmStopped
                 || event instanceof Event.VmsListed
                 || event instanceof Event.HealthChecked checked && checked.probed() != null
-                || event instanceof Event.CommandGiven
+                || event instanceof Event.CommandGiven given && isRequest(given.change())
                 || event instanceof Event.ReportWanted);
+    }
+
+    /** The other inputs about a change must stay ahead of the statefile results that follow them. */
+    private static boolean isRequest(ChangeInput change) {
+        return change == null || change instanceof ChangeInput.Request || change instanceof ChangeInput.NewDisk;
     }
 }

@@ -83,6 +83,8 @@ final class InputLog {
             say("stop of " + vm(call.vm()), word(call.outcome()) + detail(call.why()));
         } else if (event instanceof Event.CommandGiven given && given.packet() != null) {
             update("command packet", describe(pool, given.packet()));
+        } else if (event instanceof Event.CommandGiven given && given.change() != null) {
+            say("configuration change", given.change().getClass().getSimpleName());
         } else if (event instanceof Event.CommandGiven given) {
             command(given.command() instanceof Command.ForPool forPool ? forPool.command() : given.command());
         } else if (!(event instanceof Event.Tick || event instanceof Event.ReportWanted)) {

@@ -1,11 +1,13 @@
 package dev.liveset.tools.replay;
 
 import dev.liveset.HostConfig;
+import dev.liveset.HostSet;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
+import dev.liveset.agent.ChangeAction;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.PoolEvent;
@@ -17,6 +19,7 @@ import dev.liveset.recovery.CommandPacket;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmList;
 import dev.liveset.replay.Recording;
+import dev.liveset.statefile.PoolWord;
 import dev.liveset.tools.timeline.Incident;
 import dev.liveset.tools.timeline.IncidentPage;
 import dev.liveset.tools.timeline.RecordingTimeline;
@@ -297,6 +300,7 @@ public final class ReplayCommand implements Callable<Integer> {
                 }
             } else if (effect instanceof Effect.AnswerCommand answer) {
                 show(answer.packet());
+                show(answer.change());
             } else if (effect instanceof Effect.SelfFence fence) {
                 isOver = true;
                 fence.verdict().explanation().lines().forEach(this::say);
@@ -318,6 +322,22 @@ public final class ReplayCommand implements Callable<Integer> {
         String text = InputLog.describe(first.pool(), packet);
         if (shownPackets.add(packet.incarnation() + text)) {
             say(text);
+        }
+    }
+
+    private void show(ChangeAction action) {
+        if (action instanceof ChangeAction.Warn warning) {
+            say(PlainText.of(warning.sentence()));
+        } else if (action instanceof ChangeAction.Switch change) {
+            say("switches to configuration " + change.next().edition().number());
+        } else if (action instanceof ChangeAction.Vote vote && vote.word() != null) {
+            PoolWord word = vote.word();
+            if (word.next() != null) {
+                say((word.proposal() % HostSet.MAX_HOSTS == first.host() ? "proposes" : "agrees to") + " configuration "
+                        + word.next().edition().number());
+            } else if (word.held().edition().number() > word.running()) {
+                say("configuration " + word.held().edition().number() + " is decided");
+            }
         }
     }
 

@@ -18,7 +18,9 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -65,7 +67,7 @@ class ReplayCommandTest {
     }
 
     @Test
-    void shouldRepeatTheDecisionsAboutAForwardedCommand() throws InterruptedException {
+    void shouldRepeatTheDecisionsAboutAForwardedCommand() {
         record("10 forward-commands", "10 define-vm 1", "12 edit-twice 1 h2");
         String sender = replay(directory.resolve("h2"));
         assertContains(sender, "h2 to h1, command 1: DefineVm");
@@ -74,30 +76,46 @@ class ReplayCommandTest {
         assertContains(replay(directory.resolve("h1")), "h1 to h2, answer 1: done");
     }
 
-    /** Runs three simulated hosts for 20 s. Each records into a directory that has its name. */
-    private void record(String... lines) throws InterruptedException {
+    @Test
+    void shouldRepeatTheDecisionsOfAPoolChange() {
+        record("9 enable-ha", "13 move-statefile 10");
+        String output =
+                replay(directory.resolve("h1")) + replay(directory.resolve("h2")) + replay(directory.resolve("h3"));
+        assertContains(output, "proposes configuration 1");
+        assertContains(output, "agrees to configuration 1");
+        assertContains(output, "configuration 1 is decided");
+        assertContains(output, "switches to configuration 2");
+        assertFalse(output.contains("not checked"), output);
+    }
+
+    /** Runs three simulated hosts for 25 s. Each records into a directory that has its name. */
+    private void record(String... lines) {
         List<String> timeline = new ArrayList<>(List.of("0 power-on h1", "1 power-on h2", "1 power-on h3"));
         timeline.addAll(List.of(lines));
-        long endNanos = 20_000_000_000L;
-        List<HostRecorder> recorders = new ArrayList<>();
+        long endNanos = 25_000_000_000L;
+        Map<Path, HostRecorder> recorders = new HashMap<>();
         try (SimPool pool = new SimPool(SimPools.fast(3), SimSettings.calm(), 1, false)) {
             pool.births().watchBy((agent, config, settings) -> {
                 Path own = directory.resolve(config.pool().host(config.self()).name());
                 own.toFile().mkdir();
+                end(recorders.get(own));
                 HostRecorder.Subject subject =
                         new HostRecorder.Subject(agent, config, settings, true, SearchingPlanner.class.getName());
                 HostRecorder recorder =
                         new HostRecorder(own, subject, HostRecorder.Mode.WITHOUT_NAMES, () -> 0, Assertions::fail);
-                recorders.add(recorder);
+                recorders.put(own, recorder);
                 return recorder::step;
             });
             ActionRunner actions = new ActionRunner(pool, Checkers.watch(pool), endNanos);
             Timeline.parse(timeline, 3).forEach(action -> pool.queue().at(action.atNanos(), () -> actions.run(action)));
             pool.runUntil(endNanos);
         }
-        for (HostRecorder recorder : recorders) {
-            assertTrue(recorder.end().await(1, TimeUnit.MINUTES));
-        }
+        recorders.values().forEach(ReplayCommandTest::end);
+    }
+
+    private static void end(HostRecorder recorder) {
+        assertTrue(recorder == null
+                || Assertions.assertDoesNotThrow(() -> recorder.end().await(1, TimeUnit.MINUTES)));
     }
 
     private String replay(String state) {

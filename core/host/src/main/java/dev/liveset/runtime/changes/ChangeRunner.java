@@ -1,0 +1,318 @@
+package dev.liveset.runtime.changes;
+
+import dev.liveset.Edition;
+import dev.liveset.IoReason;
+import dev.liveset.LivesetException;
+import dev.liveset.PoolConfig;
+import dev.liveset.PoolSteps;
+import dev.liveset.StatefilePlace;
+import dev.liveset.agent.ChangeAction;
+import dev.liveset.agent.ChangeInput;
+import dev.liveset.codec.DiskMessageCodec;
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.PoolWords;
+import dev.liveset.codec.StatefileStore;
+import dev.liveset.heartbeat.HeartbeatChannel;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.runtime.disk.HostDisks;
+import dev.liveset.runtime.state.HostFiles;
+import dev.liveset.runtime.state.ResumeNotes;
+import dev.liveset.runtime.support.BoundedLog;
+import dev.liveset.runtime.support.HostPorts;
+import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.PoolWord;
+import dev.liveset.statefile.StatefileSnapshot;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Executes the agent's {@link ChangeAction}s, and gives it the requests, configuration records and results that it
+ * decides on (EDITIONS.md). The agent's thread never waits here for a disk or for the application.
+ */
+public final class ChangeRunner implements PoolWords {
+    private final PoolConfig running;
+    private final int self;
+    /** Restarts this host with the next configuration; null if the embedder supplied no such callback. */
+    private final Consumer<PoolConfig> port;
+
+    private final Consumer<Runnable> embedder;
+    private final StatefileStore store;
+    private final HostDisks disks;
+    private final BoundedLog log;
+    private final ResumeNotes notes;
+    private final BiConsumer<String, Runnable> end;
+    private final Runnable leave;
+    private final Consumer<ChangeInput> agent;
+    private final boolean hasTable;
+    private final boolean hasScheduler;
+    private final DryRun dryRun;
+    private final DiskMessages messages;
+    /** Null if this host does not take part in changes or cannot open another disk. */
+    private final DiskReplacement replacement;
+
+    /** What the agent has left for the statefile thread. */
+    private volatile PoolWord word;
+
+    private final AtomicReference<ChangeAction.Prepare> work = new AtomicReference<>();
+    private final AtomicReference<ChangeAction.Replace> proposal = new AtomicReference<>();
+
+    /** False until there is any sign of a change. Until then, the agent needs no facts. */
+    private volatile boolean needsFacts;
+
+    private volatile boolean toldUntaken;
+    private final PoolWord[] reported;
+    private ChangeInput.Facts facts;
+    private long liveset;
+    /** The number of reads started before the first one succeeded; -1 after that. */
+    private int firstReads;
+
+    /**
+     * @param end ends the agent with the given reason, so that a successor can take over, or runs its second argument
+     *     if the agent cannot end now; must not block
+     * @param leave makes this host leave the pool cleanly; must not block
+     * @param embedder calls the embedder on a separate thread
+     * @param agent queues an input for the agent; must not block
+     * @param hasTable false if the application keeps track of the VMs itself
+     */
+    public ChangeRunner(
+            HostPorts ports,
+            StatefileStore store,
+            HostDisks disks,
+            HostFiles files,
+            ChangeContext context,
+            BiConsumer<String, Runnable> end,
+            Runnable leave,
+            Consumer<Runnable> embedder,
+            Consumer<ChangeInput> agent,
+            boolean hasTable,
+            boolean hasScheduler) {
+        running = ports.pool();
+        self = running.indexOf(ports.self());
+        port = ports.nextPool();
+        this.embedder = embedder;
+        this.store = store;
+        this.disks = disks;
+        log = context.log();
+        notes = context.notes();
+        this.end = end;
+        this.leave = leave;
+        this.agent = agent;
+        this.hasTable = hasTable;
+        this.hasScheduler = hasScheduler;
+        reported = new PoolWord[running.hostCount()];
+        dryRun = new DryRun(ports, self, disks, files, notes, embedder);
+        PoolKeys keys = ports.keys();
+        messages = new DiskMessages(self, () -> new DiskMessageCodec(running, self, keys));
+        if (port == null || !disks.opensOthers()) {
+            replacement = null;
+        } else {
+            DiskSwitch member = new DiskSwitch(
+                    running, self, store, disks, files, dryRun, () -> isNewer(word), agent, messages, context);
+            replacement = new DiskReplacement(running, self, member, messages, disks, context, embedder);
+        }
+    }
+
+    /** Returns the channel for the agent, which filters out the datagrams about a new disk. */
+    public HeartbeatChannel channel(HeartbeatChannel behind) {
+        return replacement == null ? behind : messages.channel(behind);
+    }
+
+    /** Passes the request for a new configuration to the agent, which answers it. Any thread may call this. */
+    public void ask(PoolConfig wanted, long patienceNanos, long commandId) {
+        if (isReplacement(wanted)) {
+            replace(wanted.edition().statefile(), false, patienceNanos, commandId);
+            return;
+        }
+        needsFacts = true;
+        agent.accept(new ChangeInput.Request(commandId, wanted, obstacle(wanted), patienceNanos));
+    }
+
+    /**
+     * Like {@link #ask}, for a new disk that replaces a lost statefile.
+     *
+     * @param neverReturns whether an administrator guarantees that no host will reach the old disk again
+     */
+    public void replace(StatefilePlace place, boolean neverReturns, long patienceNanos, long commandId) {
+        String obstacle;
+        if (replacement == null) {
+            obstacle = "Host " + running.host(self).name() + " was not started so that it could move to another disk.";
+        } else if (place.equals(StatefilePlace.GIVEN) || !DiskMessageCodec.fits(place.disk())) {
+            obstacle = "The new disk needs a name, of at most 900 bytes.";
+        } else {
+            obstacle = obstacle(running.withStatefile(place));
+        }
+        agent.accept(new ChangeInput.NewDisk(commandId, place, neverReturns, obstacle, patienceNanos));
+    }
+
+    /** Returns whether the only difference in the wanted configuration is a disk that takes over immediately. */
+    private boolean isReplacement(PoolConfig wanted) {
+        Edition edition = wanted.edition();
+        return edition.mirror() == null
+                && !edition.statefile().equals(StatefilePlace.GIVEN)
+                && !edition.statefile().equals(running.edition().statefile())
+                && wanted.hosts().equals(running.hosts())
+                && wanted.policy() == running.policy()
+                && PoolSteps.isSame(wanted.timings(), running.timings())
+                && !edition.statefile().equals(running.edition().mirror());
+    }
+
+    /** Returns why this host cannot store or run the configuration, or null if it can. */
+    private String obstacle(PoolConfig next) {
+        return port == null
+                ? "Host " + running.host(self).name()
+                        + " was not started so that it could switch to another configuration."
+                : StatefileStore.refusal(running, next);
+    }
+
+    /** Runs on the agent's thread. */
+    public void carryOut(ChangeAction action) {
+        if (action instanceof ChangeAction.Vote vote) {
+            word = vote.word();
+        } else if (action instanceof ChangeAction.Prepare prepare) {
+            work.set(prepare);
+        } else if (action instanceof ChangeAction.Replace replace) {
+            proposal.set(replace);
+        } else if (action instanceof ChangeAction.DryRun trial) {
+            embedder.accept(() -> agent.accept(new ChangeInput.DryRunEnded(check(trial.next()))));
+        } else if (action instanceof ChangeAction.Switch change) {
+            embedder.accept(() -> handOver(change.next()));
+        } else if (action instanceof ChangeAction.Leave) {
+            leave.run();
+        } else if (action instanceof ChangeAction.Warn warning) {
+            log.warn(warning.sentence());
+        }
+    }
+
+    private String check(PoolConfig config) {
+        String obstacle = obstacle(config);
+        return obstacle == null ? dryRun.run(config) : obstacle;
+    }
+
+    /**
+     * Ends the agent only after the embedder has accepted the configuration. Otherwise no new agent would take over.
+     */
+    private void handOver(PoolConfig next) {
+        long number = next.edition().number();
+        String refusal = dryRun.run(next);
+        if (refusal != null) {
+            agent.accept(new ChangeInput.NotSwitched(refusal));
+            return;
+        }
+        Runnable later = () -> agent.accept(new ChangeInput.NotSwitched(null));
+        try {
+            port.accept(next);
+        } catch (RuntimeException | Error e) {
+            if (!toldUntaken) {
+                toldUntaken = true;
+                log.error(
+                        "This host cannot switch to configuration " + number + " of the pool yet; it keeps trying.", e);
+            }
+            later.run();
+            return;
+        }
+        end.accept("The pool has taken on configuration " + number + "; a new agent continues with it.", later);
+    }
+
+    @Override
+    public void beforeRead() {
+        firstReads += firstReads < 0 ? 0 : 1;
+        if (replacement == null) {
+            return;
+        }
+        ChangeAction.Replace asked = proposal.getAndSet(null);
+        if (asked != null) {
+            ChangeInput.NewDisk request = asked.request();
+            Consumer<CommandResult> answer =
+                    result -> agent.accept(new ChangeInput.ReplacementEnded(request.commandId(), result));
+            replacement.ask(
+                    new DiskProposal.Request(request.place(), request.neverReturns(), asked.untilNanos(), answer),
+                    asked.edition());
+        }
+        replacement.beforeRead();
+    }
+
+    @Override
+    public void read(StatefileSnapshot snapshot, PoolWord[] words) throws IOException {
+        disks.requireInUse(store.signpost());
+        // A host that could not read the statefile when it started may have been given an outdated configuration.
+        if (firstReads > 1 && !notes.resumed() && Arrays.stream(words).anyMatch(this::isNewer)) {
+            throw new IOException("it is back with a newer configuration of the pool; this host must start again");
+        }
+        firstReads = -1;
+        if (replacement != null) {
+            replacement.onRead(snapshot, liveset);
+        }
+        reportRecords(words);
+        if (needsFacts) {
+            reportFacts();
+        }
+    }
+
+    private boolean isNewer(PoolWord record) {
+        return record != null
+                && record.held().edition().number() > running.edition().number();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // The store decodes a record again only if it has changed.
+    private void reportRecords(PoolWord[] words) {
+        Map<Integer, PoolWord> changed = null;
+        for (int host = 0; host < reported.length; host++) {
+            if (words[host] != reported[host]) {
+                reported[host] = words[host];
+                changed = changed == null ? new TreeMap<>() : changed;
+                changed.put(host, words[host]);
+            }
+        }
+        if (changed != null) {
+            needsFacts = true;
+            agent.accept(new ChangeInput.Records(changed));
+        }
+    }
+
+    private void reportFacts() {
+        boolean showsRest = notes.showsRest();
+        boolean inOutage = notes.forbidsSuccessor();
+        boolean startsOrStopsVms = notes.startsOrStopsVms();
+        boolean watchdogRuns = notes.isWatchdogRunning();
+        if (facts == null
+                || facts.showsRest() != showsRest
+                || facts.inOutage() != inOutage
+                || facts.startsOrStopsVms() != startsOrStopsVms
+                || facts.watchdogRuns() != watchdogRuns) {
+            facts = new ChangeInput.Facts(showsRest, inOutage, startsOrStopsVms, watchdogRuns, hasTable, hasScheduler);
+            agent.accept(facts);
+        }
+    }
+
+    @Override
+    public PoolWord say(HostSection section) {
+        liveset = section.currentLiveset;
+        ChangeAction.Prepare due = work.getAndSet(null);
+        if (due != null) {
+            agent.accept(prepare(due));
+        }
+        return word;
+    }
+
+    private ChangeInput.Prepared prepare(ChangeAction.Prepare due) {
+        try {
+            if (due.makesRoom()) {
+                store.makeRoom(due.next());
+            }
+            if (due.erases()) {
+                store.handOverSlots(running, due.next());
+            }
+            return new ChangeInput.Prepared(
+                    disks.prepare(due.next().edition(), due.liveset(), due.copies()), null, null);
+        } catch (IOException e) {
+            return new ChangeInput.Prepared(false, IoReason.of(e), null);
+        } catch (LivesetException e) {
+            return new ChangeInput.Prepared(false, null, e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package dev.liveset.agent;
+
+import dev.liveset.Internal;
+import dev.liveset.PoolConfig;
+import dev.liveset.StatefilePlace;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.statefile.PoolWord;
+import java.util.Map;
+
+/**
+ * An input about a configuration change. It reaches the agent in an {@link Event.CommandGiven}. Whatever a statefile
+ * access reports here must arrive before the result of that access.
+ *
+ * @hidden
+ */
+@Internal
+public sealed interface ChangeInput {
+    /**
+     * The application wants a new configuration.
+     *
+     * @param obstacle why this host cannot store or run it, or null
+     * @hidden
+     */
+    @Internal
+    record Request(long commandId, PoolConfig wanted, String obstacle, long patienceNanos) implements ChangeInput {}
+
+    /**
+     * The application wants a new disk to replace the lost statefile.
+     *
+     * @param neverReturns whether an operator guarantees that no host will reach the old disk again
+     * @param obstacle why this host cannot use that disk, or null
+     * @hidden
+     */
+    @Internal
+    record NewDisk(long commandId, StatefilePlace place, boolean neverReturns, String obstacle, long patienceNanos)
+            implements ChangeInput {}
+
+    /**
+     * The read in progress has found new configuration records.
+     *
+     * @param changed the records by host index; null for a host that no longer has one
+     * @hidden
+     */
+    @Internal
+    record Records(Map<Integer, PoolWord> changed) implements ChangeInput {}
+
+    /**
+     * What the resume record holds for the next agent, and how the host was built.
+     *
+     * @param showsRest all members have the statefile, and there is no round or join
+     * @param inOutage survival rule 2 or 3 is in effect
+     * @param hasTable false if the application keeps track of the VMs itself
+     * @hidden
+     */
+    @Internal
+    record Facts(
+            boolean showsRest,
+            boolean inOutage,
+            boolean startsOrStopsVms,
+            boolean watchdogRuns,
+            boolean hasTable,
+            boolean hasScheduler)
+            implements ChangeInput {}
+
+    /**
+     * A {@link ChangeAction.DryRun} has ended.
+     *
+     * @param refusal null if it succeeded
+     * @hidden
+     */
+    @Internal
+    record DryRunEnded(String refusal) implements ChangeInput {}
+
+    /**
+     * A {@link ChangeAction.Prepare} has ended. If it is not ready and has not failed, it needs another turn.
+     *
+     * @param ioError why a disk access failed, or null
+     * @param refusal why the disks can never be prepared, or null
+     * @hidden
+     */
+    @Internal
+    record Prepared(boolean ready, String ioError, String refusal) implements ChangeInput {}
+
+    /**
+     * A {@link ChangeAction.Switch} has not ended the agent.
+     *
+     * @param refusal why the dry run failed, or null if the switch was only postponed
+     * @hidden
+     */
+    @Internal
+    record NotSwitched(String refusal) implements ChangeInput {}
+
+    /**
+     * A {@link ChangeAction.Replace} has ended.
+     *
+     * @hidden
+     */
+    @Internal
+    record ReplacementEnded(long commandId, CommandResult result) implements ChangeInput {}
+
+    /**
+     * This host now uses the disk that replaces the lost statefile, and that {@code next} names.
+     *
+     * @hidden
+     */
+    @Internal
+    record DiskReplaced(PoolConfig next) implements ChangeInput {}
+}

@@ -1,0 +1,52 @@
+package dev.liveset.agent;
+
+import dev.liveset.PoolConfig;
+import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.StatefileSnapshot;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Steps an agent's {@link PoolChanges} without the rest of the agent. */
+public final class ChangePart {
+    private final List<Effect> effects = new ArrayList<>();
+    private final ArrayDeque<ChangeInput> inputs = new ArrayDeque<>();
+    private final PoolChanges changes;
+    private final LongSupplier clock;
+    private final Consumer<Effect.AnswerCommand> runtime;
+
+    public ChangePart(PoolConfig pool, int self, LongSupplier clock, Consumer<Effect.AnswerCommand> runtime) {
+        changes = new PoolChanges(new AgentConfig(pool, self, 7, true), effects);
+        this.clock = clock;
+        this.runtime = runtime;
+        changes.onStep(clock.getAsLong());
+    }
+
+    public void queue(ChangeInput input) {
+        inputs.add(input);
+    }
+
+    public void beforeWrite(HostSection section) {
+        step(() -> changes.beforeWrite(section));
+    }
+
+    public void onRead(StatefileSnapshot snapshot) {
+        step(() -> changes.onRead(snapshot));
+    }
+
+    public void onReadFailed() {
+        step(changes::onReadFailed);
+    }
+
+    private void step(Runnable event) {
+        changes.onStep(clock.getAsLong());
+        while (!inputs.isEmpty()) {
+            changes.take(inputs.remove());
+        }
+        event.run();
+        effects.forEach(effect -> runtime.accept((Effect.AnswerCommand) effect));
+        effects.clear();
+    }
+}
