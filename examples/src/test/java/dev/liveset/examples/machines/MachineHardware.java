@@ -26,6 +26,11 @@ record MachineHardware(Path directory, int number, int memoryMib, String task, L
     /** Kernel features that only cost an emulator time. With random addresses, it translates each program again. */
     private static final String THRIFT = "norandmaps mitigations=off init_on_alloc=0 cryptomgr.notests audit=0";
 
+    private static final String XEN = "xen";
+    private static final String XEN_OPTIONS =
+            "console=com1 com1=115200 dom0_mem=640M,max:640M no_timer_check spec-ctrl=no bootscrub=0";
+
+    private static final int XEN_MEMORY_MIB = 1024;
     private static final int HOST_MEMORY_MIB = 384;
     /** A standalone machine holds its whole file system in memory, Java included. */
     private static final int STANDALONE_MEMORY_MIB = 448;
@@ -43,6 +48,19 @@ record MachineHardware(Path directory, int number, int memoryMib, String task, L
         devices.addAll(words("-netdev socket,id=net,mcast=230.9.9.9:" + port + ",localaddr=127.0.0.1"));
         devices.addAll(words("-device virtio-net-pci,netdev=net,id=nic,romfile=,mac=52:54:00:09:00:0" + number));
         return new MachineHardware(directory, number, HOST_MEMORY_MIB, "host", devices);
+    }
+
+    /** Returns the same host with Xen, and with a directory that all hosts share. Its watchdog is Xen's own. */
+    MachineHardware withXen(Path shared, boolean hasNestedPaging) {
+        List<String> more = new ArrayList<>(devices);
+        if (hasNestedPaging) {
+            more.addAll(List.of("-cpu", CPU + ",+npt")); // The last -cpu counts.
+        }
+        disk(more, "usr", XenImage.USR, "read-only=on");
+        more.addAll(words("-device virtio-blk-pci,drive=usr,serial=usr"));
+        more.addAll(List.of("-fsdev", "local,id=shared,security_model=none,path=" + shared));
+        more.addAll(words("-device virtio-9p-pci,fsdev=shared,mount_tag=shared"));
+        return new MachineHardware(directory, number, XEN_MEMORY_MIB, XEN, more);
     }
 
     /** A host without a pool, which only runs the watchdog's fire drill. */
@@ -75,13 +93,20 @@ record MachineHardware(Path directory, int number, int memoryMib, String task, L
     List<String> command() {
         List<String> command = words("qemu-system-x86_64 -nodefaults -no-user-config -machine q35 -display none");
         command.addAll(words("-accel tcg,thread=multi,tb-size=512 -m " + memoryMib + " -cpu " + CPU));
-        command.addAll(words("-device i6300esb -action watchdog=reset -serial stdio"));
+        command.addAll(words("-serial stdio"));
         command.addAll(List.of("-chardev", "socket,id=shell,path=" + file(".shell"), "-serial", "chardev:shell"));
         command.addAll(List.of("-chardev", "socket,id=control,path=" + file(".control")));
         command.addAll(words("-mon chardev=control,mode=control"));
-        command.addAll(List.of("-kernel", MachineImage.KERNEL.toString()));
-        command.addAll(List.of("-initrd", directory.resolve("initrd").toString(), "-append"));
-        command.add("console=ttyS0 panic=-1 quiet no_timer_check " + THRIFT + " host=" + number + " do=" + task);
+        String options = "panic=-1 quiet no_timer_check " + THRIFT + " host=" + number + " do=" + task;
+        Path initrd = directory.resolve("initrd");
+        if (task.equals(XEN)) {
+            command.addAll(List.of("-kernel", XenImage.HYPERVISOR.toString(), "-append", XEN_OPTIONS));
+            command.addAll(List.of("-initrd", MachineImage.KERNEL + " console=hvc0 " + options + "," + initrd));
+        } else {
+            command.addAll(words("-device i6300esb -action watchdog=reset"));
+            command.addAll(List.of("-kernel", MachineImage.KERNEL.toString(), "-initrd", initrd.toString()));
+            command.addAll(List.of("-append", "console=ttyS0 " + options));
+        }
         command.addAll(devices);
         return command;
     }

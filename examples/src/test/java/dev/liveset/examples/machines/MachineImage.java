@@ -23,11 +23,11 @@ import java.util.List;
  * The files from which emulated machines boot. {@code .ci/guest} builds those that do not depend on Liveset. This class
  * builds the rest, and rebuilds them when their sources change.
  */
-final class MachineImage {
+final class MachineImage implements HostImage {
     private static final Path GUEST = Path.of("../io-native/target/guest");
     static final Path KERNEL = GUEST.resolve("vmlinux");
     private static final Path STANDALONE = GUEST.resolve("machine.cpio");
-    private static final Path SOURCES = Path.of("src/test/resources/machines");
+    static final Path SOURCES = Path.of("src/test/resources/machines");
     private static final Path PRODUCT = Path.of("target/liveset.jar");
     private static final Path MADE = Path.of("target/machines/image");
     private static final Path PROGRAMS = MADE.resolve("programs");
@@ -39,16 +39,21 @@ final class MachineImage {
 
     /** Builds the disks for the hosts of a pool. Skips the test if no machines are available. */
     static MachineImage make() throws Exception {
-        assumeGuest();
-        Files.createDirectories(PROGRAMS);
-        MachineImage image = new MachineImage();
-        if (isOlder(APP, PRODUCT, SOURCES.resolve("vm.c"), GUEST.resolve("java.img"))) {
-            makeApp();
-        }
+        MachineImage image = withoutDrill();
         if (isOlder(PROVEN_STATE, APP, SOURCES.resolve("init"))) {
             image.makeProvenState();
         }
         return image;
+    }
+
+    /** Builds only the disks with the programs. */
+    static MachineImage withoutDrill() throws Exception {
+        assumeGuest();
+        Files.createDirectories(PROGRAMS);
+        if (isOlder(APP, PRODUCT, SOURCES.resolve("vm.c"), GUEST.resolve("java.img"))) {
+            makeApp();
+        }
+        return new MachineImage();
     }
 
     Path java() {
@@ -59,13 +64,16 @@ final class MachineImage {
         return APP;
     }
 
-    /** Copies a host's local disk that records a passed fire drill. */
-    void copyProvenState(Path to) throws IOException {
-        Files.copy(PROVEN_STATE, to, StandardCopyOption.REPLACE_EXISTING);
+    /** The host's local disk records a passed fire drill. */
+    @Override
+    public MachineHardware host(Path directory, int number, int port) throws IOException {
+        MachineHardware hardware = MachineHardware.host(this, directory, number, port);
+        Files.copy(PROVEN_STATE, hardware.file(".state"), StandardCopyOption.REPLACE_EXISTING);
+        return hardware;
     }
 
-    /** Writes the initrd of a host: busybox, drivers, the init script and the pool's configuration file. */
-    void writeInitrd(Path initrd, String poolFile) throws Exception {
+    @Override
+    public void writeInitrd(Path initrd, String poolFile) throws Exception {
         Path root = Files.createDirectories(initrd.resolveSibling("root"));
         Path java = GUEST.resolve("java").toRealPath();
         Files.writeString(root.resolve("places"), java + "\n" + PROGRAMS.toRealPath() + "\n");
@@ -159,7 +167,7 @@ final class MachineImage {
     }
 
     /** Renames the disk into place, so that an interrupted build leaves no partial disk. */
-    private static void makeDisk(Path disk, String options, String size) throws Exception {
+    static void makeDisk(Path disk, String options, String size) throws Exception {
         Path draft = disk.resolveSibling(disk.getFileName() + ".new");
         Files.deleteIfExists(draft);
         run(command("mke2fs -q -t ext4 -m 0 " + options + " " + draft + " " + size));

@@ -21,7 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Two or three emulated machines that are the hosts of one pool, with one VM for each of them. */
+/** Two or three emulated machines that are the hosts of one pool. */
 final class MachinePool implements AutoCloseable {
     /** T1 = T2 = 4 s and W = 8 s: the shortest that two busy cores can emulate with a margin. */
     static final String SHORT_TIMINGS = """
@@ -35,7 +35,7 @@ final class MachinePool implements AutoCloseable {
             drift        = 0.01
             """;
 
-    private static final double BOOT_SECONDS = 150;
+    private static final double BOOT_SECONDS = 240;
     private static final double COMMAND_SECONDS = 40;
     /** The host keeps reporting that it stays out while the command's JVM starts. */
     private static final double LET_IN_SECONDS = 15;
@@ -50,8 +50,7 @@ final class MachinePool implements AutoCloseable {
     /** Where the disks and sockets of the machines are. */
     private final Path directory;
 
-    private MachinePool(Path logs, int hosts, String timings) throws Exception {
-        MachineImage image = MachineImage.make();
+    private MachinePool(HostImage image, Path logs, int hosts, String timings) throws Exception {
         deleteFiles(logs);
         timeline = new Timeline(Files.createDirectories(logs).resolve("timeline.log"));
         directory = directoryForDisks(logs);
@@ -67,30 +66,27 @@ final class MachinePool implements AutoCloseable {
         record = WriteRecord.create(directory.resolve("vms"));
         int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
         for (int number = 1; number <= hosts; number++) {
-            MachineHardware hardware = MachineHardware.host(image, directory, number, port);
-            image.copyProvenState(hardware.file(".state"));
-            machines.add(new Machine(hardware, timeline));
+            machines.add(new Machine(image.host(directory, number, port), timeline));
         }
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
-    /** Starts a pool with HA on and one VM on each host. Its log goes to this directory under target/machines. */
-    static MachinePool start(String directory, int hosts, String timings) throws Exception {
-        MachinePool pool = new MachinePool(Path.of("target/machines", directory), hosts, timings);
-        try {
-            pool.powerOn();
-            pool.awaitAllOnline();
-            pool.command("ha on");
-            for (Machine home : pool.machines) {
-                pool.command("vm add " + pool.vmOf(home) + " 256MiB");
-                pool.command("vm start " + pool.vmOf(home) + " " + home.name());
-            }
-            pool.settle();
-            return pool;
-        } catch (Throwable e) {
-            pool.close();
-            throw e;
-        }
+    /** Prepares a pool whose machines are off. Its log goes to this directory under target/machines. */
+    static MachinePool of(HostImage image, String directory, int hosts, String timings) throws Exception {
+        return new MachinePool(image, Path.of("target/machines", directory), hosts, timings);
+    }
+
+    /** Boots the hosts, and turns HA on. */
+    void start() {
+        powerOn();
+        awaitAllOnline();
+        command("ha on");
+    }
+
+    /** Adds the VM that belongs on this host, and starts it there. */
+    void startVmOf(Machine home) {
+        command("vm add " + vmOf(home) + " 256MiB");
+        command("vm start " + vmOf(home) + " " + home.name());
     }
 
     /** Prefers RAM, because a busy disk on the real machine would look like hanging storage. */
@@ -231,17 +227,21 @@ final class MachinePool implements AutoCloseable {
         for (Machine home : machines) {
             String vm = vmOf(home);
             if (!whereIs(vm).orElse(home.name()).equals(home.name())) {
-                // A host that has just come back is refused until the master has heard that it is armed.
-                timeline.awaitThat(
-                        home.name() + " takes " + vm + " back",
-                        COMMAND_SECONDS,
-                        () -> isDone(ask(master(), "vm move " + vm + " " + home.name())));
+                move(vm, home);
             }
             timeline.awaitThat(
                     vm + " runs on " + home.name(),
                     COMMAND_SECONDS,
                     () -> whereIs(vm).equals(Optional.of(home.name())));
         }
+    }
+
+    /** A host that has just come back is refused until the master has heard that it is armed. */
+    void move(String vm, Machine to) {
+        timeline.awaitThat(
+                to.name() + " takes " + vm,
+                COMMAND_SECONDS,
+                () -> isDone(ask(master(), "vm move " + vm + " " + to.name())));
     }
 
     /** The host on which the VM last started, as the VM itself reports. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.examples.machines.Timeline.Entry;
 import dev.liveset.examples.machines.WriteRecord.Overlap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -61,7 +62,10 @@ abstract class MachinesTest {
             close();
             poolsStarted++;
             lateWrites.clear();
-            pool = MachinePool.start(getClass().getSimpleName() + "-" + poolsStarted, hosts, timings);
+            pool = MachinePool.of(image(), getClass().getSimpleName() + "-" + poolsStarted, hosts, timings);
+            pool.start();
+            homes().forEach(pool::startVmOf);
+            settle();
         }
         begun = pool.timeline().now();
         scenarios++;
@@ -75,13 +79,32 @@ abstract class MachinesTest {
         }
     }
 
+    HostImage image() throws Exception {
+        return MachineImage.make();
+    }
+
+    /** The hosts that have a VM at first. */
+    List<Machine> homes() {
+        return pool.machines();
+    }
+
+    /** The VM that runs on this host between two scenarios. */
+    String vmOn(Machine host) {
+        return pool.vmOf(host);
+    }
+
+    /** Waits until the pool is ready for the next scenario. */
+    void settle() {
+        pool.settle();
+    }
+
     MachinePool pool() {
         return pool;
     }
 
-    /** Checks that all hosts are back, each VM is on its own host, and no VM ever ran twice. */
+    /** Checks that all hosts are back, all VMs are running, and no VM ever ran twice. */
     void allIsWellAgain() {
-        pool.settle();
+        settle();
         assertEquals(lateWrites, Set.copyOf(pool.record().overlaps()), "VMs that ran on two hosts at once");
         whole = true;
     }
@@ -113,7 +136,7 @@ abstract class MachinesTest {
     /** @param startSeconds how much later than usual the VM may run */
     void survive(Fault fault, Machine victim, int startSeconds) {
         Timeline timeline = pool.timeline();
-        String vm = pool.vmOf(victim);
+        String vm = vmOn(victim);
         double struck = timeline.note("test", fault + " on " + victim.name());
         fault.strike(victim);
         Entry restarted =

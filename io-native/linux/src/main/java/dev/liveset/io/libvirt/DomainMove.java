@@ -53,7 +53,7 @@ final class DomainMove {
 
     /** One attempt to migrate. Returns false if the VM is not here. */
     interface Attempt {
-        boolean with(long flags) throws LibvirtException;
+        boolean with(int flags) throws LibvirtException;
     }
 
     /** libvirt has no call that lists a driver's flags. Xen's driver rejects auto-converge before it does anything. */
@@ -68,12 +68,23 @@ final class DomainMove {
         }
     }
 
-    private static boolean migrate(long connection, VmId vm, LibvirtRoute to, long flags) throws LibvirtException {
-        return Domains.with(
-                connection,
-                vm,
-                "libvirt did not move the VM",
-                domain -> Libvirt.virDomainMigrateToURI2(domain, to.libvirtd(), to.memory(), null, flags, null, 0));
+    private static boolean migrate(long connection, VmId vm, LibvirtRoute to, int flags) throws LibvirtException {
+        String refusal = "libvirt did not move the VM";
+        long[] parameters = new long[1];
+        int[] count = new int[1];
+        try {
+            if (to.memory() != null
+                    && Libvirt.virTypedParamsAddString(parameters, count, new int[1], "migrate_uri", to.memory()) < 0) {
+                throw LibvirtException.last(refusal);
+            }
+            return Domains.with(
+                    connection,
+                    vm,
+                    refusal,
+                    domain -> Libvirt.virDomainMigrateToURI3(domain, to.libvirtd(), parameters[0], count[0], flags));
+        } finally {
+            Libvirt.virTypedParamsFree(parameters[0], count[0]);
+        }
     }
 
     private static void onNewThread(Runnable task) {

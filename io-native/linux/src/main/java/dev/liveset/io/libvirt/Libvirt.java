@@ -29,11 +29,11 @@ final class Libvirt {
     /** For {@link #virDomainCreateXML}. */
     static final int START_PAUSED = 1;
 
-    /** For {@link #virDomainMigrateToURI2}: live, and peer to peer. */
-    static final long MIGRATE_LIVE = 1 | 1 << 1;
+    /** For {@link #virDomainMigrateToURI3}: live, and peer to peer. */
+    static final int MIGRATE_LIVE = 1 | 1 << 1;
 
     /** Throttles the guest until the memory transfer can keep up. */
-    static final long MIGRATE_AUTO_CONVERGE = 1 << 13;
+    static final int MIGRATE_AUTO_CONVERGE = 1 << 13;
 
     /** The size of a {@code virDomainJobInfo}, in ints. The first is the job's type, or 0 if there is no job. */
     static final int JOB_INFO_INTS = 24;
@@ -172,8 +172,12 @@ final class Libvirt {
 
     static native int virDomainDestroy(long domain);
 
-    static native int virDomainMigrateToURI2(
-            long domain, String libvirtd, String memory, String xml, long flags, String name, long bandwidth);
+    /** The older variants always pass a bandwidth, which Xen's driver rejects. */
+    static native int virDomainMigrateToURI3(long domain, String libvirtd, long parameters, int count, int flags);
+
+    static native int virTypedParamsAddString(long[] parameters, int[] count, int[] room, String name, String value);
+
+    static native void virTypedParamsFree(long parameters, int count);
 
     static native int virDomainAbortJob(long domain);
 

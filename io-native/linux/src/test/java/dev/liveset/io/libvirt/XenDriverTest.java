@@ -77,19 +77,19 @@ class XenDriverTest {
 
     @Test
     void shouldUseAutoConvergeOnlyIfTheDriverAcceptsIt() throws LibvirtException {
-        List<Long> tried = new ArrayList<>();
+        List<Integer> tried = new ArrayList<>();
         assertTrue(DomainMove.withSupportedFlags(tried::add));
-        assertEquals(List.of(0x2003L), tried);
+        assertEquals(List.of(0x2003), tried);
 
         tried.clear();
         assertTrue(DomainMove.withSupportedFlags(
                 flags -> (flags & 0x2000) == 0 ? tried.add(flags) : refuse(Libvirt.INVALID_ARGUMENT)));
-        assertEquals(List.of(3L), tried);
+        assertEquals(List.of(3), tried);
     }
 
     @Test
     void shouldNotRepeatAMigrationThatFailedForAnotherReason() {
-        List<Long> tried = new ArrayList<>();
+        List<Integer> tried = new ArrayList<>();
         assertThrows(
                 LibvirtException.class,
                 () -> DomainMove.withSupportedFlags(flags -> tried.add(flags) && refuse(OPERATION_INVALID)));

@@ -1,0 +1,12 @@
+package dev.liveset.examples.machines;
+
+import java.nio.file.Path;
+
+/** What the hosts of an emulated pool boot from. */
+interface HostImage {
+    /** Writes the initrd of all hosts: busybox, drivers, the init script and the pool's configuration file. */
+    void writeInitrd(Path initrd, String poolFile) throws Exception;
+
+    /** Creates a host's local disk in the pool's directory, and returns its hardware. */
+    MachineHardware host(Path directory, int number, int port) throws Exception;
+}

@@ -1,0 +1,56 @@
+package dev.liveset.examples.machines;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.liveset.examples.machines.Timeline.Entry;
+import java.util.List;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Two Xen hosts with a PV guest. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class XenHostsE2E extends XenMachinesTest {
+    XenHostsE2E() {
+        super(false);
+    }
+
+    @Order(1)
+    @ParameterizedTest
+    @EnumSource(names = {"POWER_CUT", "NETWORK_CABLE_PULLED", "STORAGE_PULLED"})
+    void shouldRestartTheGuestOnTheOtherHost(Fault fault) {
+        survive(fault, guestHost());
+    }
+
+    @Order(2)
+    @Test
+    void shouldLeaveARebootingGuestAlone() {
+        Timeline timeline = pool().timeline();
+        Machine host = guestHost();
+        double begun = timeline.note("test", "the guest reboots");
+        host.run("/usr/sbin/xl reboot " + VM); // Like Ctrl-Alt-Del: the guest's kernel decides to reboot.
+        timeline.await("the guest is back", begun, GUEST_SECONDS, entry -> entry.is(host.name(), VM + " runs on"));
+        allIsWellAgain();
+
+        List<Entry> byThePool =
+                timeline.all(begun, entry -> entry.what().matches(".*" + VM + " (started|stopped|did not start).*"));
+        assertEquals(List.of(), byThePool, timeline::transcript);
+    }
+
+    @Order(3)
+    @Test
+    void shouldReportAGuestThatXlStarted() {
+        Timeline timeline = pool().timeline();
+        Machine host = guestHost();
+        double begun = timeline.note("test", "xl creates a guest");
+        host.run("/usr/sbin/xl create -e -p /dev/null 'name=\"stray\"' 'kernel=\"/usr/lib/vmlinux\"' memory=128");
+        timeline.await("it is reported", begun, GUEST_SECONDS, entry -> entry.is(host.name(), "guest stray"));
+        host.run("/usr/sbin/xl destroy stray");
+        allIsWellAgain();
+
+        assertEquals(List.of(), timeline.all(0, entry -> entry.what().contains("guest " + VM)), timeline::transcript);
+    }
+}
