@@ -20,9 +20,9 @@ class FenceAgentIT {
     private static final String INSTALL = """
             set -e
             liveset install --root machine
-            sed "s,exec java,exec '$JAVA',; s,/usr/local,$PWD/machine/usr/local," machine/usr/sbin/fence_liveset \\
-                >agents/fence_liveset
-            chmod +x agents/fence_liveset
+            sed -i "s,exec java,exec '$JAVA',; s,/usr/local,$PWD/machine/usr/local," \\
+                machine/usr/sbin/fence_liveset machine/usr/local/bin/liveset
+            cp machine/usr/sbin/fence_liveset agents/
             (umask 077; echo 000102030405060708090a0b0c0d0e0f >key)
             echo "key-file = $PWD/key" >>pool.conf
             printf 'liveset-only = yes\\ntrust-keeper = yes\\n' >>pool.conf
