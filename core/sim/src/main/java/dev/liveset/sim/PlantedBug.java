@@ -133,7 +133,7 @@ public enum PlantedBug {
      */
     JOIN_ACKED_IN_FAULT_HANDLING(
             edit("quorum/JoinHandler", "boolean mayAck = !inRound && allHeard(nowNanos);", "boolean mayAck = true;"),
-            edit("quorum/JoinHandler", "if (hasRestarted || isUnheard", "if (isUnheard")),
+            edit("quorum/JoinHandler", "if (hasRestarted || isUnheard || member", "if (member")),
     /**
      * While the hosts agree on who survives a fault, a host adds peers to its list of those that it sees on the network
      * or the statefile. The list should only shrink during that time.
