@@ -27,6 +27,7 @@ public final class AlertTracker {
         Set<String> now = new HashSet<>();
         for (Trouble trouble : scan.troubles()) {
             now.add(trouble.about());
+            raised.replace(trouble.about(), trouble); // Its end is reported with the latest facts.
             if (previous.contains(trouble.about()) && !raised.containsKey(trouble.about())) {
                 raised.put(trouble.about(), trouble);
                 alerts.add(new Alert(trouble, false));

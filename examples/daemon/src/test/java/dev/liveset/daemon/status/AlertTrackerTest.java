@@ -55,6 +55,18 @@ class AlertTrackerTest {
     }
 
     @Test
+    void shouldEndAnAlertWithItsLatestText() {
+        Trouble waiting = new Trouble("host beta", "HA_HOST_FAILED", 0, "1 VM has not restarted.", "");
+        Trouble restarted = new Trouble("host beta", "HA_HOST_FAILED", 0, "1 VM restarted on alpha.", "");
+        alerts.scan(new AlertTracker.Scan(List.of(waiting), true));
+        alerts.scan(new AlertTracker.Scan(List.of(waiting), true));
+
+        assertEquals(List.of(), alerts.scan(new AlertTracker.Scan(List.of(restarted), true)));
+        assertEquals(
+                List.of(new AlertTracker.Alert(restarted, true)), alerts.scan(new AlertTracker.Scan(List.of(), true)));
+    }
+
+    @Test
     void shouldNotResolveAMissingWatchdogWhenItsHostFails() {
         AlertTracker tracker = new AlertTracker();
         Trouble watchdog = Trouble.ofWatchdog("beta", 0);
