@@ -119,10 +119,14 @@ public final class FileStatefileVdi implements StatefileVdi, FormatGuard {
         if (blockBytes > ALIGNMENT_BYTES && !fileSystem.startsWith("nfs") || blockBytes > DirectFile.MAX_BLOCK_BYTES) {
             throw unfit(path, fileSystem, "writes " + blockBytes + " bytes at once, the sections of other hosts too");
         }
+        String cached = "cannot be read past the page cache, so this host would not see the others";
+        if (blockBytes == 0) {
+            throw unfit(path, fileSystem, cached);
+        }
         try {
             return DirectFile.open(path, (int) Math.max(ALIGNMENT_BYTES, blockBytes));
         } catch (IOException | UnsupportedOperationException e) { // A plain open has just succeeded.
-            throw unfit(path, fileSystem, "cannot be read past the page cache, so this host would not see the others");
+            throw unfit(path, fileSystem, cached);
         }
     }
 

@@ -58,6 +58,8 @@ public final class DirectFile implements AutoCloseable {
                     if (bytes > MAX_BLOCK_BYTES) {
                         throw e;
                     }
+                } catch (IllegalArgumentException e) {
+                    return 0; // Java cannot align to a block size that is not a power of two, as on 9p.
                 }
             }
         }
