@@ -2,6 +2,7 @@ package dev.liveset.replay;
 
 import dev.liveset.agent.Event;
 import dev.liveset.agent.PoolEvent;
+import dev.liveset.failover.PlannerVm;
 import dev.liveset.recovery.RecoverySettings;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -53,6 +54,7 @@ final class ClassShape {
         tellsOfVms = type.getPackageName().startsWith(RecoverySettings.class.getPackageName())
                         && type != RecoverySettings.class
                 || PoolEvent.class.isAssignableFrom(type)
+                || type == PlannerVm.class
                 || type == Event.VmStarted.class
                 || type == Event.VmStopped.class;
     }

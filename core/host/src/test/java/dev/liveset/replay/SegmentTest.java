@@ -2,6 +2,7 @@ package dev.liveset.replay;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -12,6 +13,7 @@ import dev.liveset.PoolState;
 import dev.liveset.VmId;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
+import dev.liveset.failover.PlannerVm;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.recovery.CallOutcome;
 import dev.liveset.recovery.PoolTable;
@@ -24,6 +26,7 @@ import dev.liveset.statefile.StatefileSnapshot;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -81,6 +84,15 @@ class SegmentTest {
         assertEquals(vms, reader.next());
         assertEquals(14, reader.nowNanos());
         assertNull(reader.next());
+    }
+
+    @Test
+    void shouldHideVmNamesInThePlannersInput() {
+        PlannerVm vm = PlannerVm.named("payroll", 512);
+        byte[] hidden = new ImageWriter(new Pseudonyms()).write(vm);
+
+        assertTrue(new String(images.write(vm), StandardCharsets.ISO_8859_1).contains("payroll"));
+        assertFalse(new String(hidden, StandardCharsets.ISO_8859_1).contains("payroll"));
     }
 
     @Test
