@@ -200,7 +200,7 @@ final class CommandSender {
                 end(passed, OVERTAKEN);
             } else if (nowNanos - passed.untilNanos >= 0) {
                 boolean hasNoOtherMaster = master == NOBODY || master == self;
-                CommandResult notTaken = hasNoOtherMaster ? passed.refusal : askThere(master, passed.order);
+                CommandResult notTaken = hasNoOtherMaster ? passed.refusal : notTakenBy(status, passed.order);
                 end(passed, isBehindOthers && master != NOBODY ? BEHIND_OTHERS : notTaken);
             }
         }
@@ -352,6 +352,17 @@ final class CommandSender {
         orders.remove(passed.id);
         onTheirWay.remove(passed.number);
         answers.accept(passed.id, result);
+    }
+
+    /** A master that has failed or left keeps its title until it is removed, and cannot be asked. */
+    private CommandResult notTakenBy(PoolStatus status, PoolCommand command) {
+        if (HostSet.contains(status.hbdomain(), status.master())) {
+            return askThere(status.master(), command);
+        }
+        return new CommandResult(
+                Status.NOT_MASTER,
+                "The master, " + names.apply(status.master())
+                        + ", is offline, so nothing was changed. Try again when another host has taken over.");
     }
 
     private CommandResult askThere(int master, PoolCommand command) {

@@ -145,6 +145,15 @@ class CommandForwardingTest {
     }
 
     @Test
+    void shouldNotSendTheOperatorToAMasterThatIsOffline() {
+        pass(1, 5 * SECOND);
+        sender.advance(0, status(0, 1, 0b111, 0b101));
+        sender.advance(5 * SECOND, status(0, 1, 0b111, 0b101));
+        assertEquals(Status.NOT_MASTER, answers.get(1L).status());
+        assertTrue(answers.get(1L).sentence().startsWith("The master, h1, is offline"), answers::toString);
+    }
+
+    @Test
     void shouldTellAnUnknownOutcomeAsSuch() {
         CommandPacket first = begin(3).get(0);
         sender.onAnswer(1, first.answer(new Ticket(8, 0), State.NEEDS_TICKET, ""));
