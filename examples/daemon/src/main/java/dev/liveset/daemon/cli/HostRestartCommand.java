@@ -81,7 +81,9 @@ public final class HostRestartCommand implements Callable<Integer> {
             // An interim process runs the host until the unit's new process takes over.
             if (process > 0 && process != asked) {
                 asked = process;
-                begun = now; // Each process gets the whole time to start and join.
+                InterimProcess.awaitAgent(host.directory());
+                lastSeen = System.nanoTime();
+                begun = lastSeen; // Each process gets the whole time to start and join.
                 isNew = process != former && (unit == null || unit.isProcess(process));
             }
             if (isNew && process > 0 && (isOff || host.isIn())) {

@@ -46,6 +46,8 @@ public final class HostStopCommand implements Callable<Integer> {
         }
         if (systemd.job().equals("restart")) {
             if (awaitHost(InterimProcess.start(host.config(), systemd), Long.MAX_VALUE)) {
+                // systemd starts the unit's new process as soon as this command ends.
+                InterimProcess.awaitAgent(host.directory());
                 return 0;
             }
             System.err.println(

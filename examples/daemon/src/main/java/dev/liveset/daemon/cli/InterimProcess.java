@@ -1,6 +1,7 @@
 package dev.liveset.daemon.cli;
 
 import dev.liveset.LivesetException;
+import dev.liveset.daemon.commands.Handover;
 import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
@@ -16,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 public final class InterimProcess {
     /** The option of {@code liveset host} that names the unit. */
     public static final String OPTION = "--stands-in-for";
+
+    private static final long POLL_SECONDS = 2;
 
     private InterimProcess() {}
 
@@ -48,14 +51,24 @@ public final class InterimProcess {
     private static void watch(SystemdUnit unit, Path stateDirectory) {
         try {
             do {
-                TimeUnit.SECONDS.sleep(1);
-            } while (!unit.isStopped() || !leave(stateDirectory));
+                TimeUnit.SECONDS.sleep(POLL_SECONDS);
+            } while (!awaitAgent(stateDirectory) || !unit.isStopped() || !leave(stateDirectory));
             System.exit(0);
         } catch (IOException e) {
             System.err.println("systemd cannot be asked (" + e.getMessage() + "), so this process does not end with "
                     + unit.name() + ". 'liveset host off --for-reboot' takes the host out.");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits until the daemon's agent has joined or failed. Returns false if no daemon answers. */
+    static boolean awaitAgent(Path stateDirectory) {
+        try {
+            var unused = ControlClient.ask(stateDirectory, List.of("host", Handover.AWAIT));
+            return true;
+        } catch (LivesetException e) {
+            return false;
         }
     }
 

@@ -24,6 +24,13 @@ public final class Handover {
     public static final String READY = "hand-over";
 
     public static final String NOW = "end-now";
+
+    /**
+     * A request that the successor answers once its agent has joined or failed. The watchdog is not fed until then, so
+     * other processes wait for this answer instead of competing for the CPU.
+     */
+    public static final String AWAIT = "await-agent";
+
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final int CYCLES_OF_AN_ELECTION = 12;
     /** How long the successor has between its two requests. Then this host asks for the master lock again. */

@@ -11,6 +11,7 @@ import dev.liveset.codec.StatefileFormat;
 import dev.liveset.daemon.commands.CommandParser;
 import dev.liveset.daemon.commands.ConfigChanges;
 import dev.liveset.daemon.commands.ControlHandler;
+import dev.liveset.daemon.commands.Handover;
 import dev.liveset.daemon.commands.HostSwitch;
 import dev.liveset.daemon.commands.LegacyStartList;
 import dev.liveset.daemon.commands.StdinHandler;
@@ -62,7 +63,7 @@ import java.util.function.Supplier;
  * the settings of its agents.
  */
 final class HostRun {
-    private static final long JOIN_SECONDS = 10;
+    private static final long JOIN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
      * The options from the command line.
@@ -275,16 +276,26 @@ final class HostRun {
             return request.formatted(
                     alertProgram.test(options.file().pool().host(self).name()));
         }
-        if (ControlHandler.endsTheAgent(request) && !hostSwitch.staysOut()) {
+        if (request.verb().equals("host " + Handover.AWAIT)) {
+            awaitFirstStart(options.file().pool().longestWatchdogNanos());
+            return Reply.done("");
+        }
+        if (ControlHandler.endsTheAgent(request)) {
             // An agent that took over running VMs does not know of them until it has joined.
-            firstStart
-                    .copy()
-                    .completeOnTimeout(null, JOIN_SECONDS, TimeUnit.SECONDS)
-                    .join();
+            awaitFirstStart(JOIN_NANOS);
         }
         return ConfigChanges.takes(request)
                 ? request.formatted(changes.answer(request.words()))
                 : handler.answer(request);
+    }
+
+    private void awaitFirstStart(long limitNanos) {
+        if (!hostSwitch.staysOut()) {
+            firstStart
+                    .copy()
+                    .completeOnTimeout(null, limitNanos, TimeUnit.NANOSECONDS)
+                    .join();
+        }
     }
 
     /**
