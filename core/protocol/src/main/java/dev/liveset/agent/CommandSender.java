@@ -354,7 +354,7 @@ final class CommandSender {
         answers.accept(passed.id, result);
     }
 
-    /** A master that has failed or left keeps its title until it is removed, and cannot be asked. */
+    /** A master that has failed or left is still reported as master until it is removed. */
     private CommandResult notTakenBy(PoolStatus status, PoolCommand command) {
         if (HostSet.contains(status.hbdomain(), status.master())) {
             return askThere(status.master(), command);

@@ -26,8 +26,8 @@ public final class Handover {
     public static final String NOW = "end-now";
 
     /**
-     * A request that the successor answers once its agent has joined or failed. The watchdog is not fed until then, so
-     * other processes wait for this answer instead of competing for the CPU.
+     * A request that the successor answers once its agent has joined or failed. The agent must start before the watchdog
+     * fires, so other processes wait for this answer instead of competing with it for the CPU.
      */
     public static final String AWAIT = "await-agent";
 
