@@ -1,35 +1,45 @@
 package dev.liveset.runtime.disk;
 
 import com.sun.nio.file.ExtendedOpenOption;
+import dev.liveset.runtime.support.DirectExecutor;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
 
 /**
- * A regular file that is accessed without the page cache, for storage that other machines also write. Java allows this
- * only in whole file system blocks. On NFS, a block is as large as the maximum write size, which can be several MiB.
+ * A regular file that is accessed without the page cache, for storage that other machines also write. A {@link
+ * FileChannel} allows this only in whole file system blocks. On NFS, a block is as large as the maximum write size,
+ * which can be several MiB.
  */
 public final class DirectFile implements AutoCloseable {
     public static final long MAX_BLOCK_BYTES = 1 << 24;
 
     private static final int PAGE = StatefileVdi.ALIGNMENT_BYTES;
-    /** Large enough to read all sections of the largest pool in one I/O. */
-    private static final int AT_ONCE = 128 * PAGE;
+    /** Large enough to read all sections of the largest pool, or a whole region, in one I/O. */
+    private static final int AT_ONCE = 256 * PAGE;
 
+    /** Null if a block is larger than a page. */
     private final FileChannel file;
-    private final long block;
-    private final int capacity;
-    private final ByteBuffer blocks;
+    /**
+     * Reads single pages of larger blocks, because Java does not check the alignment on this kind of channel. It
+     * allocates a few bytes for each read, so it is used only where it must be.
+     */
+    private final AsynchronousFileChannel unaligned;
 
-    private DirectFile(FileChannel file, int block) {
+    private final ByteBuffer pages = ByteBuffer.allocateDirect(AT_ONCE + PAGE).alignedSlice(PAGE);
+
+    private DirectFile(FileChannel file, AsynchronousFileChannel unaligned) {
         this.file = file;
-        this.block = block;
-        this.capacity = Math.max(block, AT_ONCE);
-        this.blocks = ByteBuffer.allocateDirect(capacity + block).alignedSlice(block);
+        this.unaligned = unaligned;
     }
 
     /**
@@ -67,35 +77,47 @@ public final class DirectFile implements AutoCloseable {
 
     /** Throws {@link IOException} or {@link UnsupportedOperationException} if the file system has no direct I/O. */
     public static DirectFile open(Path path, int blockBytes) throws IOException {
-        return new DirectFile(
-                FileChannel.open(
-                        path,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.DSYNC,
-                        ExtendedOpenOption.DIRECT),
-                blockBytes);
+        Set<OpenOption> options = Set.of(
+                StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT);
+        return blockBytes == PAGE
+                ? new DirectFile(FileChannel.open(path, options), null)
+                : new DirectFile(null, AsynchronousFileChannel.open(path, options, new DirectExecutor()));
     }
 
+    /** Reads only the pages that hold the requested bytes. */
     public void read(long offset, ByteBuffer into) throws IOException {
         long position = offset;
         while (into.hasRemaining()) {
-            long begin = position & -block;
+            long begin = position & -PAGE;
             int before = (int) (position - begin);
-            long wanted = before + into.remaining() + block - 1 & -block;
-            blocks.clear().limit((int) Math.min(wanted, capacity));
-            int length = Math.min(file.read(blocks, begin) - before, into.remaining());
+            long wanted = (long) before + into.remaining() + PAGE - 1 & -PAGE;
+            pages.clear().limit((int) Math.min(wanted, AT_ONCE));
+            int length = Math.min(readPages(begin) - before, into.remaining());
             if (length <= 0) {
                 throw new EOFException("the statefile ends at byte " + position + ", before the end of what is read");
             }
-            into.put(into.position(), blocks, before, length).position(into.position() + length);
+            into.put(into.position(), pages, before, length).position(into.position() + length);
             position += length;
+        }
+    }
+
+    private int readPages(long begin) throws IOException {
+        if (file != null) {
+            return file.read(pages, begin);
+        }
+        try {
+            return unaligned.read(pages, begin).get(); // The read has already run, on this thread.
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
         }
     }
 
     /** Returns whether a single page can be written. The rest of a larger block belongs to other hosts. */
     public boolean writesPages() {
-        return block == PAGE;
+        return file != null;
     }
 
     /** Writes whole pages. */
@@ -103,9 +125,9 @@ public final class DirectFile implements AutoCloseable {
         long position = offset;
         while (from.hasRemaining()) {
             int length = Math.min(from.remaining(), AT_ONCE);
-            blocks.clear().put(0, from, from.position(), length).limit(length);
-            while (blocks.hasRemaining()) {
-                position += file.write(blocks, position);
+            pages.clear().put(0, from, from.position(), length).limit(length);
+            while (pages.hasRemaining()) {
+                position += file.write(pages, position);
             }
             from.position(from.position() + length);
         }
@@ -113,6 +135,6 @@ public final class DirectFile implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        file.close();
+        (file == null ? unaligned : file).close();
     }
 }
