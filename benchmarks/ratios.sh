@@ -1,10 +1,10 @@
 #!/bin/sh
-# Prints the table of host sections beside C for the JVM that is `java` (or $JAVA), and the whole statefile cycle; takes
-# about four minutes on a quiet machine. The argument is the number of rounds, 5 by default.
+# Prints the table of host sections and statefile cycles beside C, for the JVM that is `java` (or $JAVA). Needs gcc and
+# libssl-dev. usage: ratios.sh [ROUNDS [CONTENDER...]]   A round with all contenders takes about a minute.
 set -e
 here=$(cd "$(dirname "$0")" && pwd)
 target=$here/target
 [ -f "$target/benchmarks.jar" ] || (cd "$here/.." && mvn -q -pl benchmarks -am -DskipTests package)
-gcc -O3 -march=native -Wall -Wextra -o "$target/section" "$here/src/main/c/section.c"
-"${JAVA:-java}" -cp "$target/benchmarks.jar" dev.liveset.codec.CodecRatios "$target/section" "${1:-5}"
-"${JAVA:-java}" -jar "$target/benchmarks.jar" "CycleBenchmark|StoreBenchmark" -prof gc -f 1 -wi 4 -w 500ms -i 10 -r 200ms
+gcc -O3 -march=native -Wall -Wextra -o "$target/section" "$here/src/main/c/section.c" -lcrypto
+[ $# -gt 0 ] || set -- 5
+"${JAVA:-java}" -cp "$target/benchmarks.jar" dev.liveset.codec.CodecRatios "$target/section" "$@"

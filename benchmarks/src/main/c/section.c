@@ -1,15 +1,20 @@
 /*
  * The same work as SectionBenchmark in C: a host section with its trailer is written, or proven and read, alone and as
- * one of 64 in sections of 4096 bytes. The ages stay where they lie. The layout is the one of HostSectionLayout.java and
- * TrailerLayout.java. Own code; build: gcc -O3 -march=native, on x86-64 with SSE 4.2.
+ * one of 64 in sections of 4096 bytes. The cycle is that of CycleBenchmark, with OpenSSL's HMAC if there is a key.
+ * The ages stay where they lie. The layout is the one of HostSectionLayout.java and
+ * TrailerLayout.java. Own code; build: gcc -O3 -march=native -lcrypto, on x86-64 with SSE 4.2.
  */
+#define OPENSSL_API_COMPAT 0x10100000L /* HMAC_CTX, which keeps the hashed key between messages. */
 #include <immintrin.h>
+#include <openssl/crypto.h>
+#include <openssl/hmac.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 enum { HOSTS = 64, SECTION = 4096, ROUNDS = 61, STREAM = 360 };
 
@@ -145,14 +150,33 @@ __attribute__((noinline)) static void encode(int host, const section *from, disk
     to->crc = crc32c(to);
 }
 
-__attribute__((noinline)) static int decode(int host, const disk_section *from, section *to) {
-    if (from->magic != MAGIC || from->crc != crc32c(from) || from->version != 1
+static HMAC_CTX *key;
+
+static void authenticate(const disk_section *disk, unsigned char *code) {
+    if (!HMAC_Init_ex(key, NULL, 0, NULL, NULL) || !HMAC_Update(key, (const unsigned char *) disk, offsetof(disk_section, hmac))
+            || !HMAC_Final(key, code, NULL)) {
+        abort();
+    }
+}
+
+static int is_authentic(const disk_section *disk) {
+    unsigned char code[sizeof disk->hmac];
+    authenticate(disk, code);
+    return CRYPTO_memcmp(code, disk->hmac, sizeof code) == 0;
+}
+
+static inline int is_valid(int host, const disk_section *from, int keyed) {
+    return !(from->magic != MAGIC || (keyed ? !is_authentic(from) : from->crc != crc32c(from)) || from->version != 1
             || memcmp(from->generation, generation, sizeof generation) != 0
             || (from->incarnation | from->long_sequence | from->region_sequence) < 0 || from->watchdog_timeout < 0
             || from->zero != 0 || from->signature != SIGNATURE
             || from->inverted != (uint32_t) ((int32_t) ~SIGNATURE >> 3) || from->end_marker != END_MARKER
             || from->index != (uint32_t) host || memcmp(from->id, ids[host], 32) != 0 || from->excluded > 1
-            || from->starting > 1 || from->lock_request > 1 || from->phase > 11 || from->weight > 8000000) {
+            || from->starting > 1 || from->lock_request > 1 || from->phase > 11 || from->weight > 8000000);
+}
+
+__attribute__((noinline)) static int decode(int host, const disk_section *from, section *to, int keyed) {
+    if (!is_valid(host, from, keyed)) {
         return 0;
     }
     to->sequence = from->sequence;
@@ -206,7 +230,7 @@ static void encode_one(void) {
 }
 
 static void decode_one(void) {
-    if (!decode(1, at(1), &decoded[1])) {
+    if (!decode(1, at(1), &decoded[1], 0)) {
         abort();
     }
 }
@@ -219,10 +243,60 @@ static void crc_one(void) {
 
 static void decode_pool(void) {
     for (int host = 0; host < HOSTS; host++) {
-        if (!decode(host, at(host), &decoded[host])) {
+        if (!decode(host, at(host), &decoded[host], 0)) {
             abort();
         }
     }
+}
+
+static void validate_one(void) {
+    sink = (uint32_t) is_valid(1, at(1), 0);
+}
+
+/* Two statefiles in memory, used in turn, and two buffers to read them into. */
+static int files[2], turn;
+static char *buffers[2];
+
+static void prepare_files(void) {
+    key = HMAC_CTX_new();
+    HMAC_Init_ex(key, "a key of the benchmark, 32 bytes", 32, EVP_sha256(), NULL);
+    for (int host = 0; host < HOSTS; host++) {
+        authenticate(at(host), (unsigned char *) at(host)->hmac);
+    }
+    for (int i = 0; i < 2; i++) {
+        char name[] = "/dev/shm/liveset-XXXXXX";
+        files[i] = mkstemp(name);
+        buffers[i] = aligned_alloc(SECTION, (HOSTS + 1) * SECTION);
+        if (files[i] < 0 || unlink(name) != 0 || write(files[i], disk, (HOSTS + 1) * SECTION) < 0) {
+            abort();
+        }
+    }
+}
+
+static void cycle(int keyed) {
+    turn ^= 1;
+    contents[1].sequence++;
+    encode(1, &contents[1], at(1));
+    if (keyed) {
+        authenticate(at(1), (unsigned char *) at(1)->hmac);
+    }
+    if (pwrite(files[turn], at(1), SECTION, 2 * SECTION) != SECTION
+            || pread(files[turn], buffers[turn], (HOSTS + 1) * SECTION, 0) != (HOSTS + 1) * SECTION) {
+        abort();
+    }
+    for (int host = 0; host < HOSTS; host++) {
+        if (!decode(host, (disk_section *) (buffers[turn] + (host + 1) * SECTION), &decoded[host], keyed)) {
+            abort();
+        }
+    }
+}
+
+static void cycle_plain(void) {
+    cycle(0);
+}
+
+static void cycle_keyed(void) {
+    cycle(1);
 }
 
 /* The least and the median of 61 short rounds. */
@@ -267,5 +341,9 @@ int main(void) {
     measure("decodeOne", decode_one, 30000);
     measure("decodePool", decode_pool, 500);
     measure("crc", crc_one, 30000);
+    measure("validate", validate_one, 30000);
+    prepare_files();
+    measure("cycle", cycle_plain, 100);
+    measure("cycleKeyed", cycle_keyed, 40);
     return 0;
 }

@@ -7,19 +7,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.infra.BenchmarkParams;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
-import org.openjdk.jmh.runner.options.Options;
+import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
@@ -32,7 +32,8 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * first ratio compares these times. The second is the median of the ratios within each round.
  */
 final class CodecRatios {
-    private static final List<String> WORK = List.of("encodeOne", "decodeOne", "decodePool");
+    private static final List<String> WORK =
+            List.of("encodeOne", "decodeOne", "decodePool", "crc", "validate", "cycle", "cycleKeyed");
 
     private final String program;
     private final Map<String, List<Double>> times = new TreeMap<>();
@@ -43,35 +44,48 @@ final class CodecRatios {
         this.program = program;
     }
 
-    /** {@code args}: the C program, and how many rounds. */
+    /** {@code args}: the C program, how many rounds, and optionally the contenders. */
     public static void main(String[] args) throws IOException, RunnerException {
+        List<String> contenders = args.length > 2 ? List.of(args).subList(2, args.length) : SectionContender.NAMES;
         CodecRatios ratios = new CodecRatios(args[0]);
         int rounds = Integer.parseInt(args[1]);
         for (int round = 0; round < rounds; round++) {
-            for (String contender : SectionContender.NAMES) {
-                ratios.measure(contender);
+            for (String contender : contenders) {
+                ratios.measure(contender, options(SectionBenchmark.class).param("contender", contender), "");
+            }
+            ratios.measure("codec", options(FloorBenchmark.class), "");
+            for (boolean keyed : new boolean[] {true, false}) {
+                ratios.measure(
+                        "codec",
+                        options(CycleBenchmark.class)
+                                .param("folder", "/dev/shm")
+                                .param("keyed", String.valueOf(keyed)),
+                        keyed ? "Keyed" : "");
             }
         }
-        ratios.print(rounds);
+        ratios.print(rounds, contenders);
     }
 
-    private void measure(String contender) throws IOException, RunnerException {
-        Map<String, Double> baseline = runC();
-        Options options = new OptionsBuilder()
-                .include(SectionBenchmark.class.getSimpleName())
-                .param("contender", contender)
+    private static ChainedOptionsBuilder options(Class<?> benchmark) {
+        return new OptionsBuilder()
+                .include(benchmark.getSimpleName())
+                .timeUnit(TimeUnit.NANOSECONDS)
                 .addProfiler(GCProfiler.class)
                 .forks(1)
                 .warmupIterations(8)
                 .warmupTime(TimeValue.milliseconds(150))
                 .measurementIterations(100)
                 .measurementTime(TimeValue.milliseconds(5))
-                .verbosity(VerboseMode.SILENT)
-                .build();
-        Collection<RunResult> results = new Runner(options).run();
-        for (RunResult result : results) {
+                .verbosity(VerboseMode.SILENT);
+    }
+
+    /** @param variant completes the name of the benchmark to the name of the same work in C */
+    private void measure(String contender, ChainedOptionsBuilder options, String variant)
+            throws IOException, RunnerException {
+        Map<String, Double> baseline = runC();
+        for (RunResult result : new Runner(options.build()).run()) {
             BenchmarkParams params = result.getParams();
-            String work = params.getBenchmark().substring(params.getBenchmark().lastIndexOf('.') + 1);
+            String work = params.getBenchmark().substring(params.getBenchmark().lastIndexOf('.') + 1) + variant;
             double least = result.getBenchmarkResults().stream()
                     .flatMap(fork -> fork.getIterationResults().stream())
                     .map(IterationResult::getPrimaryResult)
@@ -80,7 +94,6 @@ final class CodecRatios {
                     .orElseThrow();
             note(times, work + " " + contender, least);
             note(ratios, work + " " + contender, least / baseline.get(work));
-            note(times, work + " C", baseline.get(work));
             note(
                     allocated,
                     work + " " + contender,
@@ -96,6 +109,7 @@ final class CodecRatios {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 String[] words = line.trim().split(" +", -1);
                 least.put(words[0], Double.valueOf(words[1]));
+                note(times, words[0] + " C", least.get(words[0]));
             }
         }
         return least;
@@ -111,31 +125,35 @@ final class CodecRatios {
         return sorted.get(sorted.size() / 2);
     }
 
-    private void print(int rounds) throws IOException {
+    private void print(int rounds, List<String> contenders) throws IOException {
         System.out.printf(
                 Locale.ROOT,
-                "%nJava %s, %d rounds, load %s, at most %.2f B allocated per operation%n%n",
+                "%nJava %s, %d rounds, load %s%n%n",
                 Runtime.version(),
                 rounds,
-                Files.readString(Path.of("/proc/loadavg")).split(" ", -1)[1],
-                allocated.values().stream().mapToDouble(Collections::min).max().orElseThrow());
-        StringBuilder head = new StringBuilder("| ns, ratio to C, (median of the rounds) | C |");
-        StringBuilder line = new StringBuilder("|---|---|");
-        SectionContender.NAMES.forEach(contender -> {
-            head.append(' ').append(contender).append(" |");
-            line.append("---|");
-        });
-        System.out.println(head + "\n" + line);
+                Files.readString(Path.of("/proc/loadavg")).split(" ", -1)[1]);
+        System.out.println("| ns, ratio to C, (median of the rounds), bytes allocated | C | "
+                + String.join(" | ", contenders) + " |");
+        System.out.println("|---|---|" + "---|".repeat(contenders.size()));
         for (String work : WORK) {
             double baseline = Collections.min(times.get(work + " C"));
             StringBuilder row = new StringBuilder(String.format(Locale.ROOT, "| %s | %.1f |", work, baseline));
-            for (String contender : SectionContender.NAMES) {
-                String key = work + " " + contender;
-                double least = Collections.min(times.get(key));
-                row.append(String.format(
-                        Locale.ROOT, " %.1f, %.2f (%.2f) |", least, least / baseline, median(ratios.get(key))));
-            }
+            contenders.forEach(contender -> row.append(cell(work + " " + contender, baseline)));
             System.out.println(row);
         }
+    }
+
+    private String cell(String key, double baseline) {
+        if (!times.containsKey(key)) {
+            return " |";
+        }
+        double least = Collections.min(times.get(key));
+        return String.format(
+                Locale.ROOT,
+                " %.1f, %.2f (%.2f), %.1f |",
+                least,
+                least / baseline,
+                median(ratios.get(key)),
+                Collections.min(allocated.get(key)));
     }
 }

@@ -30,8 +30,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures a full statefile cycle of one host in a 64-host pool with a key. The host seals and writes its section, and
- * reads all sections in one I/O. Every section has changed since the last cycle, and so is authenticated and decoded.
+ * Measures a full statefile cycle of one host in a 64-host pool. The host seals and writes its section, and
+ * reads all sections in one I/O. Every section has changed since the last cycle, and so is checked and decoded.
  * The statefile is a file on a disk (with durable writes) or on an in-memory file system. The thread's CPU time,
  * including system calls, is printed after each iteration.
  */
@@ -49,6 +49,9 @@ public class CycleBenchmark {
     @Param({"/var/tmp", "/dev/shm"})
     public String folder;
 
+    @Param({"true", "false"})
+    public boolean keyed;
+
     private final StatefileSnapshot snapshot = new StatefileSnapshot();
     private final HostSection own = BenchmarkPool.section(1);
     private final FileStatefileVdi[] files = new FileStatefileVdi[2];
@@ -64,7 +67,7 @@ public class CycleBenchmark {
     @Setup
     public void prepare() throws IOException {
         PoolConfig pool = BenchmarkPool.strict(HOSTS);
-        PoolKeys keys = PoolKeys.of(KEY);
+        PoolKeys keys = keyed ? PoolKeys.of(KEY) : PoolKeys.none();
         for (int file = 0; file < 2; file++) {
             paths[file] = Files.createTempFile(Path.of(folder), "liveset", ".statefile");
             try (RandomAccessFile length = new RandomAccessFile(paths[file].toFile(), "rw")) {

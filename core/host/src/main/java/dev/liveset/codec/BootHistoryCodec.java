@@ -37,6 +37,19 @@ final class BootHistoryCodec {
     private final long[] stamps = new long[HostSet.MAX_HOSTS];
     private final BootHistory[] decoded = new BootHistory[HostSet.MAX_HOSTS];
 
+    private BootHistory encoded;
+    private long encodedStamp;
+
+    /** Like {@link #encode}, but does nothing if the section already has this history, as it nearly always does. */
+    @SuppressWarnings("ReferenceEquality") // The agent replaces its history only when it changes.
+    void update(BootHistory history, CheckedMemory memory, int section) {
+        if (history != encoded || memory.getLong(section, STAMP) != encodedStamp) {
+            encode(history, memory, section);
+            encoded = history;
+            encodedStamp = memory.getLong(section, STAMP);
+        }
+    }
+
     /** Writes the history, which may be null, into the section that starts at the given offset. */
     static void encode(BootHistory history, CheckedMemory memory, int section) {
         memory.zero(section + STAMP, END - STAMP);

@@ -15,6 +15,7 @@ final class DiskId {
     private final long second;
     private final long third;
     private final long fourth;
+    private final int asciiSum;
     private final long high;
     private final long low;
 
@@ -28,7 +29,11 @@ final class DiskId {
         second = buffer.getLong();
         third = buffer.getLong();
         fourth = buffer.getLong();
-        ByteBuffer binary = ByteBuffer.wrap(HexFormat.of().parseHex(hex));
+        asciiSum = HostSectionCodec.sum(first)
+                + HostSectionCodec.sum(second)
+                + HostSectionCodec.sum(third)
+                + HostSectionCodec.sum(fourth);
+        ByteBuffer binary = ByteBuffer.wrap(HexFormat.of().parseHex(hex)).order(ByteOrder.LITTLE_ENDIAN);
         high = binary.getLong();
         low = binary.getLong();
     }
@@ -69,6 +74,11 @@ final class DiskId {
         memory.putLong(page, field + 3 * Long.BYTES, fourth);
     }
 
+    /** Returns what the 32 characters add to a checksum. */
+    int asciiSum() {
+        return asciiSum;
+    }
+
     /** Returns whether the 32 characters in the record's field match this id, ignoring case. */
     boolean matchesAscii(CheckedMemory memory, int page, int field) {
         return isAscii(memory, page, field) || matchesIgnoringCase(memory, page + field);
@@ -76,10 +86,11 @@ final class DiskId {
 
     /** Returns whether the 32 characters in the record's field match this id, including case. */
     boolean isAscii(CheckedMemory memory, int page, int field) {
-        return memory.getLong(page, field) == first
-                && memory.getLong(page, field + Long.BYTES) == second
-                && memory.getLong(page, field + 2 * Long.BYTES) == third
-                && memory.getLong(page, field + 3 * Long.BYTES) == fourth;
+        return ((memory.getLong(page, field) ^ first)
+                        | (memory.getLong(page, field + Long.BYTES) ^ second)
+                        | (memory.getLong(page, field + 2 * Long.BYTES) ^ third)
+                        | (memory.getLong(page, field + 3 * Long.BYTES) ^ fourth))
+                == 0;
     }
 
     private boolean matchesIgnoringCase(CheckedMemory memory, int offset) {
@@ -96,19 +107,17 @@ final class DiskId {
     }
 
     void putBinary(CheckedMemory memory, int offset) {
-        memory.putLong(offset, Long.reverseBytes(high));
-        memory.putLong(offset + Long.BYTES, Long.reverseBytes(low));
+        memory.putLong(offset, high);
+        memory.putLong(offset + Long.BYTES, low);
     }
 
     boolean matchesBinary(CheckedMemory memory, int offset) {
-        return memory.getLong(offset) == Long.reverseBytes(high)
-                && memory.getLong(offset + Long.BYTES) == Long.reverseBytes(low);
+        return memory.getLong(offset) == high && memory.getLong(offset + Long.BYTES) == low;
     }
 
     /** Returns whether the 16 bytes in the record's field match this id. */
     boolean matchesBinary(CheckedMemory memory, int page, int field) {
-        return memory.getLong(page, field) == Long.reverseBytes(high)
-                && memory.getLong(page, field + Long.BYTES) == Long.reverseBytes(low);
+        return memory.getLong(page, field) == high && memory.getLong(page, field + Long.BYTES) == low;
     }
 
     /** Whether the 32 bytes are all zero. */

@@ -21,7 +21,6 @@ import static dev.liveset.codec.HostSectionLayout.PROPOSED_LIVESET;
 import static dev.liveset.codec.HostSectionLayout.SEQUENCE;
 import static dev.liveset.codec.HostSectionLayout.SFDOMAIN;
 import static dev.liveset.codec.HostSectionLayout.SIGNATURE;
-import static dev.liveset.codec.HostSectionLayout.SIGNATURE_INVERTED;
 import static dev.liveset.codec.HostSectionLayout.SIGNATURE_INVERTED_VALUE;
 import static dev.liveset.codec.HostSectionLayout.SIGNATURE_VALUE;
 import static dev.liveset.codec.HostSectionLayout.SINCE_AGENT_RESTART;
@@ -32,12 +31,15 @@ import static dev.liveset.codec.HostSectionLayout.TIMINGS_DIGEST;
 import static dev.liveset.codec.HostSectionLayout.TRAILER;
 import static dev.liveset.codec.HostSectionLayout.WEIGHT;
 
+import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.SectionStatus;
 
 /** Encodes, validates and decodes a host section. See {@link HostSectionLayout} for the layout. */
 final class HostSectionCodec {
+    private static final long BOTH_SIGNATURES = (long) SIGNATURE_INVERTED_VALUE << Integer.SIZE | SIGNATURE_VALUE;
+
     private final PoolIds ids;
     private final Trailer trailer;
     private final BootHistoryCodec histories = new BootHistoryCodec();
@@ -49,8 +51,7 @@ final class HostSectionCodec {
 
     /** Writes only the frame, as the formatter does for a section that its host has not written yet. */
     static void encodeFrame(CheckedMemory memory, int at) {
-        memory.putInt(at, SIGNATURE, SIGNATURE_VALUE);
-        memory.putInt(at, SIGNATURE_INVERTED, SIGNATURE_INVERTED_VALUE);
+        memory.putLong(at, SIGNATURE, BOTH_SIGNATURES);
         memory.putInt(at, END_MARKER, END_MARKER_VALUE);
     }
 
@@ -67,21 +68,21 @@ final class HostSectionCodec {
         memory.putInt(at, NETWORK_SIGNS, from.networkSigns);
         memory.putInt(at, HOSTS_DIGEST, from.hostsDigest);
         memory.putInt(at, TIMINGS_DIGEST, from.timingsDigest);
-        BootHistoryCodec.encode(from.history, memory, at);
+        histories.update(from.history, memory, at);
         trailer.seal(memory, at, TRAILER);
     }
 
-    /** Writes xhad's part with its checksum. */
+    /** Writes xhad's part with its checksum. Adding up the fields is faster than reading the words back. */
     void encodeFields(int host, HostSection from, CheckedMemory memory, int at) {
         from.keepAges();
+        memory.putInts(at + SINCE_HEARTBEAT, from.sinceHeartbeatMillis);
+        memory.putInts(at + SINCE_STATEFILE, from.sinceStatefileMillis);
         encodeFrame(memory, at);
         memory.putInt(at, SEQUENCE, from.sequence);
         memory.putInt(at, HOST_INDEX, host);
         ids.host(host).putAscii(memory, at, HOST_ID);
         memory.putInt(at, EXCLUDED, from.excluded ? 1 : 0);
         memory.putInt(at, STARTING, from.starting ? 1 : 0);
-        memory.putInts(at + SINCE_HEARTBEAT, from.sinceHeartbeatMillis);
-        memory.putInts(at + SINCE_STATEFILE, from.sinceStatefileMillis);
         memory.putInt(at, SINCE_AGENT_RESTART, from.sinceAgentRestartMillis);
         memory.putLong(at, CURRENT_LIVESET, from.currentLiveset);
         memory.putLong(at, PROPOSED_LIVESET, from.proposedLiveset);
@@ -91,7 +92,31 @@ final class HostSectionCodec {
         memory.putLong(at, LOCK_GRANT, from.lockGrant);
         memory.putInt(at, PHASE, from.phase);
         memory.putInt(at, WEIGHT, from.weight);
-        memory.putInt(at, CHECKSUM, memory.sumWords(at, SEQUENCE, END_MARKER));
+        int before =
+                from.sequence + host + ids.host(host).asciiSum() + (from.excluded ? 1 : 0) + (from.starting ? 1 : 0);
+        int sets = sum(from.currentLiveset)
+                + sum(from.proposedLiveset)
+                + sum(from.hbdomain)
+                + sum(from.sfdomain)
+                + sum(from.lockGrant);
+        int after = from.sinceAgentRestartMillis + sets + (from.lockRequest ? 1 : 0) + from.phase + from.weight;
+        memory.putInt(at, CHECKSUM, before + sumOfAges(from) + after);
+    }
+
+    private static int sumOfAges(HostSection section) {
+        int[] heartbeat = section.sinceHeartbeatMillis;
+        int[] statefile = section.sinceStatefileMillis;
+        int half = HostSet.MAX_HOSTS / 2;
+        int sum = 0;
+        for (int i = 0; i < half; i++) {
+            sum += (heartbeat[i] + heartbeat[half + i]) + (statefile[i] + statefile[half + i]);
+        }
+        return sum;
+    }
+
+    /** Returns the sum of the two words. */
+    static int sum(long pair) {
+        return (int) pair + (int) (pair >>> Integer.SIZE);
     }
 
     /** Sets the excluded flag in a usable section. The sequence numbers stay, so this is not a sign of life. */
@@ -124,8 +149,7 @@ final class HostSectionCodec {
      * what is wrong with it.
      */
     SectionStatus decodeBesideAges(int host, CheckedMemory memory, int at, HostSection into) {
-        Trailer.Found found = trailer.check(memory, at, TRAILER, TrailerLayout.HOST_MAGIC);
-        if (found == Trailer.Found.VALID && isFramed(memory, at) && isSane(host, memory, at)) {
+        if (isPlainlyValid(host, memory, at)) {
             readFields(memory, at, into);
             readTrailer(memory, at, into);
             into.history = histories.decode(host, memory, at);
@@ -133,13 +157,20 @@ final class HostSectionCodec {
         }
         SectionStatus status = checkFields(host, memory, at);
         if (status == SectionStatus.VALID) {
-            status = withTrailer(found, ids.strict);
+            status = withTrailer(trailer.check(memory, at, TRAILER, TrailerLayout.HOST_MAGIC), ids.strict);
         }
         if (status.usable()) {
             readFields(memory, at, into);
             clearTrailer(into);
         }
         return status;
+    }
+
+    /** Returns whether Liveset wrote the section for this host, and it is intact. */
+    boolean isPlainlyValid(int host, CheckedMemory memory, int at) {
+        return trailer.check(memory, at, TRAILER, TrailerLayout.HOST_MAGIC) == Trailer.Found.VALID
+                && isFramed(memory, at)
+                && isSane(host, memory, at);
     }
 
     /** Validates xhad's part: VALID, NEVER_WRITTEN or CORRUPT. */
@@ -154,9 +185,7 @@ final class HostSectionCodec {
     }
 
     private static boolean isFramed(CheckedMemory memory, int at) {
-        return memory.getInt(at, SIGNATURE) == SIGNATURE_VALUE
-                && memory.getInt(at, SIGNATURE_INVERTED) == SIGNATURE_INVERTED_VALUE
-                && memory.getInt(at, END_MARKER) == END_MARKER_VALUE;
+        return memory.getLong(at, SIGNATURE) == BOTH_SIGNATURES && memory.getInt(at, END_MARKER) == END_MARKER_VALUE;
     }
 
     /** Returns whether the fields have values that the host could have written. */

@@ -36,7 +36,9 @@ final class Seal {
         memory.putInt(crcOffset, crc(memory, begin, crcOffset, tail, tailLength));
         int hmacOffset = crcOffset + Integer.BYTES;
         if (codes.length == 0) {
-            memory.zero(hmacOffset, HmacSha256.BYTES);
+            for (int at = 0; at < HmacSha256.BYTES; at += Long.BYTES) { // A constant count unrolls.
+                memory.putLong(hmacOffset + at, 0);
+            }
         } else {
             byte[] code = code(codes[0], memory, begin, hmacOffset, tail, tailLength);
             memory.putBytes(hmacOffset, code, 0, HmacSha256.BYTES);

@@ -23,14 +23,17 @@ final class Trailer {
         this.seal = seal;
     }
 
-    /** Writes the frame and the fields common to all trailers. The other fields are zero until they are set. */
+    /** Writes the frame and the fields common to all trailers. The others, up to the seal, are zero until they are set. */
     void begin(CheckedMemory memory, int record, int at, int magic, long incarnation, long sequence) {
-        memory.zero(record + at, TrailerLayout.BYTES);
         memory.putInt(record, at + TrailerLayout.MAGIC, magic);
         memory.putInt(record, at + TrailerLayout.VERSION, TrailerLayout.VERSION_VALUE);
         memory.putLong(record, at + TrailerLayout.INCARNATION, incarnation);
         memory.putLong(record, at + TrailerLayout.SEQUENCE, sequence);
+        memory.putLong(record, at + TrailerLayout.REGION_SEQUENCE, 0);
+        memory.putInt(record, at + TrailerLayout.POLICY, 0);
+        memory.putInt(record, at + TrailerLayout.WATCHDOG_TIMEOUT, 0);
         ids.generation.putBinary(memory, record + at + TrailerLayout.GENERATION);
+        memory.putInt(record, at + TrailerLayout.ZERO, 0);
     }
 
     /** Writes the CRC and HMAC. The record must not change afterwards. */
@@ -63,11 +66,11 @@ final class Trailer {
         if (!ids.generation.matchesBinary(memory, record, at + TrailerLayout.GENERATION)) {
             return Found.WRONG_GENERATION;
         }
-        boolean sane = memory.getLong(record, at + TrailerLayout.INCARNATION) >= 0
-                && memory.getLong(record, at + TrailerLayout.SEQUENCE) >= 0
-                && memory.getLong(record, at + TrailerLayout.REGION_SEQUENCE) >= 0
-                && memory.getInt(record, at + TrailerLayout.WATCHDOG_TIMEOUT) >= 0
-                && memory.getInt(record, at + TrailerLayout.ZERO) == 0;
+        long signs = memory.getLong(record, at + TrailerLayout.INCARNATION)
+                | memory.getLong(record, at + TrailerLayout.SEQUENCE)
+                | memory.getLong(record, at + TrailerLayout.REGION_SEQUENCE)
+                | memory.getInt(record, at + TrailerLayout.WATCHDOG_TIMEOUT);
+        boolean sane = signs >= 0 && memory.getInt(record, at + TrailerLayout.ZERO) == 0;
         return sane ? Found.VALID : Found.CORRUPT;
     }
 }
