@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Converts a {@link HighWaterMark} to and from the content of a file; see
+ * Converts a {@link HighWaterMark} to and from the content of two files; see
  * <a href="{@docRoot}/manual/FORMATS.html">FORMATS</a>. The content has checksums but no signature, so the file stays
  * readable after the pool's key changes. Not thread-safe.
  *
@@ -26,21 +26,30 @@ import java.util.zip.CRC32C;
 @Internal
 public final class HighWaterCodec {
     private static final int MAGIC = 'l' << 24 | 'v' << 16 | 'h' << 8 | '1';
+    private static final byte[] NOTHING = {};
 
     private final PoolConfig pool;
     private final int self;
     private final TableFile tables = new TableFile();
-    /** Cached with its bytes, because the table changes far less often than the rest. */
-    private PoolTable encodedTable;
-
-    private byte[] tableBytes;
+    private final PoolCodec codec;
 
     public HighWaterCodec(PoolConfig pool, int self) {
         this.pool = pool;
         this.self = self;
+        codec = new PoolCodec(pool, self);
     }
 
-    public byte[] encode(HighWaterMark mark) throws IOException {
+    /** Encodes everything but the table, which changes far less often than the rest and can take megabytes. */
+    public byte[] encodeManifests(HighWaterMark mark) throws IOException {
+        return encode(mark, mark.manifest(), NOTHING);
+    }
+
+    /** Encodes the table, with the ids of the hosts that it refers to. */
+    public byte[] encodeTable(HighWaterMark mark) throws IOException {
+        return encode(mark, null, tables.encodeNext(codec, 0, mark.table()));
+    }
+
+    private byte[] encode(HighWaterMark mark, Manifest manifest, byte[] tableBytes) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeInt(MAGIC);
@@ -51,15 +60,8 @@ public final class HighWaterCodec {
             out.writeLong(mark.incarnation(host));
             out.writeLong(mark.sequence(host));
         }
-        Manifest manifest = mark.manifest();
-        try (PoolCodec codec = new PoolCodec(pool, self)) {
-            if (!mark.table().equals(encodedTable)) {
-                tableBytes = tables.encodeNext(codec, 0, mark.table());
-                encodedTable = mark.table();
-            }
-            out.writeLong(manifest == null ? 0 : manifest.incarnation());
-            writeBlock(manifest == null ? new byte[0] : ManifestFile.encode(codec, manifest), out);
-        }
+        out.writeLong(manifest == null ? 0 : manifest.incarnation());
+        writeBlock(manifest == null ? NOTHING : ManifestFile.encode(codec, manifest), out);
         out.writeInt(tableBytes.length);
         // The table can take megabytes, so it is copied only once.
         ByteBuffer file = ByteBuffer.allocate(bytes.size() + tableBytes.length + Integer.BYTES);
@@ -68,7 +70,7 @@ public final class HighWaterCodec {
     }
 
     /**
-     * Decodes a mark. Returns an empty mark if the file belongs to a different generation or slot.
+     * Decodes either part of a mark. Returns an empty mark if the file belongs to a different generation or slot.
      *
      * @throws IOException if the file is damaged
      */
@@ -96,13 +98,11 @@ public final class HighWaterCodec {
         if (!HostSet.contains(known, self)) {
             return new HighWaterMark(); // This machine was in the pool under another id, or in another slot.
         }
-        try (PoolCodec codec = new PoolCodec(pool, self)) {
-            long incarnation = in.readLong();
-            mark.note(ManifestFile.decode(codec, incarnation, readBlock(in)));
-            PoolTable table = TableFile.decode(codec, 0, readBlock(in));
-            if (table != null) {
-                mark.note(without(HostSet.firstHosts(hosts) & ~known, table));
-            }
+        long incarnation = in.readLong();
+        mark.note(ManifestFile.decode(codec, incarnation, readBlock(in)));
+        PoolTable table = TableFile.decode(codec, 0, readBlock(in));
+        if (table != null) {
+            mark.note(without(HostSet.firstHosts(hosts) & ~known, table));
         }
         return mark;
     }

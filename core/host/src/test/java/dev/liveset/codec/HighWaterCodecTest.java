@@ -43,11 +43,12 @@ class HighWaterCodecTest {
 
     @Test
     void shouldReadWhatItWrote() throws IOException {
-        HighWaterMark read = codec.decode(codec.encode(mark()));
+        HighWaterMark read = codec.decode(codec.encodeManifests(mark()));
         assertEquals(7, read.incarnation(2));
         assertEquals(41, read.sequence(2));
         assertEquals(mark().manifest(), read.manifest());
-        assertEquals(mark().table(), read.table());
+        assertEquals(PoolTable.EMPTY, read.table());
+        assertEquals(mark().table(), codec.decode(codec.encodeTable(mark())).table());
     }
 
     @Test
@@ -56,7 +57,8 @@ class HighWaterCodecTest {
         VmRecord onThird = mark.table().find(VM).withDesired(true).withAssignment(new Permit(64, 1, 2, 7));
         mark.note(new PoolTable(64, 9, true, 1, List.of(), List.of(onThird)));
         PoolConfig two = QuorumPools.pool(2, Timings.builder().build(), PoolConfig.Mode.STRICT);
-        PoolTable read = new HighWaterCodec(two, 1).decode(codec.encode(mark)).table();
+        PoolTable read =
+                new HighWaterCodec(two, 1).decode(codec.encodeTable(mark)).table();
         assertEquals(onThird.withAssignment(null).asGone(), read.find(VM));
     }
 
@@ -69,18 +71,18 @@ class HighWaterCodecTest {
         PoolConfig reused =
                 pool.withoutHost(pool.idOf(2)).withHost(new HostConfig(new HostId("7".repeat(32)), "new", List.of()));
 
-        HighWaterMark ofMember = new HighWaterCodec(reused, 1).decode(codec.encode(mark));
+        HighWaterMark ofMember = new HighWaterCodec(reused, 1).decode(codec.encodeTable(mark));
         assertEquals(0, ofMember.incarnation(2));
         assertEquals(List.of(), ofMember.table().confirmedDead());
         assertEquals(onThird.withAssignment(null).asGone(), ofMember.table().find(VM));
         assertEquals(
                 PoolTable.EMPTY,
-                new HighWaterCodec(reused, 2).decode(codec.encode(mark)).table());
+                new HighWaterCodec(reused, 2).decode(codec.encodeTable(mark)).table());
     }
 
     @Test
     void shouldRefuseADamagedFile() throws IOException {
-        byte[] bytes = codec.encode(mark());
+        byte[] bytes = codec.encodeTable(mark());
         assertThrows(IOException.class, () -> codec.decode(new byte[0]));
         assertThrows(IOException.class, () -> codec.decode(Arrays.copyOf(bytes, bytes.length / 2)));
         bytes[50] ^= 1;

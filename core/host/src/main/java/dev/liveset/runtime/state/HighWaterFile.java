@@ -4,6 +4,7 @@ import dev.liveset.IoReason;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.HighWaterCodec;
 import dev.liveset.recovery.HighWaterMark;
+import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.runtime.support.DaemonThreads;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /** Stores the host's {@link HighWaterMark} in its state directory. */
 public final class HighWaterFile implements AutoCloseable {
     private static final String FILE = "high-water";
+    private static final String TABLE_FILE = "high-water-table";
     private static final long CLOSE_MILLIS = 500;
 
     private final HostFiles files;
@@ -24,6 +26,8 @@ public final class HighWaterFile implements AutoCloseable {
     private final AtomicReference<HighWaterMark> waiting = new AtomicReference<>();
     private long storedVersion;
     private boolean failing;
+    /** Null until this agent has written the table, which replaces whatever the file held. */
+    private PoolTable storedTable;
 
     /**
      * @param thread writes the file, because a hung local disk must not delay heartbeats
@@ -65,16 +69,30 @@ public final class HighWaterFile implements AutoCloseable {
     private HighWaterMark read() {
         try {
             byte[] bytes = files.read(FILE);
-            return bytes == null ? new HighWaterMark() : codec.decode(bytes);
+            if (bytes == null) {
+                return new HighWaterMark();
+            }
+            HighWaterMark found = codec.decode(bytes);
+            byte[] table = files.read(TABLE_FILE);
+            if (table != null) {
+                found.note(codec.decode(table).table());
+            }
+            return found;
         } catch (IOException e) {
             warn("read", e);
             return new HighWaterMark();
         }
     }
 
+    /** The table comes first, so that the other file never brings back the table of a discarded mark. */
     private void write() {
         try {
-            files.replace(FILE, codec.encode(waiting.getAndSet(null)));
+            HighWaterMark next = waiting.getAndSet(null);
+            if (!next.table().equals(storedTable)) {
+                files.replace(TABLE_FILE, codec.encodeTable(next));
+                storedTable = next.table();
+            }
+            files.replace(FILE, codec.encodeManifests(next));
             failing = false;
         } catch (IOException e) {
             if (!failing) {
