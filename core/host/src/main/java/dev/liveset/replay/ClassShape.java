@@ -10,11 +10,27 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
-/** The fields of one of Liveset's classes, found by reflection. A record's fields are in component order. */
+/**
+ * The fields of one of Liveset's classes, found by reflection. A record's fields are in component order. A transient
+ * field is a cache, and is left out.
+ */
 final class ClassShape {
     private static final String OURS = "dev.liveset.";
     private static final String GUARDS = "dev.liveset.runtime.calls.";
+
+    /** The deeply immutable classes that make up most of a large pool's state. */
+    private static final Set<String> IMMUTABLE = Set.of(
+            "dev.liveset.VmId",
+            "dev.liveset.failover.PlannerPool",
+            "dev.liveset.recovery.KnownManifest",
+            "dev.liveset.recovery.Manifest",
+            "dev.liveset.recovery.Planning$Calculation",
+            "dev.liveset.recovery.PoolModel$Settled",
+            "dev.liveset.recovery.PoolTable",
+            "dev.liveset.recovery.TableIndex",
+            "dev.liveset.recovery.VmRecord");
 
     private static final ClassValue<ClassShape> SHAPES = new ClassValue<>() {
         @Override
@@ -30,6 +46,7 @@ final class ClassShape {
 
     private final int print;
     private final boolean tellsOfVms;
+    private final boolean isImmutable;
 
     private ClassShape(Class<?> type) {
         this.type = type;
@@ -38,9 +55,11 @@ final class ClassShape {
         for (Class<?> part = type; isOurs(part); part = part.getSuperclass()) {
             for (Field field : part.getDeclaredFields()) {
                 field.setAccessible(true);
-                if (!Modifier.isStatic(field.getModifiers())) {
+                if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0) {
                     all.add(field);
-                } else if (field.getType() == type && Modifier.isFinal(field.getModifiers())) {
+                } else if (Modifier.isStatic(field.getModifiers())
+                        && field.getType() == type
+                        && Modifier.isFinal(field.getModifiers())) {
                     once.add(value(field, null));
                 }
             }
@@ -51,6 +70,7 @@ final class ClassShape {
         fields = all.toArray(Field[]::new);
         constants = once.toArray();
         print = print(all);
+        isImmutable = IMMUTABLE.contains(type.getName());
         tellsOfVms = type.getPackageName().startsWith(RecoverySettings.class.getPackageName())
                         && type != RecoverySettings.class
                 || PoolEvent.class.isAssignableFrom(type)
@@ -122,6 +142,11 @@ final class ClassShape {
     /** Returns whether the class's strings may contain VM names or messages about VMs. */
     boolean tellsOfVms() {
         return tellsOfVms;
+    }
+
+    /** Returns whether another thread may read the class's objects at any time. */
+    boolean isImmutable() {
+        return isImmutable;
     }
 
     private static Object value(Field field, Object of) {

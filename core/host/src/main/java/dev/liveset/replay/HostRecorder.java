@@ -144,7 +144,7 @@ public final class HostRecorder implements AutoCloseable {
                 long now = System.nanoTime();
                 if (segment != null) {
                     if (succeeds(() -> files.write(segment))) {
-                        hasFailed &= segment.opening() == null;
+                        hasFailed &= !segment.opensFile();
                     } else {
                         failedNanos = now;
                     }

@@ -51,6 +51,8 @@ final class ImageReader {
     private final Map<Class<?>, List<Field>> older = new HashMap<>();
 
     private final Set<Object> filled = Collections.newSetFromMap(new IdentityHashMap<>());
+    private List<?> listed = List.of();
+    private boolean hasOlderList;
 
     ImageReader(ByteBuffer in) {
         this.in = in.order(ByteOrder.LITTLE_ENDIAN);
@@ -71,6 +73,15 @@ final class ImageReader {
                     throw new IllegalStateException("a record has itself in it");
                 }
                 return before;
+            }
+            case SPLIT -> {
+                ImageReader first = new ImageReader(in);
+                listed = (List<?>) first.read(null);
+                hasOlderList = first.isOlder();
+                return read(there);
+            }
+            case LISTED -> {
+                return listed.get(in.getInt());
             }
             case CHOICE -> {
                 return type().getEnumConstants()[in.getInt()];
@@ -99,7 +110,7 @@ final class ImageReader {
 
     /** Returns whether anything read so far had the shape of an earlier release. */
     boolean isOlder() {
-        return !older.isEmpty();
+        return hasOlderList || !older.isEmpty();
     }
 
     private Object make(ObjectTag mark, Object there, int number) {

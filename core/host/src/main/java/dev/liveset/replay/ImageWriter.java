@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -40,6 +41,9 @@ final class ImageWriter {
     private IdentityHashMap<Object, Integer> seen = new IdentityHashMap<>();
     private final Map<Class<?>, Integer> types = new HashMap<>();
 
+    /** Null unless a split image is being written. */
+    private List<Object> listed;
+
     /** @param pseudonyms replaces text about VMs; null to write it unchanged */
     ImageWriter(Pseudonyms pseudonyms) {
         this.pseudonyms = pseudonyms;
@@ -48,6 +52,20 @@ final class ImageWriter {
     /** Returns a writer that uses the same pseudonyms. */
     ImageWriter forAnotherThread() {
         return new ImageWriter(pseudonyms);
+    }
+
+    /**
+     * Serializes the mutable objects now, and leaves the {@linkplain ClassShape#isImmutable immutable} ones to the
+     * thread that finishes the image.
+     */
+    SplitImage writeSplit(Object root) {
+        List<Object> immutable = new ArrayList<>();
+        listed = immutable;
+        try {
+            return new SplitImage(write(root), immutable, forAnotherThread());
+        } finally {
+            listed = null;
+        }
     }
 
     byte[] write(Object root) {
@@ -84,6 +102,12 @@ final class ImageWriter {
         } else if (part instanceof Boolean truth) {
             mark(ObjectTag.BOOLEAN);
             room(1).put((byte) (truth ? 1 : 0));
+        } else if (listed != null
+                && ClassShape.isOurs(part.getClass())
+                && ClassShape.of(part.getClass()).isImmutable()) {
+            mark(ObjectTag.LISTED);
+            room(Integer.BYTES).putInt(listed.size());
+            listed.add(part);
         } else {
             Integer before = seen.putIfAbsent(part, seen.size());
             if (before == null) {

@@ -34,7 +34,11 @@ enum ObjectTag {
     OPTIONAL,
     BITS,
     /** Code, or an object of a foreign class. Nothing is stored; the reader keeps its own object in that place. */
-    FOREIGN;
+    FOREIGN,
+    /** Starts an image in two parts: the image of a list of immutable objects, then the image itself. */
+    SPLIT,
+    /** An immutable object, by its index in that list. */
+    LISTED;
 
     private static final ObjectTag[] ALL = values();
 

@@ -79,7 +79,7 @@ final class RecordingFiles implements AutoCloseable {
     }
 
     void write(Segment segment) throws IOException {
-        if (segment.opening() != null) {
+        if (segment.opensFile()) {
             next();
             bytes = (long) HEAD_BYTES + blocks.write(ByteBuffer.wrap(segment.opening()), file);
         }

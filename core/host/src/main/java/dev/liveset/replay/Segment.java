@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** An in-memory piece of a recording: the agent's inputs for a run of consecutive steps (FORMATS.md, "Recordings"). */
 final class Segment implements FieldCodec {
@@ -40,7 +41,7 @@ final class Segment implements FieldCodec {
     private final ByteBuffer bytes;
     private final IntBuffer ints;
     private final List<Deferred> deferred = new ArrayList<>();
-    private byte[] opening;
+    private Supplier<byte[]> opening;
     private long beganNanos;
 
     Segment(int hosts, int capacity) {
@@ -50,15 +51,19 @@ final class Segment implements FieldCodec {
     }
 
     /** Clears the segment. It starts a new file unless {@code fileOpening} is null. */
-    void begin(byte[] fileOpening) {
+    void begin(Supplier<byte[]> fileOpening) {
         bytes.clear();
         deferred.clear();
         opening = fileOpening;
     }
 
-    /** Returns the header of the file that this segment starts, or null if it continues a file. */
+    boolean opensFile() {
+        return opening != null;
+    }
+
+    /** Returns the header of the file that this segment starts. The calling thread serializes most of it. */
     byte[] opening() {
-        return opening;
+        return opening.get();
     }
 
     boolean isEmpty() {

@@ -8,6 +8,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Records an agent's events into memory, on the agent's thread. It never blocks, and allocates nothing for frequent
@@ -131,7 +132,7 @@ final class SegmentWriter {
             hasGap |= isFull;
             return;
         }
-        boolean isWanted = taker.wantsFile() && segment.opening() == null; // Otherwise a new file is on its way.
+        boolean isWanted = taker.wantsFile() && !segment.opensFile(); // Otherwise a new file is on its way.
         boolean begins = hasGap || isWanted && mayBegin || nowNanos - fileBeganNanos >= fileNanos;
         Segment full = segment;
         segment = other;
@@ -143,8 +144,8 @@ final class SegmentWriter {
         taker.take(full);
     }
 
-    private byte[] opening(long nowNanos) {
-        byte[] head = images.write(new Opening(
+    private Supplier<byte[]> opening(long nowNanos) {
+        SplitImage head = images.writeSplit(new Opening(
                 Opening.thisRelease(),
                 wallClockMillis.getAsLong(),
                 nowNanos,
@@ -153,8 +154,12 @@ final class SegmentWriter {
                 subject.keepsVms(),
                 subject.planner(),
                 subject.policy()));
-        byte[] state = images.write(agent);
-        pauseNanos = state.length > SHEET_BYTES ? state.length * PAUSE_NANOS_PER_BYTE : 0;
+        SplitImage image = images.writeSplit(agent);
+        pauseNanos = image.estimatedBytes() > SHEET_BYTES ? image.estimatedBytes() * PAUSE_NANOS_PER_BYTE : 0;
+        return () -> join(head.finish(), image.finish());
+    }
+
+    private static byte[] join(byte[] head, byte[] state) {
         return ByteBuffer.allocate(Integer.BYTES + head.length + state.length)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putInt(head.length)

@@ -35,7 +35,7 @@ class RecordingFilesTest {
     private void begin(long start) throws IOException {
         try (RecordingFiles files = new RecordingFiles(directory, start)) {
             Segment segment = new Segment(1, 64);
-            segment.begin(new byte[] {1});
+            segment.begin(() -> new byte[] {1});
             files.write(segment);
         }
     }
