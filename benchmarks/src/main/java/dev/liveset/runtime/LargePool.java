@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * Measures commands, a mass restart and an import in a {@link VirtualPool}. The arguments are the number of hosts, the
- * numbers of VMs with commas between them, and any of the words {@code commands}, {@code restart}, {@code import},
+ * numbers of VMs with commas between them, and any of the words {@code commands}, {@code restart}, {@code maintenance}, {@code import},
  * {@code key} (sign with a pool key) and {@code record} (the master and one member record their input).
  */
 final class LargePool {
@@ -58,17 +58,34 @@ final class LargePool {
         PoolKeys keys = words.contains("key") ? PoolKeys.of(new byte[32]) : PoolKeys.none();
         pool = new VirtualPool(hosts, vmCount, keys, new PoolTable(Permit.epoch(1, 0), 1, true, 1, List.of(), first));
         for (int host = 0; host < hosts; host++) {
-            boolean records = host < 2 && words.contains("record");
-            pool.hosts.add(
-                    new MeasuredHost(pool, host, hostMib, records ? Files.createTempDirectory(recordings, "h") : null));
+            pool.hosts.add(new MeasuredHost(pool, host, hostMib));
         }
         pool.hosts.forEach(MeasuredHost::start);
+        if (words.contains("record")) {
+            record(recordings);
+        }
         master = pool.hosts.get(0);
         pool.runUntil(
-                "the pool has a master",
-                () -> master.host.status() != null && master.host.status().planExistsFor() >= 0);
+                "the hosts are online",
+                () -> master.host.status() != null && master.host.status().online());
+        resetLongest();
+        pool.runUntil("the pool has a master", () -> master.host.status().planExistsFor() >= 0);
         awaitRunning(first.size());
         pool.runFor(3 * SECOND);
+        printLongest("the start of the whole pool");
+    }
+
+    private void record(Path recordings) throws IOException {
+        for (MeasuredHost host : pool.hosts.subList(0, 2)) {
+            host.record(Files.createTempDirectory(recordings, "h"));
+        }
+    }
+
+    private void startNewFile(Path recordings) throws IOException {
+        record(recordings);
+        resetLongest();
+        pool.runFor(SECOND);
+        printLongest("the start of a recording file");
     }
 
     private void awaitRunning(int count) {
@@ -165,6 +182,19 @@ final class LargePool {
         printLongest("the restart");
     }
 
+    /** Moves all VMs off a host, which then stays in the pool. */
+    private void maintenance() {
+        MeasuredHost leaving = pool.hosts.get(2);
+        int half = leaving.running.size() / 2;
+        resetLongest();
+        submit(List.of(PoolCommand.maintenance(2)));
+        pool.runUntil("VMs leave the host", () -> leaving.running.size() <= half);
+        submit(List.of(PoolCommand.hostOn(2)));
+        awaitRunning(vms.size());
+        pool.runFor(3 * SECOND);
+        printLongest("maintenance");
+    }
+
     private void importAll() {
         resetLongest();
         long beganNanos = pool.nowNanos();
@@ -215,6 +245,9 @@ final class LargePool {
             boolean imports = words.contains("import");
             LargePool run = new LargePool(
                     Integer.parseInt(arguments[0]), Integer.parseInt(vmCount), imports, words, recordings);
+            if (words.contains("record")) {
+                run.startNewFile(recordings);
+            }
             if (imports) {
                 run.importAll();
             }
@@ -223,6 +256,9 @@ final class LargePool {
             }
             if (words.contains("restart")) {
                 run.restart();
+            }
+            if (words.contains("maintenance")) {
+                run.maintenance();
             }
             run.pool.hosts.forEach(MeasuredHost::powerOff);
         }

@@ -56,11 +56,11 @@ final class MeasuredHost implements Machine {
 
     private final VirtualPool pool;
     private final int self;
-    private final Path recordings;
     private final HostParts parts;
     private final ResumeNotes resumeNotes = new ResumeNotes();
     private final Network network = new Network();
     private StatefileWork statefile;
+    private HostRecorder.Subject subject;
     private HostRecorder recorder;
     private boolean isOff;
     private boolean isAgentDue;
@@ -72,11 +72,9 @@ final class MeasuredHost implements Machine {
     private long stepBeganCpuNanos;
     private long lastBeatNanos;
 
-    /** @param recordings the directory in which the host records its input, or null if it records nothing */
-    MeasuredHost(VirtualPool pool, int self, long memoryMib, Path recordings) {
+    MeasuredHost(VirtualPool pool, int self, long memoryMib) {
         this.pool = pool;
         this.self = self;
-        this.recordings = recordings;
         disk = pool.new Disk();
         HostSpec spec = LivesetHost.builder()
                 .pool(pool.config, pool.config.host(self).id())
@@ -97,6 +95,15 @@ final class MeasuredHost implements Machine {
     void start() {
         var unused = parts.start(false);
         tick();
+    }
+
+    /** Starts a recording file. Its first step saves the agent's whole state, as one step does every five minutes. */
+    void record(Path directory) {
+        if (recorder != null) {
+            recorder.close();
+        }
+        recorder = new HostRecorder(
+                directory, subject, HostRecorder.Mode.WITHOUT_NAMES, this::wallClockMillis, System.out::println);
     }
 
     void powerOff() {
@@ -235,15 +242,8 @@ final class MeasuredHost implements Machine {
     @Override
     public AgentSteps agent(AgentConfig config, RecoverySettings settings, ReplacedModules modules) {
         HostAgent agent = new HostAgent(config, new TableRecovery(settings, modules.planner));
-        if (recordings != null) {
-            String planner = modules.planner.getClass().getName();
-            recorder = new HostRecorder(
-                    recordings,
-                    new HostRecorder.Subject(agent, config, settings, true, planner),
-                    HostRecorder.Mode.WITHOUT_NAMES,
-                    this::wallClockMillis,
-                    System.out::println);
-        }
+        subject = new HostRecorder.Subject(
+                agent, config, settings, true, modules.planner.getClass().getName());
         return (nowNanos, event) -> {
             endStep();
             return recorder == null ? agent.step(nowNanos, event) : recorder.step(nowNanos, event);

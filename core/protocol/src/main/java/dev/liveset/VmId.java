@@ -1,6 +1,5 @@
 package dev.liveset;
 
-import java.util.Comparator;
 import java.util.UUID;
 
 /**
@@ -10,11 +9,6 @@ import java.util.UUID;
  * @param low the least significant 64 bits
  */
 public record VmId(long high, long low) implements Comparable<VmId> {
-    private static final Comparator<VmId> ORDER = (left, right) -> {
-        int byHigh = Long.compareUnsigned(left.high, right.high);
-        return byHigh != 0 ? byHigh : Long.compareUnsigned(left.low, right.low);
-    };
-
     /** Returns the VM id for the given UUID. */
     public static VmId of(UUID uuid) {
         return new VmId(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
@@ -42,7 +36,19 @@ public record VmId(long high, long low) implements Comparable<VmId> {
 
     @Override
     public int compareTo(VmId other) {
-        return ORDER.compare(this, other);
+        int byHigh = Long.compareUnsigned(high, other.high);
+        return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
+    }
+
+    // A record's own methods are slow without the optimizing compiler, which the daemon does not use.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof VmId id && high == id.high && low == id.low;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(high) + Long.hashCode(low);
     }
 
     @Override

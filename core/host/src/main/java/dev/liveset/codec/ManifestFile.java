@@ -17,10 +17,9 @@ public final class ManifestFile {
     public static byte[] encode(PoolCodec codec, Manifest manifest) {
         int content = ManifestCodec.bytes(manifest);
         byte[] bytes = new byte[Geometry.toPages(SlotLayout.CONTENT + content)];
-        try (CheckedMemory memory = CheckedMemory.allocate(bytes.length)) {
-            putSlot(codec, manifest, memory);
-            memory.getBytes(0, bytes, 0, bytes.length);
-        }
+        CheckedMemory memory = codec.scratch(bytes.length);
+        putSlot(codec, manifest, memory);
+        memory.getBytes(0, bytes, 0, bytes.length);
         return bytes;
     }
 

@@ -33,6 +33,7 @@ public final class PoolCodec implements AutoCloseable {
     private final PoolKeys keys;
     private final PacketCodec packet;
     private final CheckedMemory packetMemory;
+    private CheckedMemory scratch;
 
     /** Creates a codec without a key. It detects corruption but not forgery. */
     public PoolCodec(PoolConfig pool, int self) {
@@ -77,6 +78,14 @@ public final class PoolCodec implements AutoCloseable {
      */
     public PoolCodec forHost(int host) {
         return new PoolCodec(ids, host, keys, CheckedMemory.allocate(CheckedMemory.PAGE_BYTES));
+    }
+
+    /** Returns memory of at least this size, with any content. It is valid until the next call. */
+    CheckedMemory scratch(int bytes) {
+        if (scratch == null || scratch.sizeBytes() < bytes) {
+            scratch = CheckedMemory.allocate(Geometry.toPages(bytes + bytes / 8));
+        }
+        return scratch;
     }
 
     /** Returns a codec for this host under the pool's next configuration, with the same keys. */

@@ -35,6 +35,11 @@ final class RegionStore implements AutoCloseable {
     private CheckedMemory memory;
     private PoolWord signpost;
 
+    /** The table that this store encoded last, and what tells its slots from all others. */
+    private record Written(PoolTable table, long incarnation, long sequence, int crc) {}
+
+    private Written written;
+
     RegionStore(PoolCodec codec, StatefileVdi vdi) {
         this.codec = codec;
         this.vdi = vdi;
@@ -109,6 +114,7 @@ final class RegionStore implements AutoCloseable {
         int content = PoolTableCodec.bytes(table);
         int first = prepare(RegionKind.MASTER, content);
         int length = codec.slot.putTable(memory, table, recordsWritten, codec.self, incarnation, sequence);
+        written = new Written(table, incarnation, sequence, memory.getInt(SlotLayout.CRC));
         return writes(RegionKind.MASTER, first, length);
     }
 
@@ -240,6 +246,15 @@ final class RegionStore implements AutoCloseable {
         return valid - 1;
     }
 
+    /** The master checks its own table regularly. Getting the same object back spares it a comparison of every VM. */
+    private boolean isWritten(int host, int slot) {
+        return host == codec.self
+                && written != null
+                && memory.getLong(slot + SlotLayout.INCARNATION) == written.incarnation()
+                && memory.getLong(slot + SlotLayout.SEQUENCE) == written.sequence()
+                && memory.getInt(slot + SlotLayout.CRC) == written.crc();
+    }
+
     private Object decode(int host, RegionKind kind, int slot) {
         return switch (kind) {
             case MANIFEST -> {
@@ -249,7 +264,7 @@ final class RegionStore implements AutoCloseable {
                         ? null
                         : CallErrorCodec.decode(manifest, memory, words, slot + geometry.slotBytes(kind));
             }
-            case MASTER -> PoolTableCodec.decode(recordsRead, memory, slot);
+            case MASTER -> isWritten(host, slot) ? written.table() : PoolTableCodec.decode(recordsRead, memory, slot);
             case LAST_WORDS -> LastWordsCodec.decode(host, memory, slot);
         };
     }

@@ -13,7 +13,6 @@ import dev.liveset.recovery.RegionKind;
 @Internal
 public final class TableFile {
     private final VmRecordCache cache = new VmRecordCache();
-    private CheckedMemory memory;
 
     /** Creates an encoder for a series of tables. It is not thread-safe. */
     public TableFile() {}
@@ -26,9 +25,7 @@ public final class TableFile {
     public byte[] encodeNext(PoolCodec codec, long incarnation, PoolTable table) {
         int content = PoolTableCodec.bytes(table);
         byte[] bytes = new byte[Geometry.toPages(SlotLayout.CONTENT + content)];
-        if (memory == null || memory.sizeBytes() < bytes.length) {
-            memory = CheckedMemory.allocate(Geometry.toPages(bytes.length + bytes.length / 8));
-        }
+        CheckedMemory memory = codec.scratch(bytes.length);
         codec.slot.putTable(memory, table, cache, codec.self, incarnation, 0);
         memory.getBytes(0, bytes, 0, bytes.length);
         return bytes;

@@ -158,7 +158,7 @@ final class Assembly {
         statefile = statefileWork(store, disks, eventLog, figures);
         kept = new SavedRegions(
                 files,
-                () -> new PoolCodec(pool, self, spec.keys()),
+                codec.forHost(self),
                 self,
                 start.incarnation(),
                 startOrResume.goesOn(),
@@ -335,6 +335,7 @@ final class Assembly {
                 thread("liveset-host-check-"),
                 machine.threads("liveset-liveness-" + name, LIVENESS_PROBES, EmbedderCalls.MAX_PENDING),
                 machine.threads("liveset-vm-disks-" + name, DISK_PROBES, EmbedderCalls.MAX_PENDING),
+                thread("liveset-planning-"),
                 queue::put);
     }
 

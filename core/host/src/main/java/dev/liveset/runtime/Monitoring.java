@@ -104,6 +104,7 @@ public final class Monitoring {
             case HOST -> hostCheck.check();
             case DISKS -> hypervisor.checkDisks(probe.vm());
             case RESUME -> hypervisor.resume(probe.vm().vm());
+            case PLAN -> probe.work().run();
         }
         return true;
     }

@@ -174,7 +174,12 @@ class AgentDutyTest {
                         deadlines::overdue),
                 new HealthCalls(new WellProbe(), answers::add, machine.threads("lab1", 1, 1)),
                 new ProbeCalls(
-                        probe -> true, new DirectExecutor(), new DirectExecutor(), new DirectExecutor(), event -> {}),
+                        probe -> true,
+                        new DirectExecutor(),
+                        new DirectExecutor(),
+                        new DirectExecutor(),
+                        new DirectExecutor(),
+                        event -> {}),
                 new PowerCalls(pool.hosts(), host -> null, answers::add, machine.threads("lab1", 2, 2)),
                 new EventDispatcher(
                         new EventLog(pool, log),

@@ -19,6 +19,8 @@ final class AssignmentFacts {
     private final OwnManifest own;
     private final MasterTable table;
     private final ClaimIndex claims;
+    /** The hosts that some member lists as rolled back. */
+    private long rolledBackForMembers;
 
     AssignmentFacts(
             RecoverySettings settings,
@@ -33,6 +35,17 @@ final class AssignmentFacts {
         this.regionCache = regionCache;
         this.own = own;
         this.table = table;
+    }
+
+    /** Called before each of the master's passes. */
+    void update(RecoveryView view) {
+        claims.update(view);
+        rolledBackForMembers = HostSet.EMPTY;
+        for (long rest = view.liveset; rest != 0; rest &= rest - 1) {
+            KnownManifest known = current(HostSet.lowest(rest), view);
+            rolledBackForMembers |=
+                    known == null ? HostSet.EMPTY : known.manifest().rolledBack();
+        }
     }
 
     /** Decides whether the given host prevents the VM from starting elsewhere. */
@@ -79,16 +92,7 @@ final class AssignmentFacts {
      * missing.
      */
     private boolean isRolledBackForOthers(int host, RecoveryView view) {
-        if (HostSet.contains(view.liveset | view.rolledBack, host)) {
-            return false;
-        }
-        for (long rest = view.liveset; rest != 0; rest &= rest - 1) {
-            KnownManifest known = current(HostSet.lowest(rest), view);
-            if (known != null && HostSet.contains(known.manifest().rolledBack(), host)) {
-                return true;
-            }
-        }
-        return false;
+        return HostSet.contains(rolledBackForMembers & ~(view.liveset | view.rolledBack), host);
     }
 
     /**

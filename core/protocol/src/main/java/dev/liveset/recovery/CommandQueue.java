@@ -23,14 +23,16 @@ final class CommandQueue {
     private final RecoverySettings settings;
     private final MasterTable table;
     private final TableEditor editor;
+    private final Planning planning;
     private final WakeTime wake;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final Deque<Applied> applied = new ArrayDeque<>();
 
-    CommandQueue(RecoverySettings settings, MasterTable table, TableEditor editor, WakeTime wake) {
+    CommandQueue(RecoverySettings settings, MasterTable table, TableEditor editor, Planning planning, WakeTime wake) {
         this.settings = settings;
         this.table = table;
         this.editor = editor;
+        this.planning = planning;
         this.wake = wake;
     }
 
@@ -70,11 +72,15 @@ final class CommandQueue {
     /** Applies the commands that have not timed out. Called only while the master may act. */
     void apply(RecoveryView view, RecoveryActions actions) {
         while (!waiting.isEmpty() && view.nowNanos < waiting.peek().untilNanos()) {
-            Waiting next = waiting.poll();
+            Waiting next = waiting.peek();
             boolean current = next.incarnation() == incarnation(next.command(), view);
             String trouble = current
-                    ? editor.apply(next.command(), view)
+                    ? editor.apply(next.command(), view, actions)
                     : "The host has started since that was said, so it is not off; look again.";
+            if (planning.hasPassStopped()) {
+                return;
+            }
+            waiting.remove();
             if (trouble == null) {
                 applied.add(new Applied(next.id(), table.edits()));
             } else {

@@ -4,12 +4,9 @@ import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.failover.CounterExample;
 import dev.liveset.failover.FailoverPlan;
-import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.FailoverPromise;
-import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
-import dev.liveset.failover.Protection;
-import dev.liveset.failover.RackTolerance;
+import dev.liveset.recovery.Planning.Stage;
 import dev.liveset.recovery.VmRecord.Hold;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -47,7 +44,7 @@ final class Evacuation {
     }
 
     private final RecoverySettings settings;
-    private final FailoverPlanner planner;
+    private final Planning planning;
     private final Placer placer;
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
@@ -62,14 +59,14 @@ final class Evacuation {
 
     Evacuation(
             RecoverySettings settings,
-            FailoverPlanner planner,
+            Planning planning,
             MasterTable table,
             AssignmentFacts assignmentFacts,
             PoolModel model,
             WakeTime wake) {
         this.settings = settings;
-        this.planner = planner;
-        placer = new Placer(planner, table);
+        this.planning = planning;
+        placer = new Placer(table);
         this.table = table;
         this.assignmentFacts = assignmentFacts;
         this.model = model;
@@ -93,7 +90,7 @@ final class Evacuation {
         }
     }
 
-    void advance(RecoveryView view) {
+    void advance(RecoveryView view, RecoveryActions actions) {
         long hosts = table.intent().draining() & view.liveset | degraded(view);
         boolean isBusy = false;
         for (int place = next(0, hosts); place >= 0; place = next(place + 1, hosts)) {
@@ -113,8 +110,15 @@ final class Evacuation {
             attempts.clear();
         }
         if (!due.isEmpty()) {
-            FailoverPlan plan = plan(model.build(view, true), hosts, view);
-            due.stream().forEach(place -> move(table.at(place), plan.hostOf(place), view));
+            FailoverPlan plan = planning.ask(
+                    Stage.EVACUATION,
+                    due.hashCode(),
+                    () -> question(placer.question(model.build(view, true)), hosts, view),
+                    view,
+                    actions);
+            if (plan != null) {
+                due.stream().forEach(place -> move(table.at(place), plan.hostOf(place), view));
+            }
             due.clear();
         }
     }
@@ -248,21 +252,13 @@ final class Evacuation {
         }
     }
 
-    /** Places all VMs of the given hosts, whatever their protection. If not all fit, protected VMs have priority. */
-    private FailoverPlan plan(PlannerPool pool, long hosts, RecoveryView view) {
-
-        FailoverPlan all = placer.placeWithout(hosts, leaving(pool, hosts, Protection.PROTECTED, view));
-        return all.isComplete() ? all : placer.placeWithout(hosts, leaving(pool, hosts, Protection.BEST_EFFORT, view));
-    }
-
-    private PlannerPool leaving(PlannerPool pool, long hosts, Protection ofOthers, RecoveryView view) {
-        PlannerPool.Builder leaving = pool.toBuilder();
+    private EvacuationQuestion question(Placer.Question placement, long hosts, RecoveryView view) {
+        List<EvacuationQuestion.Leaver> leavers = new ArrayList<>();
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
             boolean isRescued = due.get(place) && needsRescue(record, view);
             if (isRescued || record.move() == null && isToGo(record, hosts, view)) {
-                boolean isProtected = record.protection() == VmRecord.Protection.RESTART;
-                PlannerVm vm = pool.vm(place).with(isProtected ? Protection.PROTECTED : ofOthers);
+                PlannerVm vm = placement.pool().vm(place);
                 Attempt attempt = attempts.get(record.vm());
                 long failed = attempt == null || !attempt.source.equals(record.assignment()) ? 0 : attempt.failed;
                 if (isRescued) {
@@ -270,69 +266,60 @@ final class Evacuation {
                     failed |=
                             ~HostSet.without(rescuers(view), record.assignment().host());
                 }
-                leaving.set(place, failed == 0 ? vm : vm.allowedOn(record.allowedHosts() & ~failed));
+                leavers.add(new EvacuationQuestion.Leaver(
+                        place,
+                        failed == 0 ? vm : vm.allowedOn(record.allowedHosts() & ~failed),
+                        record.protection() == VmRecord.Protection.RESTART));
             }
         }
-        return leaving.build();
+        return new EvacuationQuestion(placement, hosts, leavers);
     }
 
-    /** Returns why the pool cannot spare this host in addition to those already draining, or null if it can. */
-    String refusal(int host, RecoveryView view) {
+    private SpareHostQuestion canSpare(int host, RecoveryView view) {
+        long others = HostSet.without(table.intent().draining() & view.liveset, host);
+        Placer.Question placement = placer.question(model.build(view, false));
+        return new SpareHostQuestion(
+                question(placement, HostSet.with(others, host), view),
+                question(placement, others, view),
+                table.isHaEnabled(),
+                table.poolAttributes().isSet(Attribute.TOLERATE_RACK));
+    }
+
+    /**
+     * Returns why the pool cannot spare this host in addition to those already draining, or null if it can. The result
+     * does not count if {@link Planning#hasPassStopped}.
+     */
+    String refusal(int host, RecoveryView view, RecoveryActions actions) {
         if (!HostSet.contains(view.liveset & ~table.intent().maintenance(), host)) {
             return null;
         }
-        long others = HostSet.without(table.intent().draining() & view.liveset, host);
-        long hosts = HostSet.with(others, host);
-        PlannerPool pool = model.build(view, false);
-        FailoverPlan plan = plan(pool, hosts, view);
+        SpareHostQuestion.Outcome outcome =
+                planning.ask(Stage.COMMANDS, host, () -> canSpare(host, view), view, actions);
+        if (outcome == null) {
+            return "The planner has not answered yet.";
+        }
+        if (outcome.brokenPromise() != null) {
+            return broken(settings.name(host), outcome.brokenPromise(), table.hostFailuresToTolerate());
+        }
+        if (outcome.brokenRacks() != null) {
+            return "HA_OPERATION_WOULD_BREAK_FAILOVER_PLAN: Without " + settings.name(host)
+                    + " the pool cannot tolerate the loss of a rack"
+                    + example(outcome.brokenRacks().counterExample().orElseThrow())
+                    + ". Bring other hosts back first, or drop that target until this one is back: liveset ha tolerate-rack no";
+        }
         List<String> staying = new ArrayList<>();
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
-            if (record.move() == null && isToGo(record, HostSet.of(host), view) && plan.hostOf(place) == NOWHERE) {
+            if (record.move() == null
+                    && isToGo(record, HostSet.of(host), view)
+                    && outcome.plan().hostOf(place) == NOWHERE) {
                 staying.add(record.name());
-            }
-        }
-        int target = table.hostFailuresToTolerate();
-        FailoverPromise promise = table.isHaEnabled() ? promise(pool, hosts, plan) : null;
-        if (promise != null
-                && promise.tolerate() < target
-                && promise(pool, others, plan(pool, others, view)).tolerate() >= target) {
-            return broken(settings.name(host), promise, target);
-        }
-        if (table.isHaEnabled() && table.poolAttributes().isSet(Attribute.TOLERATE_RACK)) {
-            RackTolerance racks = planner.rackTolerance(without(pool, hosts, plan));
-            if (!racks.survives()
-                    && planner.rackTolerance(without(pool, others, plan(pool, others, view)))
-                            .survives()) {
-                return "HA_OPERATION_WOULD_BREAK_FAILOVER_PLAN: Without " + settings.name(host)
-                        + " the pool cannot tolerate the loss of a rack"
-                        + example(racks.counterExample().orElseThrow())
-                        + ". Bring other hosts back first, or drop that target until this one is back: liveset ha tolerate-rack no";
             }
         }
         return staying.isEmpty()
                 ? null
                 : "Some VMs cannot move, so " + settings.name(host) + " stays in the pool: no other host has room for "
                         + few(staying) + ", or may run it. Make room on other hosts, or shut these VMs down.";
-    }
-
-    /** Returns what the pool can tolerate once the given hosts are gone and their VMs are placed as planned. */
-    private FailoverPromise promise(PlannerPool pool, long hosts, FailoverPlan plan) {
-        return planner.maxHostFailuresToTolerate(without(pool, hosts, plan));
-    }
-
-    private static PlannerPool without(PlannerPool pool, long hosts, FailoverPlan plan) {
-        PlannerPool.Builder rest = pool.toBuilder();
-        for (long gone = hosts; gone != 0; gone &= gone - 1) {
-            rest.set(HostSet.lowest(gone), pool.host(HostSet.lowest(gone)).alive(false));
-        }
-        for (int place = 0; place < pool.vmCount(); place++) {
-            PlannerVm vm = pool.vm(place);
-            if (vm.host() != NOWHERE && HostSet.contains(hosts, vm.host())) {
-                rest.set(place, vm.on(vm.incomingHost() == NOWHERE ? plan.hostOf(place) : vm.incomingHost()));
-            }
-        }
-        return rest.build();
     }
 
     private String broken(String host, FailoverPromise promise, int target) {

@@ -2,11 +2,11 @@ package dev.liveset.recovery;
 
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
-import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
+import dev.liveset.recovery.Planning.Stage;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -24,7 +24,38 @@ final class Failback {
         long pauseNanos = STABLE_NANOS;
     }
 
-    private final FailoverPlanner planner;
+    /** Asks for the host to which a VM can move without breaking the pool's targets. The answer is negative for none. */
+    private record Question(Placer.Question placement, int place, long destinations)
+            implements Planning.Question<Integer> {
+        @Override
+        public Integer answer(FailoverPlanner planner) {
+            PlannerPool pool = placement.pool();
+            PlannerVm leaving = pool.vm(place)
+                    .on(PlannerVm.NO_HOST)
+                    .with(Protection.PROTECTED)
+                    .allowedOn(destinations);
+            int to = placement
+                    .answerIn(pool.toBuilder().set(place, leaving).build(), planner)
+                    .hostOf(place);
+            boolean isSafe = to >= 0
+                    && keepsTargets(
+                            pool,
+                            pool.toBuilder().set(place, pool.vm(place).on(to)).build(),
+                            planner);
+            return isSafe ? to : PlannerVm.NO_HOST;
+        }
+
+        private boolean keepsTargets(PlannerPool before, PlannerPool after, FailoverPlanner planner) {
+            int tolerated = planner.maxHostFailuresToTolerate(after).tolerate();
+            return (tolerated >= placement.target()
+                            || tolerated
+                                    >= planner.maxHostFailuresToTolerate(before).tolerate())
+                    && (planner.rackTolerance(after).survives()
+                            || !planner.rackTolerance(before).survives());
+        }
+    }
+
+    private final Planning planning;
     private final Placer placer;
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
@@ -35,14 +66,14 @@ final class Failback {
     private long lookedNanos = RecoveryView.NEVER;
 
     Failback(
-            FailoverPlanner planner,
+            Planning planning,
             MasterTable table,
             AssignmentFacts assignmentFacts,
             PendingStarts needs,
             PoolModel model,
             WakeTime wake) {
-        this.planner = planner;
-        placer = new Placer(planner, table);
+        this.planning = planning;
+        placer = new Placer(table);
         this.table = table;
         this.assignmentFacts = assignmentFacts;
         this.needs = needs;
@@ -54,17 +85,17 @@ final class Failback {
         attempts.clear();
     }
 
-    void advance(RecoveryView view) {
-        if (view.nowNanos - lookedNanos >= LOOK_NANOS) {
+    void advance(RecoveryView view, RecoveryActions actions) {
+        if (view.nowNanos - lookedNanos >= LOOK_NANOS || planning.continues(Stage.FAILBACK)) {
             lookedNanos = view.nowNanos;
-            look(view);
+            look(view, actions);
         }
         if (!attempts.isEmpty()) {
             wake.at(lookedNanos + LOOK_NANOS);
         }
     }
 
-    private void look(RecoveryView view) {
+    private void look(RecoveryView view, RecoveryActions actions) {
         if (!attempts.isEmpty()) {
             attempts.keySet().removeIf(vm -> !wantsFailback(table.find(vm)));
         }
@@ -78,7 +109,7 @@ final class Failback {
             }
         }
         if (due >= 0 && !isMoving) {
-            move(due, view);
+            move(due, view, actions);
         }
     }
 
@@ -129,29 +160,22 @@ final class Failback {
         return hosts;
     }
 
-    private void move(int place, RecoveryView view) {
+    private void move(int place, RecoveryView view, RecoveryActions actions) {
         VmRecord record = table.at(place);
-        PlannerPool pool = model.build(view, true);
-        PlannerVm leaving =
-                pool.vm(place).on(PlannerVm.NO_HOST).with(Protection.PROTECTED).allowedOn(destinations(record, view));
-        FailoverPlan plan = placer.place(pool.toBuilder().set(place, leaving).build());
-        int to = plan.hostOf(place);
+        Integer to = planning.ask(
+                Stage.FAILBACK,
+                place,
+                () -> new Question(placer.question(model.build(view, true)), place, destinations(record, view)),
+                view,
+                actions);
+        if (to == null) {
+            return;
+        }
         Attempt attempt = attempts.get(record.vm());
-        if (to >= 0
-                && keepsTargets(
-                        pool, pool.toBuilder().set(place, pool.vm(place).on(to)).build())) {
+        if (to >= 0) {
             table.put(record.withMove(table.permit(to, view.incarnation[to])));
             attempt.pauseNanos = Math.min(LONGEST_PAUSE_NANOS, 2 * attempt.pauseNanos);
         }
         attempt.dueNanos = view.nowNanos + attempt.pauseNanos;
-    }
-
-    private boolean keepsTargets(PlannerPool before, PlannerPool after) {
-        int tolerated = planner.maxHostFailuresToTolerate(after).tolerate();
-        return (tolerated >= table.hostFailuresToTolerate()
-                        || tolerated
-                                >= planner.maxHostFailuresToTolerate(before).tolerate())
-                && (planner.rackTolerance(after).survives()
-                        || !planner.rackTolerance(before).survives());
     }
 }

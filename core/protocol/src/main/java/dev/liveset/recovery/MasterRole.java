@@ -3,6 +3,7 @@ package dev.liveset.recovery;
 import dev.liveset.HostSet;
 import dev.liveset.RuleBranch;
 import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.recovery.Planning.Stage;
 import java.util.Set;
 
 /**
@@ -13,7 +14,6 @@ final class MasterRole {
     private final OwnManifest own;
     private final ClaimLedger ledger;
     private final MasterTable table;
-    private final ClaimIndex claims;
     private final AssignmentFacts assignmentFacts;
     private final EpochAcquisition epochAcquisition;
     private final PromiseWatch promises;
@@ -29,6 +29,7 @@ final class MasterRole {
     private final Evacuation evacuation;
     private final Failback failback;
     private final OrderedStops stops;
+    private final Planning planning;
     private final RegionCache regionCache;
     private final RecoverySettings settings;
 
@@ -40,16 +41,18 @@ final class MasterRole {
             OwnManifest own,
             ClaimLedger ledger,
             MasterTable table,
+            Probes probes,
             WakeTime wake) {
         this.settings = settings;
         this.regionCache = regionCache;
         this.own = own;
         this.ledger = ledger;
         this.table = table;
-        claims = new ClaimIndex(settings, regionCache, own, table);
+        ClaimIndex claims = new ClaimIndex(settings, regionCache, own, table);
         assignmentFacts = new AssignmentFacts(settings, rules, regionCache, own, table, claims);
         PendingStarts needs = new PendingStarts(settings, table, assignmentFacts, wake);
         PoolModel model = new PoolModel(settings, table, regionCache, assignmentFacts, needs);
+        planning = new Planning(planner, rules, table, model, probes, wake);
         epochAcquisition = new EpochAcquisition(settings, regionCache, own, table, wake);
         promises = new PromiseWatch(settings, regionCache, own, table, assignmentFacts, wake);
         unreadableManifests = new UnreadableManifestWatch(settings, assignmentFacts);
@@ -58,18 +61,18 @@ final class MasterRole {
         moves = new MoveDriver(settings, rules, table, assignmentFacts, needs);
         restarts = new RestartPlanner(
                 settings,
-                planner,
+                planning,
                 table,
                 assignmentFacts,
                 needs,
                 model,
                 new RestartPacer(assignmentFacts, wake),
                 new RestartFailureReporter());
-        overcommit = new OvercommitWatch(planner, table, model, regionCache, own, wake);
+        overcommit = new OvercommitWatch(planning, table, model, regionCache, own, wake);
         rearming = new Rearming(table, assignmentFacts, wake);
-        failback = new Failback(planner, table, assignmentFacts, needs, model, wake);
+        failback = new Failback(planning, table, assignmentFacts, needs, model, wake);
         maintenanceFlags = new MaintenanceFlags(table, assignmentFacts);
-        evacuation = new Evacuation(settings, planner, table, assignmentFacts, model, wake);
+        evacuation = new Evacuation(settings, planning, table, assignmentFacts, model, wake);
         stops = new OrderedStops(table, assignmentFacts, needs, wake);
         TableEditor editor = new TableEditor(
                 settings,
@@ -80,11 +83,16 @@ final class MasterRole {
                 evacuation,
                 stops,
                 new AttributeCheck(settings, table, regionCache));
-        commandQueue = new CommandQueue(settings, table, editor, wake);
+        commandQueue = new CommandQueue(settings, table, editor, planning, wake);
     }
 
     int planExistsFor() {
         return overcommit.planExistsFor();
+    }
+
+    /** Whether VMs are about to be assigned. A start command and its assignment then share one write of the table. */
+    boolean awaitsPlacement() {
+        return planning.awaits(Stage.RESTARTS);
     }
 
     RuleBranch onCommand(long id, PoolCommand command, RecoveryView view, RecoveryActions actions) {
@@ -106,6 +114,7 @@ final class MasterRole {
         if (!view.holdsLock() || !view.online) {
             epochAcquisition.reset();
             commandQueue.lose(view, actions);
+            planning.clear();
             restarts.clear();
             evacuation.clear();
             failback.clear();
@@ -117,7 +126,7 @@ final class MasterRole {
             commandQueue.answer(view, actions);
             return null;
         }
-        claims.update(view);
+        assignmentFacts.update(view);
         boolean isOvertaken = epochAcquisition.isTaken() && promises.isOvertaken();
         if (isOvertaken) {
             epochAcquisition.reset();
@@ -149,6 +158,7 @@ final class MasterRole {
      * member that has followed this master counts as having stayed up.
      */
     private void beginTenure(RecoveryView view) {
+        planning.clear();
         stops.pause();
         table.intend(table.intent().by(settings.incarnation()));
         if (table.intent().poolOff() && !hasAnyStayedUp(view)) {
@@ -181,25 +191,41 @@ final class MasterRole {
         if (!promises.haveAllPromised(view, actions)) {
             return RuleBranch.E2_WAITS_FOR_A_PROMISE;
         }
+        runStages(view, actions);
+        return null;
+    }
+
+    private void runStages(RecoveryView view, RecoveryActions actions) {
         long edits = table.edits();
-        migrations.advance(view, actions);
-        correctSizes(view);
+        planning.beginPass();
         restarts.forgetRoom();
-        commandQueue.apply(view, actions);
-        moves.advance(view);
-        vacantSlots.advance(view);
+        if (planning.enter(Stage.COMMANDS)) {
+            migrations.advance(view, actions);
+            correctSizes(view);
+            commandQueue.apply(view, actions);
+        }
+        if (planning.enter(Stage.MOVES)) {
+            moves.advance(view);
+            vacantSlots.advance(view);
+        }
         if (!rearming.isUnderWay(view)) {
-            restarts.advance(view, actions);
-            evacuation.advance(view);
-            failback.advance(view);
-            if (table.size() >= TableRecovery.MANY_VMS && table.edits() != edits) {
-                overcommit.postpone(view);
-            } else {
-                overcommit.advance(view, actions);
+            if (planning.enter(Stage.RESTARTS)) {
+                restarts.advance(view, actions);
+            }
+            if (planning.enter(Stage.EVACUATION)) {
+                evacuation.advance(view, actions);
+            }
+            if (planning.enter(Stage.FAILBACK)) {
+                failback.advance(view, actions);
+            }
+            if (planning.enter(Stage.TOLERANCE)) {
+                overcommit.advance(table.size() >= TableRecovery.MANY_VMS && table.edits() != edits, view, actions);
             }
         }
-        stops.advance(view);
-        return null;
+        if (planning.enter(Stage.STOPS)) {
+            stops.advance(view);
+        }
+        planning.endPass(view);
     }
 
     /** A VM that is larger than its record says would otherwise be sent to a host that has no room for it. */

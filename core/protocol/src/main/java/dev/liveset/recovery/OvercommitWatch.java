@@ -5,7 +5,7 @@ import dev.liveset.failover.PlannerAlert;
 import dev.liveset.failover.PlannerAlerts;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.RackTolerance;
-import java.util.Optional;
+import dev.liveset.recovery.Planning.Stage;
 
 /**
  * Tracks how many host failures the pool can tolerate. It reports when that number drops, when it falls below the
@@ -17,31 +17,45 @@ final class OvercommitWatch {
     /** The target while HA is off. No number is below it. */
     private static final int NO_TARGET = Integer.MIN_VALUE;
 
-    private final FailoverPlanner planner;
+    /** @param brokenRack a rack whose loss the pool cannot tolerate although it should, or null */
+    private record Tolerance(int hostFailures, RackTolerance.Rack brokenRack) {}
+
+    private record Question(PlannerPool pool, boolean watchesRacks) implements Planning.Question<Tolerance> {
+        @Override
+        public Tolerance answer(FailoverPlanner planner) {
+            return new Tolerance(
+                    planner.toleratedHostFailures(pool),
+                    watchesRacks ? planner.rackTolerance(pool).brokenBy().orElse(null) : null);
+        }
+
+        @Override
+        public boolean isSameAs(Planning.Question<?> question) {
+            return question instanceof Question other && watchesRacks == other.watchesRacks && pool.equals(other.pool);
+        }
+    }
+
+    private final Planning planning;
     private final MasterTable table;
     private final PoolModel model;
     private final RegionCache regionCache;
     private final OwnManifest own;
     private final WakeTime wake;
     private boolean asked;
+    private boolean isAnswered;
     private long askedNanos;
     private long askedOf;
     private PlannerAlerts alerts = new PlannerAlerts();
     private int planExistsFor = -1;
-    /** The pool that was last passed to the planner. The next field is its answer. */
-    private PlannerPool plannedFor;
-
-    private int promised;
     private boolean rackIsTooMuch;
 
     OvercommitWatch(
-            FailoverPlanner planner,
+            Planning planning,
             MasterTable table,
             PoolModel model,
             RegionCache regionCache,
             OwnManifest own,
             WakeTime wake) {
-        this.planner = planner;
+        this.planning = planning;
         this.table = table;
         this.model = model;
         this.regionCache = regionCache;
@@ -63,30 +77,26 @@ final class OvercommitWatch {
         }
     }
 
-    /** Leaves the calculation to the next pass, so that it does not delay the write of an edited table. */
-    void postpone(RecoveryView view) {
-        wake.at(view.nowNanos);
-    }
-
-    /** Runs the planner when its input may have changed, at most twice a second. */
-    void advance(RecoveryView view, RecoveryActions actions) {
-        long state = ((table.edits() * 31 + regionCache.news()) * 31 + own.durableSequence()) * 31 + view.liveset;
-        if (asked && state == askedOf) {
+    /**
+     * Runs the planner when its input may have changed, at most twice a second.
+     *
+     * @param postpones whether to leave the work to the next pass, so that it does not delay the write of a table
+     */
+    void advance(boolean postpones, RecoveryView view, RecoveryActions actions) {
+        if (postpones) {
+            wake.at(view.nowNanos);
             return;
         }
-        if (asked && view.nowNanos - askedNanos < EVERY_NANOS) {
-            wake.at(askedNanos + EVERY_NANOS);
+        if (!planning.continues(Stage.TOLERANCE) && !isDue(view)) {
             return;
         }
-        asked = true;
-        askedOf = state;
-        askedNanos = view.nowNanos;
-        PlannerPool pool = model.build(view, false);
-        if (!pool.equals(plannedFor)) {
-            plannedFor = pool;
-            promised = planner.toleratedHostFailures(pool);
+        Tolerance tolerance = planning.ask(Stage.TOLERANCE, 0, () -> question(view), view, actions);
+        isAnswered = tolerance != null;
+        if (!isAnswered) {
+            return;
         }
-        watchRacks(pool, actions);
+        watchRacks(tolerance.brokenRack(), actions);
+        int promised = tolerance.hostFailures();
         planExistsFor = Math.max(0, promised);
         int target = table.isHaEnabled() ? table.hostFailuresToTolerate() : NO_TARGET;
         for (PlannerAlert alert : alerts.onPromise(promised, target)) {
@@ -94,16 +104,33 @@ final class OvercommitWatch {
         }
     }
 
-    private void watchRacks(PlannerPool pool, RecoveryActions actions) {
-        Optional<RackTolerance.Rack> broken =
-                table.isHaEnabled() && table.poolAttributes().isSet(Attribute.TOLERATE_RACK)
-                        ? planner.rackTolerance(pool).brokenBy()
-                        : Optional.empty();
-        if (broken.isPresent() && !rackIsTooMuch) {
-            actions.warn("The pool cannot restart all protected VMs if rack "
-                    + broken.get().name() + " is lost; bring hosts back, or free memory in the other racks.");
+    private boolean isDue(RecoveryView view) {
+        long state = ((table.edits() * 31 + regionCache.news()) * 31 + own.durableSequence()) * 31 + view.liveset;
+        if (asked && isAnswered && state == askedOf) {
+            return false;
         }
-        rackIsTooMuch = broken.isPresent();
+        if (asked && view.nowNanos - askedNanos < EVERY_NANOS) {
+            wake.at(askedNanos + EVERY_NANOS);
+            return false;
+        }
+        asked = true;
+        askedOf = state;
+        askedNanos = view.nowNanos;
+        return true;
+    }
+
+    private Question question(RecoveryView view) {
+        return new Question(
+                model.build(view, false),
+                table.isHaEnabled() && table.poolAttributes().isSet(Attribute.TOLERATE_RACK));
+    }
+
+    private void watchRacks(RackTolerance.Rack broken, RecoveryActions actions) {
+        if (broken != null && !rackIsTooMuch) {
+            actions.warn("The pool cannot restart all protected VMs if rack " + broken.name()
+                    + " is lost; bring hosts back, or free memory in the other racks.");
+        }
+        rackIsTooMuch = broken != null;
     }
 
     private void tell(PlannerAlert alert, RecoveryActions actions) {

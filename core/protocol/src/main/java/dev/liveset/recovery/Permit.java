@@ -51,4 +51,19 @@ public record Permit(long epoch, long sequence, int host, long incarnation) {
     public boolean notOlderThan(Permit other) {
         return epoch != other.epoch ? epoch > other.epoch : sequence >= other.sequence;
     }
+
+    // Written out for speed, as in VmId.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Permit permit
+                && epoch == permit.epoch
+                && sequence == permit.sequence
+                && host == permit.host
+                && incarnation == permit.incarnation;
+    }
+
+    @Override
+    public int hashCode() {
+        return ((Long.hashCode(epoch) * 31 + Long.hashCode(sequence)) * 31 + host) * 31 + Long.hashCode(incarnation);
+    }
 }

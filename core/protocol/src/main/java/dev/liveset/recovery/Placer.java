@@ -1,6 +1,5 @@
 package dev.liveset.recovery;
 
-import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.FailoverPlanner;
@@ -12,35 +11,30 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Asks the planner where the VMs that need a host should run, given their preferences and their last hosts. */
+/** Prepares the question where the VMs that need a host should run, given their preferences and their last hosts. */
 final class Placer {
-    private final FailoverPlanner planner;
-    private final MasterTable table;
+    /** @param target the number of host failures that the pool should still tolerate afterwards */
+    record Question(PlannerPool pool, List<VmPreference> preferences, int target) {
+        /** Answers the question for a variant of the pool that has the same VMs. */
+        FailoverPlan answerIn(PlannerPool variant, FailoverPlanner planner) {
+            return planner.place(variant, preferences, target);
+        }
 
-    /** The last hosts of VMs whose assignment a start command has cleared. */
-    private final Map<VmId, Integer> lastHosts = new HashMap<>();
-
-    /** The last question and its answer. A VM that must wait makes every pass ask again. */
-    private Question asked;
-
-    private FailoverPlan answer;
-
-    private record Question(PlannerPool pool, List<VmPreference> preferences, int target) {
-        /** A record's own {@code equals} is linked at its first call, which would be in the middle of a failover. */
         boolean isSameAs(Question other) {
             return target == other.target && pool.equals(other.pool) && preferences.equals(other.preferences);
         }
     }
 
-    Placer(FailoverPlanner planner, MasterTable table) {
-        this.planner = planner;
+    private final MasterTable table;
+    /** The last hosts of VMs whose assignment a start command has cleared. */
+    private final Map<VmId, Integer> lastHosts = new HashMap<>();
+
+    Placer(MasterTable table) {
         this.table = table;
     }
 
     void clear() {
         lastHosts.clear();
-        asked = null;
-        answer = null;
     }
 
     /** Remembers the VM's host until the VM has been assigned again. */
@@ -54,7 +48,7 @@ final class Placer {
     }
 
     /** @param pool the model of the table as it is now */
-    FailoverPlan place(PlannerPool pool) {
+    Question question(PlannerPool pool) {
         List<VmPreference> preferences = new ArrayList<>(table.size());
         for (VmRecord record : table.vms()) {
             VmPreference own = PlacementRules.preference(record);
@@ -64,20 +58,6 @@ final class Placer {
             preferences.add(
                     new VmPreference(own.hosts(), own.together(), last < pool.hostCount() ? last : PlannerVm.NO_HOST));
         }
-        Question question = new Question(pool, preferences, table.isHaEnabled() ? table.hostFailuresToTolerate() : 0);
-        if (asked == null || !asked.isSameAs(question)) {
-            answer = planner.place(pool, preferences, question.target());
-            asked = question;
-        }
-        return answer;
-    }
-
-    /** Places the VMs of the given hosts, as if those hosts had failed. */
-    FailoverPlan placeWithout(long hosts, PlannerPool pool) {
-        PlannerPool.Builder rest = pool.toBuilder();
-        for (long gone = hosts; gone != 0; gone &= gone - 1) {
-            rest.set(HostSet.lowest(gone), pool.host(HostSet.lowest(gone)).alive(false));
-        }
-        return place(rest.build());
+        return new Question(pool, preferences, table.isHaEnabled() ? table.hostFailuresToTolerate() : 0);
     }
 }

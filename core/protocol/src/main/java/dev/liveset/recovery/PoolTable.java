@@ -34,6 +34,9 @@ public record PoolTable(
         PoolIntent intent,
         Attributes poolAttributes,
         List<Attributes> hostAttributes) {
+    /** The number of VMs beyond which the master adds no more. */
+    public static final int SUPPORTED_VMS = 10_000;
+
     /** The table of a new pool, before any master has written to it. */
     public static final PoolTable EMPTY = new PoolTable(0, 0, false, 0, List.of(), List.of());
 

@@ -3,15 +3,21 @@ package dev.liveset.recovery;
 import dev.liveset.Internal;
 
 /**
- * A call to the embedder that monitors this host or one of its VMs. A probe never creates an instance of a VM, so it
+ * A call that runs on another thread, mostly to monitor this host or one of its VMs. A probe never creates an instance of a VM, so it
  * needs no permit, and a probe that hangs leaves no VM in doubt.
  *
  * @param kind what to do
- * @param vm the VM, or null for {@link Kind#HOST}
+ * @param vm the VM, or null for {@link Kind#HOST} and {@link Kind#PLAN}
+ * @param work the calculation of a {@link Kind#PLAN}, otherwise null
  * @hidden
  */
 @Internal
-public record Probe(Kind kind, VmRecord vm) {
+public record Probe(Kind kind, VmRecord vm, Runnable work) {
+    /** Creates a call to the embedder. */
+    public Probe(Kind kind, VmRecord vm) {
+        this(kind, vm, null);
+    }
+
     /**
      * The kinds of probe.
      *
@@ -26,7 +32,9 @@ public record Probe(Kind kind, VmRecord vm) {
         /** Checks whether this host can reach the disks of a VM that is on another host. */
         DISKS,
         /** Resumes a VM that the hypervisor has paused because of a disk error. */
-        RESUME
+        RESUME,
+        /** Calculates the planner's answer before the step that needs it. */
+        PLAN
     }
 
     /**

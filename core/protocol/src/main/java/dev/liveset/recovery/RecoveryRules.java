@@ -13,11 +13,14 @@ import dev.liveset.RuleTally;
 @Internal
 public final class RecoveryRules {
     /** The instance that real hosts use. It counts nothing. */
-    public static final RecoveryRules ALL = new RecoveryRules(null);
+    public static final RecoveryRules ALL = new RecoveryRules(null, false);
 
     private final RuleTally tally;
 
-    private RecoveryRules(RuleTally tally) {
+    private final boolean treatsPoolAsLarge;
+
+    private RecoveryRules(RuleTally tally, boolean treatsPoolAsLarge) {
+        this.treatsPoolAsLarge = treatsPoolAsLarge;
         this.tally = tally;
     }
 
@@ -31,7 +34,21 @@ public final class RecoveryRules {
 
     /** Returns an instance that counts branches in the given tally. */
     public RecoveryRules countedIn(RuleTally branches) {
-        return new RecoveryRules(branches);
+        return new RecoveryRules(branches, treatsPoolAsLarge);
+    }
+
+    /** Returns an instance with which a master divides its work among steps as in a large pool, even with few VMs. */
+    public RecoveryRules asInALargePool() {
+        return new RecoveryRules(tally, true);
+    }
+
+    boolean plansOnAnotherThread(int vms) {
+        return treatsPoolAsLarge || vms >= TableRecovery.MANY_VMS;
+    }
+
+    /** Keeps a step short when many VMs are lost. */
+    int assignmentsPerPass() {
+        return treatsPoolAsLarge ? 1 : 125;
     }
 
     /** Counts a branch that a rule took. Does nothing if the branch is null. */

@@ -8,8 +8,11 @@ import dev.liveset.failover.LeftOver;
 import dev.liveset.failover.Placement;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.RestartWave;
+import dev.liveset.recovery.Planning.Stage;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -21,6 +24,7 @@ final class RestartPlanner {
     private static final long ARMING_NANOS = 5_000_000_000L;
 
     private final RecoverySettings settings;
+    private final Planning planning;
     private final Placer placer;
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
@@ -39,13 +43,36 @@ final class RestartPlanner {
 
     private long freeAtEdits;
 
+    /** How many placements of the current plan have been handled. */
+    private int handled;
+
+    /** @param placements in restart order */
+    private record Plan(List<Placement> placements, List<LeftOver> leftOver) {}
+
+    private record Question(Placer.Question placement) implements Planning.Question<Plan> {
+        @Override
+        public Plan answer(FailoverPlanner planner) {
+            FailoverPlan plan = placement.answerIn(placement.pool(), planner);
+            List<Placement> placements = new ArrayList<>();
+            for (RestartWave wave : plan.waves()) {
+                placements.addAll(wave.placements());
+            }
+            return new Plan(placements, plan.leftOver());
+        }
+
+        @Override
+        public boolean isSameAs(Planning.Question<?> question) {
+            return question instanceof Question other && placement.isSameAs(other.placement);
+        }
+    }
+
     private record Heeded(Permit permit, long nanos) {}
 
     private record Wish(int host, long nanos) {}
 
     RestartPlanner(
             RecoverySettings settings,
-            FailoverPlanner planner,
+            Planning planning,
             MasterTable table,
             AssignmentFacts assignmentFacts,
             PendingStarts needs,
@@ -53,7 +80,8 @@ final class RestartPlanner {
             RestartPacer pacer,
             RestartFailureReporter news) {
         this.settings = settings;
-        placer = new Placer(planner, table);
+        this.planning = planning;
+        placer = new Placer(table);
         this.table = table;
         this.assignmentFacts = assignmentFacts;
         this.needs = needs;
@@ -88,6 +116,11 @@ final class RestartPlanner {
     }
 
     void advance(RecoveryView view, RecoveryActions actions) {
+        if (planning.isAnswered(Stage.RESTARTS, 0, view)) {
+            plan(view, actions);
+            return;
+        }
+        handled = 0;
         if (!shutDown.isEmpty()) {
             shutDown.values().removeIf(since -> view.nowNanos - since > SHUT_DOWN_NANOS);
         }
@@ -306,11 +339,17 @@ final class RestartPlanner {
     }
 
     private void plan(RecoveryView view, RecoveryActions actions) {
-        FailoverPlan plan = placer.place(model.build(view, true));
-        for (RestartWave wave : plan.waves()) {
-            for (Placement placement : wave.placements()) {
-                place(table.at(placement.vm()), placement.host(), view, actions);
+        Plan plan = planning.ask(
+                Stage.RESTARTS, 0, () -> new Question(placer.question(model.build(view, true))), view, actions);
+        if (plan == null) {
+            return;
+        }
+        for (long edits = table.edits(); handled < plan.placements().size(); handled++) {
+            if (planning.pausesAfter(table.edits() - edits, Stage.RESTARTS, view)) {
+                return;
             }
+            Placement placement = plan.placements().get(handled);
+            place(table.at(placement.vm()), placement.host(), view, actions);
         }
         for (LeftOver leftOver : plan.leftOver()) {
             VmRecord record = table.at(leftOver.vm());

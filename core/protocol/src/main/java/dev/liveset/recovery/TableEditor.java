@@ -39,7 +39,7 @@ final class TableEditor {
         this.attributeCheck = attributeCheck;
     }
 
-    String apply(PoolCommand command, RecoveryView view) {
+    String apply(PoolCommand command, RecoveryView view, RecoveryActions actions) {
         if (command instanceof PoolCommand.EnableHa enable) {
             table.enableHa(enable.enabled());
             return null;
@@ -67,7 +67,7 @@ final class TableEditor {
             return switch (shutdown.scope()) {
                 case VM -> shutdown(shutdown.vm(), view);
                 case POOL -> switchPool(false, view);
-                case HOST -> maintenance(shutdown.host(), view);
+                case HOST -> maintenance(shutdown.host(), view, actions);
                 case REBOOT -> reboot(shutdown.host(), view);
             };
         } else if (command instanceof PoolCommand.MoveVm move) {
@@ -97,12 +97,12 @@ final class TableEditor {
         return null;
     }
 
-    private String maintenance(int host, RecoveryView view) {
+    private String maintenance(int host, RecoveryView view, RecoveryActions actions) {
         if (!isHost(host, view)) {
             return noHost(host, view);
         }
         evacuation.tryAgain(host);
-        String refusal = evacuation.refusal(host, view);
+        String refusal = evacuation.refusal(host, view, actions);
         if (refusal == null) {
             maintenanceFlags.maintenance(host, view);
         }
@@ -171,6 +171,10 @@ final class TableEditor {
         }
         if ((vm.allowedHosts() & HostSet.firstHosts(settings.hostCount()) & ~view.vacant) == 0) {
             return "VM " + vm.name() + " is allowed on no host of the pool; allow at least one.";
+        }
+        if (known == null && table.size() >= PoolTable.SUPPORTED_VMS) {
+            return "The pool has " + table.size() + " VMs, and Liveset supports " + PoolTable.SUPPORTED_VMS
+                    + "; remove one, or put this VM into another pool.";
         }
         if (known == null && table.size() >= view.room(settings)) {
             return "The statefile was formatted for " + view.room(settings)

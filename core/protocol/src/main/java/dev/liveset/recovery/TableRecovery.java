@@ -83,7 +83,7 @@ public final class TableRecovery implements VmRecovery {
         gate = new MaintenanceGate(settings, wake);
         restores = new RestoreWatch(settings, regionCache, own, wake);
         follower = new MasterFollower(settings, regionCache, own, ledger, masterTable, restores);
-        master = new MasterRole(settings, rules, planner, regionCache, own, ledger, masterTable, wake);
+        master = new MasterRole(settings, rules, planner, regionCache, own, ledger, masterTable, probes, wake);
     }
 
     @Override
@@ -136,7 +136,9 @@ public final class TableRecovery implements VmRecovery {
                 restores.recoverTable(gate.newestSequence(), masterTable);
             }
         }
-        masterTable.pump(view.nowNanos, actions);
+        if (!master.awaitsPlacement()) {
+            masterTable.pump(view.nowNanos, actions);
+        }
         if (start.isTaken()) {
             own.pump(view.nowNanos, actions);
         }

@@ -6,50 +6,81 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.VmId;
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.recovery.VmRecord.Protection;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A large pool that loses a quarter of its hosts at once: how long the master thinks. */
+/** A large pool that loses a quarter of its hosts at once. Its master plans on another thread. */
 class ManyLostHostsTest {
     private static final int HOSTS = 16;
     private static final int VMS = 1000;
     private static final int FIRST_LOST = 12;
     private static final long EPOCH = Permit.epoch(1, 1);
-    private static final long LIMIT_NANOS = 100_000_000;
-    /** The first rounds run mostly uncompiled code. */
-    private static final int ROUNDS = 12;
+
+    private final RecoveryFixture fixture = poolAtRest();
 
     @Test
-    void shouldPlanAndOrderAllRestartsWithinATenthOfASecondOfCpu() {
-        List<Long> times = new ArrayList<>();
-        for (int round = 0; round < ROUNDS; round++) {
-            RecoveryFixture fixture = poolAtRest();
-            long before = cpuNanos();
-            for (int host = FIRST_LOST; host < HOSTS; host++) {
-                fixture.view.liveset &= ~(1L << host);
-                fixture.view.silentHosts |= 1L << host;
-                fixture.view.leftNanos[host] = fixture.view.nowNanos;
-            }
-            fixture.leap(RegionCache.RETRY_NANOS / 1_000_000);
-            times.add(cpuNanos() - before);
+    void shouldAssignAllLostVmsWithoutOverfillingAHost() {
+        lose(FIRST_LOST, HOSTS);
+        fixture.pass(5_000);
 
-            long[] memoryMib = new long[HOSTS];
-            for (VmRecord vm : fixture.ownTable.vms()) {
-                memoryMib[vm.assignment().host()] += vm.memoryMib();
-            }
-            for (int host = 0; host < HOSTS; host++) {
-                assertTrue(memoryMib[host] <= (host < FIRST_LOST ? 4096 : 0), "host " + host);
-            }
-            assertEquals(VMS, fixture.ownTable.vms().size());
-        }
-        long best = times.stream().mapToLong(Long::longValue).min().orElseThrow();
-        assertTrue(best < LIMIT_NANOS, () -> "CPU time in ns by round: " + times);
+        assertAllRunOnTheFirst(FIRST_LOST);
     }
 
-    private static long cpuNanos() {
-        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    @Test
+    void shouldPlanAgainIfAHostIsLostBeforeThePlannerHasAnswered() {
+        int written = fixture.tablesWritten;
+        fixture.plansHang = true;
+        lose(FIRST_LOST, HOSTS);
+        fixture.pass(1_000);
+        assertEquals(written, fixture.tablesWritten);
+
+        lose(FIRST_LOST - 1, FIRST_LOST);
+        fixture.plansHang = false;
+        fixture.pass(5_000);
+
+        assertAllRunOnTheFirst(FIRST_LOST - 1);
+    }
+
+    @Test
+    void shouldRefuseOneVmMoreThanIsSupported() {
+        RecoveryFixture full = RecoveryFixture.online(0, 2, 2 * PoolTable.SUPPORTED_VMS, new SearchingPlanner());
+        List<VmRecord> vms = IntStream.range(0, PoolTable.SUPPORTED_VMS)
+                .mapToObj(i -> VmRecord.agile(new VmId(1, i), "vm" + i, 16, Protection.RESTART))
+                .toList();
+        full.tables.put(1, new PoolTable(EPOCH, 1, true, 0, List.of(), vms));
+        full.view.lockHolder = 0;
+        full.settle();
+        full.promise(1, List.of(), List.of());
+
+        full.command(PoolCommand.add(VmRecord.agile(new VmId(2, 0), "one more", 16, Protection.RESTART)));
+        full.pass(1_000);
+
+        assertEquals(
+                List.of(
+                        CommandResult.refused(
+                                "The pool has 10000 VMs, and Liveset supports 10000; remove one, or put this VM into another pool.")),
+                List.copyOf(full.answers.values()));
+    }
+
+    private void lose(int from, int to) {
+        for (int host = from; host < to; host++) {
+            fixture.view.liveset &= ~(1L << host);
+            fixture.view.silentHosts |= 1L << host;
+            fixture.view.leftNanos[host] = fixture.view.nowNanos;
+        }
+    }
+
+    private void assertAllRunOnTheFirst(int hosts) {
+        long[] memoryMib = new long[HOSTS];
+        for (VmRecord vm : fixture.ownTable.vms()) {
+            memoryMib[vm.assignment().host()] += vm.memoryMib();
+        }
+        for (int host = 0; host < HOSTS; host++) {
+            assertTrue(memoryMib[host] <= (host < hosts ? 4096 : 0), "host " + host);
+        }
+        assertEquals(VMS, fixture.ownTable.vms().size());
     }
 
     /** Host 0 has just become master, and all others run VMs. */
@@ -77,6 +108,7 @@ class ManyLostHostsTest {
         for (int host = 1; host < HOSTS; host++) {
             fixture.promise(host, claims.get(host), List.of());
         }
+        fixture.pass(1_000);
         assertEquals(VMS, fixture.ownTable.vms().size());
         return fixture;
     }

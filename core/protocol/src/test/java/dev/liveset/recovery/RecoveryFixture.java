@@ -42,6 +42,7 @@ final class RecoveryFixture implements RecoveryActions {
     private final List<PoolTable> tableWrites = new ArrayList<>();
     private final List<Long> tableSequences = new ArrayList<>();
     private final List<Runnable> reads = new ArrayList<>();
+    private final List<Long> plans = new ArrayList<>();
     final List<Read> readsAsked = new ArrayList<>();
     /** Hosts whose release does not know attributes. */
     final Set<Integer> olderRelease = new HashSet<>();
@@ -65,6 +66,7 @@ final class RecoveryFixture implements RecoveryActions {
     int tablesWritten;
     boolean writesFail;
     boolean listsHang;
+    boolean plansHang;
     boolean readsHang;
     /** Whether the host looks at every answer of the disk before the next one comes, as on a real disk. */
     boolean readsOneByOne;
@@ -290,6 +292,9 @@ final class RecoveryFixture implements RecoveryActions {
         for (int i = 0; i < 30; i++) {
             recovery.advance(view, this);
             completeWrites();
+            while (!plansHang && !plans.isEmpty()) {
+                recovery.onProbed(plans.remove(0), new Probe.Result(Probe.Outcome.PASSED, ""));
+            }
             int count = readsHang ? 0 : readsOneByOne ? Math.min(1, reads.size()) : reads.size();
             List<Runnable> due = new ArrayList<>(reads.subList(0, count));
             reads.subList(0, due.size()).clear();
@@ -444,5 +449,12 @@ final class RecoveryFixture implements RecoveryActions {
     @Override
     public void warn(String sentence) {
         warnings.add(sentence);
+    }
+
+    @Override
+    public void probe(Probe probe, long callId) {
+        if (probe.kind() == Probe.Kind.PLAN) {
+            plans.add(callId);
+        }
     }
 }

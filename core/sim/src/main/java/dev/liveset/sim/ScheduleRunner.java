@@ -12,6 +12,7 @@ import dev.liveset.sim.world.RunClaims;
 import dev.liveset.sim.world.SimPool;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Runs one schedule from beginning to end. */
 final class ScheduleRunner {
@@ -20,8 +21,15 @@ final class ScheduleRunner {
 
     private final Schedule schedule;
     private final boolean keepStory;
+    private final Consumer<SimPool> setUp;
 
     ScheduleRunner(Schedule schedule, boolean keepStory) {
+        this(schedule, keepStory, pool -> {});
+    }
+
+    /** @param setUp changes the pool before its first host starts */
+    ScheduleRunner(Schedule schedule, boolean keepStory, Consumer<SimPool> setUp) {
+        this.setUp = setUp;
         this.schedule = schedule;
         this.keepStory = keepStory;
     }
@@ -65,6 +73,7 @@ final class ScheduleRunner {
         pool.tally().count("plot " + schedule.plot());
         FaultPrices prices = new FaultPrices(schedule, pool, convergence, checkers.blastRadius());
         equip(pool, schedule);
+        setUp.accept(pool);
         for (SimAction action : schedule.actions()) {
             pool.queue().at(action.atNanos(), () -> {
                 prices.judge(action);

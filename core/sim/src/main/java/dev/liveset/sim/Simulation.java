@@ -157,7 +157,7 @@ public final class Simulation {
         return new Simulation(pool, settings, bug, mixed, more);
     }
 
-    private Schedule schedule(long seed) {
+    Schedule schedule(long seed) {
         Schedule schedule = Schedule.random(pool, settings, seed);
         for (Extra extra : extras) {
             schedule = extra.addition.apply(schedule);

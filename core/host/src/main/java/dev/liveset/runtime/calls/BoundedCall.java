@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * Asks a replaced module for a decision that the agent needs within its current step. The module runs on its own
  * thread. The agent waits for a quarter of the pause budget at most, and for a fifth of its time on average, so even a
  * series of slow answers cannot starve the watchdog. While a late call is still running, the module is not asked again.
- * Only the agent's thread may use an instance.
+ * In a large pool, the planning thread waits in the agent's place.
  */
 public final class BoundedCall {
     private static final long SHORTEST_LIMIT_NANOS = 20_000_000L;
@@ -46,7 +46,7 @@ public final class BoundedCall {
     }
 
     /** Returns the answer, which is never null. */
-    <T> T ask(Callable<T> question) throws NoAnswer {
+    synchronized <T> T ask(Callable<T> question) throws NoAnswer {
         if (last != null && !last.isDone()) {
             throw new NoAnswer("has still not returned from an earlier call");
         }
@@ -74,7 +74,7 @@ public final class BoundedCall {
     }
 
     /** Warns the operator, at most once a minute. */
-    void report(String sentence) {
+    synchronized void report(String sentence) {
         long nowNanos = clock.getAsLong();
         if (nowNanos - nextReportNanos >= 0) {
             nextReportNanos = nowNanos + REPORT_NANOS;

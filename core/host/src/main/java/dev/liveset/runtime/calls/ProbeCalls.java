@@ -44,6 +44,7 @@ public final class ProbeCalls {
     private final ExecutorService hostThread;
     private final ExecutorService guestThreads;
     private final ExecutorService diskThreads;
+    private final ExecutorService planThread;
     private final Consumer<Event> answers;
     /** The calls that are queued or have not returned; at most one for each kind and VM. */
     private final List<Call> calls = new ArrayList<>();
@@ -55,11 +56,13 @@ public final class ProbeCalls {
             ExecutorService hostThread,
             ExecutorService guestThreads,
             ExecutorService diskThreads,
+            ExecutorService planThread,
             Consumer<Event> answers) {
         this.port = port;
         this.hostThread = hostThread;
         this.guestThreads = guestThreads;
         this.diskThreads = diskThreads;
+        this.planThread = planThread;
         this.answers = answers;
     }
 
@@ -77,6 +80,7 @@ public final class ProbeCalls {
             case HOST -> hostThread;
             case GUEST -> guestThreads;
             case DISKS, RESUME -> diskThreads;
+            case PLAN -> planThread;
         };
         try {
             threads.execute(() -> run(call, probe));
@@ -105,6 +109,7 @@ public final class ProbeCalls {
         hostThread.shutdownNow();
         guestThreads.shutdownNow();
         diskThreads.shutdownNow();
+        planThread.shutdownNow();
     }
 
     private void run(Call call, Probe probe) {

@@ -13,8 +13,7 @@ import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiFunction;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
@@ -32,36 +31,30 @@ public final class SavedRegions implements AutoCloseable {
     private static final long CLOSE_MILLIS = 100;
 
     private final HostFiles files;
-    private final Supplier<PoolCodec> codecs;
+    private final PoolCodec codec;
     private final int self;
     private final ExecutorService thread;
     private final Kept<PoolTable> table;
     private final Kept<Manifest> manifest;
 
     /**
+     * @param codec for this object alone
      * @param thread writes the files, because a hung local disk must not delay heartbeats
      */
     public SavedRegions(
-            HostFiles files,
-            Supplier<PoolCodec> codecs,
-            int self,
-            long incarnation,
-            boolean resumes,
-            ExecutorService thread) {
+            HostFiles files, PoolCodec codec, int self, long incarnation, boolean resumes, ExecutorService thread) {
         this.files = files;
-        this.codecs = codecs;
+        this.codec = codec;
         this.self = self;
         this.thread = thread;
         TableFile tables = new TableFile();
         table = new Kept<>(
-                TABLE,
-                PoolTable.class,
-                PoolTable::sequence,
-                (codec, last) -> tables.encodeNext(codec, incarnation, last));
-        manifest = new Kept<>(MANIFEST, Manifest.class, found -> rank(found, incarnation), ManifestFile::encode);
+                TABLE, PoolTable.class, PoolTable::sequence, last -> tables.encodeNext(codec, incarnation, last));
+        manifest = new Kept<>(
+                MANIFEST, Manifest.class, found -> rank(found, incarnation), last -> ManifestFile.encode(codec, last));
         if (resumes) {
-            table.read((codec, bytes) -> TableFile.decode(codec, incarnation, bytes));
-            manifest.read((codec, bytes) -> ManifestFile.decode(codec, incarnation, bytes));
+            table.read(bytes -> TableFile.decode(codec, incarnation, bytes));
+            manifest.read(bytes -> ManifestFile.decode(codec, incarnation, bytes));
         }
     }
 
@@ -108,7 +101,7 @@ public final class SavedRegions implements AutoCloseable {
         private final String name;
         private final Class<T> type;
         private final ToLongFunction<T> rank;
-        private final BiFunction<PoolCodec, T, byte[]> encoder;
+        private final Function<T, byte[]> encoder;
         private final AtomicReference<T> waiting = new AtomicReference<>();
 
         /** The previous agent's copy, kept until this agent has read the region. */
@@ -117,17 +110,17 @@ public final class SavedRegions implements AutoCloseable {
         /**
          * @param rank returns a higher value for newer content
          */
-        Kept(String name, Class<T> type, ToLongFunction<T> rank, BiFunction<PoolCodec, T, byte[]> encoder) {
+        Kept(String name, Class<T> type, ToLongFunction<T> rank, Function<T, byte[]> encoder) {
             this.name = name;
             this.type = type;
             this.rank = rank;
             this.encoder = encoder;
         }
 
-        void read(BiFunction<PoolCodec, byte[], T> decoder) {
-            try (PoolCodec codec = codecs.get()) {
+        void read(Function<byte[], T> decoder) {
+            try {
                 byte[] bytes = files.read(name);
-                left = bytes == null ? null : decoder.apply(codec, bytes);
+                left = bytes == null ? null : decoder.apply(bytes);
             } catch (IOException e) {
                 // The statefile nearly always has it too.
             }
@@ -153,8 +146,8 @@ public final class SavedRegions implements AutoCloseable {
         }
 
         private void write() {
-            try (PoolCodec codec = codecs.get()) {
-                files.replace(name, encoder.apply(codec, waiting.getAndSet(null)));
+            try {
+                files.replace(name, encoder.apply(waiting.getAndSet(null)));
             } catch (IOException e) {
                 // Older content in the file does no harm.
             }

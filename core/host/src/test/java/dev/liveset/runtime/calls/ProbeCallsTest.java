@@ -9,6 +9,7 @@ import dev.liveset.recovery.Probe;
 import dev.liveset.recovery.Probe.Outcome;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.support.DirectExecutor;
 import java.io.IOException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -32,6 +33,7 @@ class ProbeCallsTest {
                 DaemonThreads.pool("host", 1, 1),
                 DaemonThreads.pool("guest", 1, 8),
                 DaemonThreads.pool("disk", 1, 8),
+                new DirectExecutor(),
                 answers::add);
     }
 

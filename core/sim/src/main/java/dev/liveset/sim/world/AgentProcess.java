@@ -13,6 +13,7 @@ import dev.liveset.fencing.VerdictCode;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.PoolNews;
+import dev.liveset.recovery.Probe;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.VmRecovery;
 import dev.liveset.runtime.AsyncHypervisor;
@@ -42,6 +43,9 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
     private static final int EFFECTS_OF_A_STEP = 4;
     /** The wall clocks start on a day in 2026. */
     private static final long EPOCH_MILLIS = 1_780_000_000_000L;
+
+    /** The longest time that the planner of a large pool takes. */
+    private static final long PLAN_NANOS = 100_000_000L;
 
     private static final Duration COMMAND_PATIENCE = Duration.ofSeconds(2);
 
@@ -318,6 +322,11 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
     public boolean takes(Effect effect) {
         if (effect instanceof Effect.CheckHealth check && check.probe() == null) {
             host.health().check(check.callId());
+            return true;
+        } else if (effect instanceof Effect.CheckHealth check && check.probe().kind() == Probe.Kind.PLAN) {
+            pool.tally().count("plans on another thread");
+            Event done = new Event.HealthChecked(check.callId(), new Probe.Result(Probe.Outcome.PASSED, ""));
+            pool.queue().after(random.between(0, PLAN_NANOS), () -> life.run(() -> deliver(done)));
             return true;
         } else if (effect instanceof Effect.RestartManagement restart) {
             pool.log().add(host.index(), () -> "restarts its management agent");

@@ -31,6 +31,7 @@ public final class ProcessFactory {
     private final SimPool pool;
     private boolean looksAfterManagement;
     private boolean hasOwnScheduler;
+    private RecoveryRules recoveryRules = RecoveryRules.ALL;
     /** Null if the hosts call no scheduler. */
     private Function<SimHost, Scheduler> schedulers;
 
@@ -43,6 +44,11 @@ public final class ProcessFactory {
     /** Hosts that start from now on check the health of their management agents. */
     public void lookAfterManagement() {
         looksAfterManagement = true;
+    }
+
+    /** Hosts that start from now on wait for their planner as they do in a large pool. */
+    public void planAsInALargePool() {
+        recoveryRules = recoveryRules.asInALargePool();
     }
 
     /** Hosts that start from now on leave the VMs to their embedder. */
@@ -114,9 +120,7 @@ public final class ProcessFactory {
         VmRecovery recovery = config.pool().mode() == PoolConfig.Mode.INTEROP
                 ? new LivesetOnlyRecovery(config.self()) // E10
                 : new TableRecovery(
-                        settings,
-                        planner,
-                        RecoveryRules.ALL.countedIn(pool.tally().branches()));
+                        settings, planner, recoveryRules.countedIn(pool.tally().branches()));
         return agent(config, recovery, policy);
     }
 

@@ -115,7 +115,10 @@ final class VmImport {
         }
         long total = known.size()
                 + vms.keySet().stream().filter(vm -> !known.containsKey(vm)).count();
-        if (total > room) {
+        if (total > PoolTable.SUPPORTED_VMS && total > known.size()) {
+            errors.add("all lines: The pool would have " + total + " VMs, but Liveset supports "
+                    + PoolTable.SUPPORTED_VMS + ". Shorten the list, and put the other VMs into another pool.");
+        } else if (total > room) {
             errors.add("all lines: The pool would have " + total + " VMs, but its statefile has room for " + room
                     + ". Shorten the list, or move the pool to a larger statefile.");
         }
