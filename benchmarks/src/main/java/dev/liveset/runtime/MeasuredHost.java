@@ -5,7 +5,6 @@ import dev.liveset.VmId;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.HostAgent;
-import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
@@ -398,37 +397,6 @@ final class MeasuredHost implements Machine {
         @Override
         public String path(String name) {
             return name;
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    private static final class IdleWatchdog implements Watchdog {
-        @Override
-        public long arm(long timeoutNanos) {
-            return timeoutNanos;
-        }
-
-        @Override
-        public void feed(long deadlineNanos) {}
-
-        @Override
-        public long granularityNanos() {
-            return 0;
-        }
-
-        @Override
-        public void disarm() {}
-
-        @Override
-        public void reset(String reason) {
-            throw new IllegalStateException("a host fenced itself: " + reason);
-        }
-
-        @Override
-        public boolean guaranteesAllVms() {
-            return true;
         }
 
         @Override

@@ -58,6 +58,7 @@ final class HeartbeatOutput {
             statefile.rush(nowNanos);
         }
         master = quorum.inRound() && isStrict ? quorum.master() : -1;
+        statefile.hastenRemoval(nowNanos, quorum);
         statefile.beginWhenDue(nowNanos, quorum.accelerate());
         Effect.WriteSection write = statefile.takeWrite();
         if (write != null) {

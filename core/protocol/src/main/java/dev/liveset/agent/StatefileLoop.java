@@ -2,6 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
+import dev.liveset.quorum.roles.QuorumView;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -22,8 +23,12 @@ final class StatefileLoop {
     /** The interval of xhad's cycles in hurry mode, regardless of T2. */
     private static final long XHAD_HASTE_NANOS = 500_000_000L;
 
+    /** If cycles in hurry mode are this close together, an extra one is not worth its I/O. */
+    private static final long SOON_NANOS = 200_000_000L;
+
     private final long intervalNanos;
     private final long acceleratedNanos;
+    private final boolean addsCycles;
     private final long seed;
     private final Deque<Effect> requests = new ArrayDeque<>();
     private final Effect.WriteSection write = new Effect.WriteSection();
@@ -37,6 +42,7 @@ final class StatefileLoop {
     /** Whether a request has been issued since the last cycle started. */
     private boolean served;
 
+    private boolean isAwaited;
     private long cycleNanos;
     private long cycle;
     private long usualNanos;
@@ -46,6 +52,7 @@ final class StatefileLoop {
     StatefileLoop(PoolConfig pool, int self, long incarnation) {
         intervalNanos = pool.paceNanos(Timings::statefileIntervalNanos);
         acceleratedNanos = accelerated(pool);
+        addsCycles = acceleratedNanos > SOON_NANOS && pool.mode() == PoolConfig.Mode.STRICT;
         this.seed = incarnation * 0x9E3779B97F4A7C15L + self;
         this.cycleNanos = Long.MIN_VALUE / 4;
     }
@@ -116,10 +123,16 @@ final class StatefileLoop {
         rushUntilNanos = nowNanos + 2 * intervalNanos;
     }
 
+    /** Makes the next cycle due now if a removal waits only for its read. */
+    void hastenRemoval(long nowNanos, QuorumView quorum) {
+        isAwaited |= addsCycles && quorum.endsSilence(cycleNanos, nowNanos);
+    }
+
     void beginWhenDue(long nowNanos, boolean accelerate) {
         boolean idle = !busy && !writeDue && !readDue && (served || requests.isEmpty());
         boolean rushes = nowNanos < rushUntilNanos && requests.isEmpty();
-        if (idle && nowNanos - cycleNanos >= (rushes ? intervalNanos / RUSH : interval(accelerate))) {
+        if (idle && (isAwaited || nowNanos - cycleNanos >= (rushes ? intervalNanos / RUSH : interval(accelerate)))) {
+            isAwaited = false;
             cycleNanos = nowNanos;
             cycle++;
             usualNanos = drawInterval();

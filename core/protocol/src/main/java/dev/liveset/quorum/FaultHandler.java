@@ -108,6 +108,10 @@ final class FaultHandler {
         return capNanos;
     }
 
+    boolean endsSilence(long afterNanos, long untilNanos) {
+        return rendezvous == Rendezvous.FOURTH && stepDone && removal.endsSilence(afterNanos, untilNanos);
+    }
+
     /** Returns the hosts awaiting removal that a power fencer may be asked about. */
     long mayBeOff() {
         return rendezvous == Rendezvous.FOURTH && stepDone ? removal.mayBeOff() : 0;

@@ -42,9 +42,14 @@ final class FinalFeedProof {
      * completed. A newer incarnation that is only starting does not affect this.
      */
     boolean isOver(int host) {
-        return incarnation[host] != 0
+        return state.seen.observedNanos[host] >= endNanos(host);
+    }
+
+    /** Returns the end that the incarnation in the liveset has announced, or {@link Long#MAX_VALUE} if there is none. */
+    long endNanos(int host) {
+        boolean isAnnounced = incarnation[host] != 0
                 && !state.seen.mayMistakeBoot(host)
-                && incarnation[host] == state.seen.livesetIncarnation(host)
-                && state.seen.observedNanos[host] >= endNanos[host];
+                && incarnation[host] == state.seen.livesetIncarnation(host);
+        return isAnnounced ? endNanos[host] : Long.MAX_VALUE;
     }
 }

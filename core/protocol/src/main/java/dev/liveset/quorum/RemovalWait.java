@@ -83,6 +83,17 @@ final class RemovalWait {
                 && nowNanos - beganNanos > silence.silenceNanos() + 5 * state.timings.longestTimeoutNanos();
     }
 
+    /** Whether the wait for some host ends after the first time, and no later than the second. */
+    boolean endsSilence(long afterNanos, long untilNanos) {
+        for (long rest = waitedFor(); rest != 0; rest &= rest - 1) {
+            long endNanos = silence.endNanos(HostSet.lowest(rest));
+            if (endNanos > afterNanos && endNanos <= untilNanos) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the hosts awaiting removal that could be removed sooner if they were reported as powered off. */
     long mayBeOff() {
         long asked = 0;

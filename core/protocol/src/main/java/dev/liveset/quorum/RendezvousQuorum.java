@@ -452,6 +452,11 @@ public final class RendezvousQuorum implements LivesetQuorum {
     }
 
     @Override
+    public boolean endsSilence(long afterNanos, long untilNanos) {
+        return faults.endsSilence(afterNanos, untilNanos);
+    }
+
+    @Override
     public long mayBeOff() {
         return faults.mayBeOff();
     }

@@ -69,6 +69,12 @@ final class SilenceRule {
         return isSilentSince(host, state.seen.signNanos[host], silenceNanos());
     }
 
+    /** Returns the time from which a read can prove the host dead, unless the host shows another sign of life. */
+    long endNanos(int host) {
+        long signNanos = state.seen.signNanos[host];
+        return Math.min(signNanos + neededNanos(host, signNanos, silenceNanos()), finalFeeds.endNanos(host));
+    }
+
     /** Returns the proof, other than silence, that the host's incarnation has ended, or null if there is none. */
     RuleBranch otherProof(int host) {
         if (HostSet.contains(state.seen.restarted, host)) {

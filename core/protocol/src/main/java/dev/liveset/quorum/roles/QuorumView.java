@@ -93,6 +93,14 @@ public interface QuorumView {
     /** Returns whether this host should read and write the statefile more often than usual. */
     boolean accelerate();
 
+    /**
+     * Returns whether the wait for a host's removal has ended between the two times, so that only a read of the
+     * statefile is missing.
+     */
+    default boolean endsSilence(long afterNanos, long untilNanos) {
+        return false;
+    }
+
     /** Returns whether this host asks the other hosts to read and write the statefile more often too. */
     boolean asksForHaste();
 
