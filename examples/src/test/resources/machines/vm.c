@@ -16,6 +16,7 @@
  */
 #define _GNU_SOURCE
 #include <fcntl.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -41,10 +42,13 @@ static int write_pid(const char *file) {
 }
 
 /* In one write, so that no other line of the console gets between. */
-static void tell_console(const char *vm, const char *host, int life) {
+static void tell_console(const char *format, ...) {
     char line[256];
+    va_list values;
+    va_start(values, format);
     int console = open("/dev/console", O_WRONLY | O_NOCTTY);
-    int length = snprintf(line, sizeof line, "VM %s runs on %s, life %d\n", vm, host, life);
+    int length = vsnprintf(line, sizeof line, format, values);
+    va_end(values);
     if (console >= 0 && write(console, line, length) == length) {
         close(console);
     }
@@ -56,6 +60,7 @@ int main(int count, char **arguments) {
         fprintf(stderr, "usage: LIVESET_PIDFILE=FILE vm start VM-ID NAME HOST\n");
         return 2;
     }
+    tell_console("Starting VM %s.\n", arguments[3]);
     int vm = number_at_end_of(arguments[3]), host = number_at_end_of(arguments[4]);
     char boot[64] = "";
     FILE *id = fopen("/proc/sys/kernel/random/boot_id", "r");
@@ -97,7 +102,7 @@ int main(int count, char **arguments) {
         perror("vm");
         return 1;
     }
-    tell_console(arguments[3], arguments[4], life);
+    tell_console("VM %s runs on %s, life %d\n", arguments[3], arguments[4], life);
 
     for (int counter = 2;;) {
         struct timespec pause = {0, PERIOD_NANOS};

@@ -63,6 +63,14 @@ record MachineHardware(Path directory, int number, int memoryMib, String task, L
         return new MachineHardware(directory, number, XEN_MEMORY_MIB, XEN, more);
     }
 
+    /** Returns the same host with Pacemaker in place of Liveset. Corosync locks a lot of memory. */
+    MachineHardware withPacemaker(Path usr) {
+        List<String> more = new ArrayList<>(devices);
+        disk(more, "usr", usr, "read-only=on");
+        more.addAll(words("-device virtio-blk-pci,drive=usr,serial=usr"));
+        return new MachineHardware(directory, number, 2 * HOST_MEMORY_MIB, "pacemaker", more);
+    }
+
     /** A host without a pool, which only runs the watchdog's fire drill. */
     static MachineHardware forFireDrill(MachineImage image, Path directory) {
         return new MachineHardware(directory, 1, HOST_MEMORY_MIB, "drill", ownDisks(image, directory, 1));
