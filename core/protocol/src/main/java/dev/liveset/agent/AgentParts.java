@@ -5,6 +5,7 @@ import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.quorum.QuorumRules;
 import dev.liveset.quorum.RendezvousQuorum;
+import dev.liveset.recovery.TableRecovery;
 import dev.liveset.recovery.VmRecovery;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ final class AgentParts {
     final Arming arming;
     final FenceProof proof;
     final FateWatch fates;
+    final Invariants invariants;
     final RecoveryLink link;
     final MachineIdentityCheck machineCheck;
     final StatefileIntake intake;
@@ -49,7 +51,8 @@ final class AgentParts {
         statefile = new StatefileLoop(pool, config.self(), config.incarnation());
         beats = new HeartbeatSchedule(pool, pool.countedHosts(), config.self());
         arming = new Arming(pool.timings());
-        link = new RecoveryLink(config, statefile, effects);
+        invariants = new Invariants(pool.timings(), recovery instanceof TableRecovery);
+        link = new RecoveryLink(config, statefile, invariants, effects);
         proof = new FenceProof(config, recovery, arming, link);
         fates = new FateWatch(config, quorum, arming, proof, link);
         machineCheck = new MachineIdentityCheck(pool);
@@ -63,7 +66,7 @@ final class AgentParts {
         verdicts = new FenceVerdicts(pool, config.self(), quorum, power);
         selfFencing.speakBy(verdicts, publisher);
         outages = new OutageReporter(config, quorum);
-        lease = new Lease(config, arming, quorum, outages);
+        lease = new Lease(config, arming, quorum, outages, invariants);
         reporter = new Reporter(config, quorum, beats, health, intake);
         packets = new PacketIntake(config, quorum, lease, reporter, eviction, verdicts, link.view, machineCheck);
         confirmations = new StartConfirmations(this);

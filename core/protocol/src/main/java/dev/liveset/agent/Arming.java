@@ -76,6 +76,11 @@ final class Arming {
         return deadMan;
     }
 
+    /** Returns when this agent armed the watchdog, or took it over. */
+    long armedNanos() {
+        return armedNanos;
+    }
+
     boolean off() {
         return state == State.OFF;
     }

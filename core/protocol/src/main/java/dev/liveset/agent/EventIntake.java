@@ -170,6 +170,7 @@ final class EventIntake implements Event.Taker {
         statefile.onRequestDone();
         if (written.kind() == RegionKind.MANIFEST) {
             if (!parts.proof.manifest.onWritten(written.ok())) {
+                parts.invariants.onManifestWritten(written.sequence(), written.ok());
                 recovery.onManifestWritten(written.sequence(), written.ok());
             }
         } else {

@@ -99,6 +99,9 @@ public final class HostAgent {
         if (!ended()) {
             publish(nowNanos);
         }
+        if (parts.invariants.broken() != null && !ended()) {
+            lifecycle.fail(nowNanos, parts.invariants.broken());
+        }
         events.forwardCommands();
         return parts.effects;
     }

@@ -89,6 +89,17 @@ final class Lifecycle {
         state = AgentState.ENDED;
     }
 
+    /** Ends the agent because of a bug, and drops the effects of this step. While HA is off, the machine keeps running. */
+    void fail(long nowNanos, Evidence bug) {
+        fence(nowNanos, VerdictCode.AGENT_FAILED, bug);
+        if (arming.rests()) {
+            parts.effects.clear();
+            parts.effects.add(new Effect.Stopped(
+                    Code.INVALID_LOCALHOST_STATE,
+                    "The agent failed: " + bug.subject() + " " + bug.fact() + ". Please report this as a bug."));
+        }
+    }
+
     /**
      * Fences this host at another host's request. Does nothing if the notice is null or the operator has disarmed this
      * host.

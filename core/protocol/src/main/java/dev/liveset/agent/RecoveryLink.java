@@ -26,6 +26,7 @@ final class RecoveryLink implements RecoveryActions {
     final RecoveryView view = new RecoveryView();
     private final Effect.ReadRegion[] reads = new Effect.ReadRegion[HostSet.MAX_HOSTS * KINDS];
     private final StatefileLoop statefile;
+    private final Invariants invariants;
     private final List<Effect> effects;
     private final long statefileTimeoutNanos;
     private final long countedHosts;
@@ -34,7 +35,8 @@ final class RecoveryLink implements RecoveryActions {
     private long oldestWriteNanos;
     private boolean usesRegions;
 
-    RecoveryLink(AgentConfig config, StatefileLoop statefile, List<Effect> effects) {
+    RecoveryLink(AgentConfig config, StatefileLoop statefile, Invariants invariants, List<Effect> effects) {
+        this.invariants = invariants;
         this.statefile = statefile;
         this.effects = effects;
         statefileTimeoutNanos = config.pool().timings().statefileTimeoutNanos();
@@ -102,6 +104,7 @@ final class RecoveryLink implements RecoveryActions {
     @Override
     public void writeManifest(Manifest manifest) {
         usesRegions = true;
+        invariants.onManifest(manifest);
         statefile.request(new Effect.WriteManifest(manifest));
     }
 
@@ -142,6 +145,7 @@ final class RecoveryLink implements RecoveryActions {
 
     @Override
     public void startVm(VmRecord vm, Permit permit, long callId) {
+        invariants.onStart(vm.vm(), permit);
         effects.add(new Effect.StartVm(vm, permit, callId));
     }
 

@@ -19,7 +19,11 @@ class RecoveryLinkTest {
 
     private static RecoveryLink linkOf(QuorumFixture fixture) {
         AgentConfig config = new AgentConfig(fixture.pool, 0, 100, true);
-        return new RecoveryLink(config, new StatefileLoop(fixture.pool, 0, 100), new ArrayList<>());
+        return new RecoveryLink(
+                config,
+                new StatefileLoop(fixture.pool, 0, 100),
+                new Invariants(fixture.pool.timings(), false),
+                new ArrayList<>());
     }
 
     private long refresh() {

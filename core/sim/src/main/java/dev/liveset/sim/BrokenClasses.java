@@ -38,16 +38,20 @@ final class BrokenClasses extends ClassLoader {
             Violation.class.getName(),
             Coverage.class.getName());
 
+    /** An agent that caught a planted bug itself would keep it from the checkers, which the bug is there to test. */
+    private static final SourceEdit NO_INVARIANTS =
+            SourceEdit.edit("agent/Invariants", "return broken;", "return null;");
+
     /** The loader that was made last. It is kept because many schedules run with the same bug. */
     private static BrokenClasses last;
 
     private final PlantedBug bug;
     private final Map<String, byte[]> edited;
 
-    private BrokenClasses(PlantedBug bug) {
+    private BrokenClasses(PlantedBug bug, List<SourceEdit> edits) {
         super(BrokenClasses.class.getClassLoader());
         this.bug = bug;
-        this.edited = compile(bug);
+        this.edited = compile(edits);
         // On the module path, the classes of this loader are outside the module that has the shared Conditions.
         Conditions.class.getModule().addExports(Conditions.class.getPackageName(), getUnnamedModule());
     }
@@ -55,9 +59,17 @@ final class BrokenClasses extends ClassLoader {
     /** Throws {@link LivesetException} when there is no compiler. */
     static synchronized BrokenClasses of(PlantedBug bug) {
         if (last == null || last.bug != bug) {
-            last = new BrokenClasses(bug);
+            last = new BrokenClasses(
+                    bug,
+                    Stream.concat(bug.edits().stream(), Stream.of(NO_INVARIANTS))
+                            .toList());
         }
         return last;
+    }
+
+    /** Like {@link #of}, but the agents still check their own invariants. */
+    static BrokenClasses withInvariants(PlantedBug bug) {
+        return new BrokenClasses(bug, bug.edits());
     }
 
     @Override
@@ -92,9 +104,9 @@ final class BrokenClasses extends ClassLoader {
         }
     }
 
-    private static Map<String, byte[]> compile(PlantedBug bug) {
+    private static Map<String, byte[]> compile(List<SourceEdit> edits) {
         Map<String, String> sources = new TreeMap<>();
-        for (SourceEdit edit : bug.edits()) {
+        for (SourceEdit edit : edits) {
             sources.put(edit.file(), edit.applyTo(sources.getOrDefault(edit.file(), edit.original())));
         }
         try {

@@ -9,10 +9,9 @@ final class BrokenSimulation {
     private final Object simulation;
 
     /** @param kinds names of the methods of {@link Simulation} that set its options; none takes an argument */
-    BrokenSimulation(PlantedBug bug, PoolConfig pool, SimSettings settings, List<String> kinds) {
+    BrokenSimulation(BrokenClasses classes, PoolConfig pool, SimSettings settings, List<String> kinds) {
         try {
-            Object plain = BrokenClasses.of(bug)
-                    .loadClass(Simulation.class.getName())
+            Object plain = classes.loadClass(Simulation.class.getName())
                     .getConstructor(PoolConfig.class, SimSettings.class)
                     .newInstance(pool, settings);
             for (String kind : kinds) {

@@ -242,6 +242,6 @@ public final class Simulation {
             kinds.add("besideXhad");
         }
         extras.forEach(extra -> kinds.add(extra.method));
-        return new BrokenSimulation(bug, pool, settings, kinds);
+        return new BrokenSimulation(BrokenClasses.of(bug), pool, settings, kinds);
     }
 }

@@ -360,6 +360,12 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
             pool.log()
                     .add(host.index(), () -> "fences itself: " + self.verdict().words());
             pool.tally().count("fenced " + fence);
+            if (fence == VerdictCode.AGENT_FAILED) {
+                pool.claims()
+                        .violated(
+                                "Invariants",
+                                host.name() + ": " + self.verdict().words());
+            }
             wanted.subList(wanted.indexOf(effect) + 1, wanted.size()).forEach(this::show);
         } else if (effect instanceof Effect.Stopped end) {
             ended(end);
@@ -372,6 +378,9 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
         pool.log().add(host.index(), () -> "agent ended: " + why);
         pool.tally().count("ended " + end.code());
         pool.reports().add(why);
+        if (why.contains("The agent failed")) {
+            pool.claims().violated("Invariants", host.name() + ": " + why);
+        }
         if (!working) {
             host.agentStopped(end.code(), end.sentence());
         }
