@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.infra.BenchmarkParams;
-import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
@@ -38,7 +37,6 @@ final class CodecRatios {
     private final String program;
     private final Map<String, List<Double>> times = new TreeMap<>();
     private final Map<String, List<Double>> ratios = new TreeMap<>();
-    private final Map<String, List<Double>> allocated = new TreeMap<>();
 
     private CodecRatios(String program) {
         this.program = program;
@@ -70,12 +68,11 @@ final class CodecRatios {
         return new OptionsBuilder()
                 .include(benchmark.getSimpleName())
                 .timeUnit(TimeUnit.NANOSECONDS)
-                .addProfiler(GCProfiler.class)
                 .forks(1)
                 .warmupIterations(8)
                 .warmupTime(TimeValue.milliseconds(150))
-                .measurementIterations(100)
-                .measurementTime(TimeValue.milliseconds(5))
+                .measurementIterations(200)
+                .measurementTime(TimeValue.milliseconds(2))
                 .verbosity(VerboseMode.SILENT);
     }
 
@@ -94,10 +91,6 @@ final class CodecRatios {
                     .orElseThrow();
             note(times, work + " " + contender, least);
             note(ratios, work + " " + contender, least / baseline.get(work));
-            note(
-                    allocated,
-                    work + " " + contender,
-                    result.getSecondaryResults().get("gc.alloc.rate.norm").getScore());
         }
     }
 
@@ -132,8 +125,7 @@ final class CodecRatios {
                 Runtime.version(),
                 rounds,
                 Files.readString(Path.of("/proc/loadavg")).split(" ", -1)[1]);
-        System.out.println("| ns, ratio to C, (median of the rounds), bytes allocated | C | "
-                + String.join(" | ", contenders) + " |");
+        System.out.println("| ns, ratio to C, (median of the rounds) | C | " + String.join(" | ", contenders) + " |");
         System.out.println("|---|---|" + "---|".repeat(contenders.size()));
         for (String work : WORK) {
             double baseline = Collections.min(times.get(work + " C"));
@@ -148,12 +140,6 @@ final class CodecRatios {
             return " |";
         }
         double least = Collections.min(times.get(key));
-        return String.format(
-                Locale.ROOT,
-                " %.1f, %.2f (%.2f), %.1f |",
-                least,
-                least / baseline,
-                median(ratios.get(key)),
-                Collections.min(allocated.get(key)));
+        return String.format(Locale.ROOT, " %.1f, %.2f (%.2f) |", least, least / baseline, median(ratios.get(key)));
     }
 }

@@ -8,17 +8,14 @@ import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
@@ -32,8 +29,7 @@ import org.openjdk.jmh.annotations.Warmup;
 /**
  * Measures a full statefile cycle of one host in a 64-host pool. The host seals and writes its section, and
  * reads all sections in one I/O. Every section has changed since the last cycle, and so is checked and decoded.
- * The statefile is a file on a disk (with durable writes) or on an in-memory file system. The thread's CPU time,
- * including system calls, is printed after each iteration.
+ * The statefile is a file on a disk (with durable writes) or on an in-memory file system.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -58,8 +54,6 @@ public class CycleBenchmark {
     private final Path[] paths = new Path[2];
     private StatefileStore store;
     private int shown;
-    private long cycles;
-    private long cpuNanos;
 
     /**
      * Creates two files whose sections all differ. The store writes to each in turn, and reads the one that it wrote.
@@ -97,20 +91,7 @@ public class CycleBenchmark {
         if (snapshot.status[HOSTS - 1] != SectionStatus.VALID) {
             throw new IllegalStateException("not valid");
         }
-        cycles++;
         return snapshot;
-    }
-
-    @Setup(Level.Iteration)
-    public void begin() {
-        cycles = 0;
-        cpuNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-    }
-
-    @TearDown(Level.Iteration)
-    public void printCpu() {
-        long used = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - cpuNanos;
-        System.out.printf(Locale.ROOT, "CPU per cycle %.1f us; ", used / 1e3 / cycles);
     }
 
     @TearDown
