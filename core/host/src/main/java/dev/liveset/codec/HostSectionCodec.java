@@ -72,7 +72,7 @@ final class HostSectionCodec {
         trailer.seal(memory, at, TRAILER);
     }
 
-    /** Writes xhad's part with its checksum. Adding up the fields is faster than reading the words back. */
+    /** Writes xhad's part with its checksum. */
     void encodeFields(int host, HostSection from, CheckedMemory memory, int at) {
         from.keepAges();
         memory.putInts(at + SINCE_HEARTBEAT, from.sinceHeartbeatMillis);
@@ -92,6 +92,11 @@ final class HostSectionCodec {
         memory.putLong(at, LOCK_GRANT, from.lockGrant);
         memory.putInt(at, PHASE, from.phase);
         memory.putInt(at, WEIGHT, from.weight);
+        memory.putInt(at, CHECKSUM, checksum(host, from));
+    }
+
+    /** Adding up the fields is faster than reading the words back. */
+    private int checksum(int host, HostSection from) {
         int before =
                 from.sequence + host + ids.host(host).asciiSum() + (from.excluded ? 1 : 0) + (from.starting ? 1 : 0);
         int sets = sum(from.currentLiveset)
@@ -100,7 +105,7 @@ final class HostSectionCodec {
                 + sum(from.sfdomain)
                 + sum(from.lockGrant);
         int after = from.sinceAgentRestartMillis + sets + (from.lockRequest ? 1 : 0) + from.phase + from.weight;
-        memory.putInt(at, CHECKSUM, before + sumOfAges(from) + after);
+        return before + sumOfAges(from) + after;
     }
 
     private static int sumOfAges(HostSection section) {
