@@ -44,6 +44,8 @@ final class ImageWriter {
     /** Null unless a split image is being written. */
     private List<Object> listed;
 
+    private Class<?> lastImmutable;
+
     /** @param pseudonyms replaces text about VMs; null to write it unchanged */
     ImageWriter(Pseudonyms pseudonyms) {
         this.pseudonyms = pseudonyms;
@@ -102,9 +104,7 @@ final class ImageWriter {
         } else if (part instanceof Boolean truth) {
             mark(ObjectTag.BOOLEAN);
             room(1).put((byte) (truth ? 1 : 0));
-        } else if (listed != null
-                && ClassShape.isOurs(part.getClass())
-                && ClassShape.of(part.getClass()).isImmutable()) {
+        } else if (listed != null && isImmutable(part.getClass())) {
             mark(ObjectTag.LISTED);
             room(Integer.BYTES).putInt(listed.size());
             listed.add(part);
@@ -117,6 +117,16 @@ final class ImageWriter {
                 room(Integer.BYTES).putInt(before);
             }
         }
+    }
+
+    /** Remembers the last class, because large collections hold thousands of objects of the same one. */
+    private boolean isImmutable(Class<?> type) {
+        if (type != lastImmutable
+                && ClassShape.isOurs(type)
+                && ClassShape.of(type).isImmutable()) {
+            lastImmutable = type;
+        }
+        return type == lastImmutable;
     }
 
     private void writeNew(Object part, boolean ofVms) {
