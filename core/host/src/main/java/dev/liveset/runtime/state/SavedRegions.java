@@ -31,7 +31,6 @@ public final class SavedRegions implements AutoCloseable {
     private static final long CLOSE_MILLIS = 100;
 
     private final HostFiles files;
-    private final PoolCodec codec;
     private final int self;
     private final ExecutorService thread;
     private final Kept<PoolTable> table;
@@ -44,7 +43,6 @@ public final class SavedRegions implements AutoCloseable {
     public SavedRegions(
             HostFiles files, PoolCodec codec, int self, long incarnation, boolean resumes, ExecutorService thread) {
         this.files = files;
-        this.codec = codec;
         this.self = self;
         this.thread = thread;
         TableFile tables = new TableFile();
