@@ -42,12 +42,12 @@ public record VmId(long high, long low) implements Comparable<VmId> {
 
     // A record's own methods are slow without the optimizing compiler, which the daemon does not use.
     @Override
-    public boolean equals(Object other) {
+    public final boolean equals(Object other) {
         return other instanceof VmId id && high == id.high && low == id.low;
     }
 
     @Override
-    public int hashCode() {
+    public final int hashCode() {
         return 31 * Long.hashCode(high) + Long.hashCode(low);
     }
 

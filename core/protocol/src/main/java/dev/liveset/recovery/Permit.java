@@ -54,7 +54,7 @@ public record Permit(long epoch, long sequence, int host, long incarnation) {
 
     // Written out for speed, as in VmId.
     @Override
-    public boolean equals(Object other) {
+    public final boolean equals(Object other) {
         return other instanceof Permit permit
                 && epoch == permit.epoch
                 && sequence == permit.sequence
@@ -63,7 +63,7 @@ public record Permit(long epoch, long sequence, int host, long incarnation) {
     }
 
     @Override
-    public int hashCode() {
+    public final int hashCode() {
         return ((Long.hashCode(epoch) * 31 + Long.hashCode(sequence)) * 31 + host) * 31 + Long.hashCode(incarnation);
     }
 }
