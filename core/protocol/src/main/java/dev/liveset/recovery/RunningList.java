@@ -3,6 +3,7 @@ package dev.liveset.recovery;
 import dev.liveset.VmId;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,6 +31,9 @@ final class RunningList {
 
     /** The state of each VM if the last listing included states; otherwise empty. */
     private final Map<VmId, VmSight> states = new HashMap<>();
+
+    /** The VMs that began and ended a run here between the last two listings. */
+    private final Set<VmId> shortRuns = new HashSet<>();
 
     /**
      * When the last processed listing was requested. The next field is the version of the manifest that reflects it.
@@ -184,20 +188,32 @@ final class RunningList {
     /** Processes a listing that includes the state of each VM. */
     void onVmsSeen(Collection<VmSight> sights) {
         Set<VmId> running = new TreeSet<>();
-        states.clear();
-        reportsEnds = true;
+        shortRuns.clear();
         for (VmSight sight : sights) {
             if (sight.state().isHere()) {
                 running.add(sight.vm());
+            } else if (reportsEnds && isEndOfUnseenRun(sight)) {
+                shortRuns.add(sight.vm());
             }
-            states.put(sight.vm(), sight);
         }
+        states.clear();
+        sights.forEach(sight -> states.put(sight.vm(), sight));
+        reportsEnds = true;
         take(running);
+    }
+
+    private boolean isEndOfUnseenRun(VmSight end) {
+        VmSight before = states.get(end.vm());
+        boolean wasSeen = before != null && before.state().isHere() && before.state() != VmState.ARRIVING;
+        return end.state() != VmState.GONE && !end.equals(before) && !wasSeen && !ended.containsKey(end.vm());
     }
 
     /** Processes a listing, which is null if the hypervisor could not provide one. */
     void onVmsListed(Set<VmId> running) {
-        states.clear();
+        if (running != null) {
+            states.clear();
+            shortRuns.clear();
+        }
         take(running);
     }
 
@@ -248,10 +264,12 @@ final class RunningList {
         VmSight here = runs ? states.get(claim.vm) : null;
         claim.memoryMib = here == null ? 0 : Math.max(0, here.memoryMib());
         claim.diskError = here == null || state != VmState.PAUSED ? VmSight.DiskError.NONE : here.diskError();
+        boolean ranUnseen = shortRuns.contains(claim.vm);
         if (claim.state == ClaimState.INCOMING) {
-            noteArrival(claim, runs);
+            claim.seen = ranUnseen ? VmState.RUNNING : claim.seen;
+            noteArrival(claim, runs || ranUnseen);
         }
-        claim.migrationIsNews |= state != VmState.MIGRATED;
+        claim.migrationIsNews |= state != VmState.MIGRATED || ranUnseen;
         if (runs) {
             claim.seen = state == null ? VmState.RUNNING : state;
             claim.isHere = true;

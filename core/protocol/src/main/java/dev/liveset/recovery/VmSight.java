@@ -8,7 +8,8 @@ import java.util.Objects;
  *
  * @param vm the VM
  * @param state the VM's current state, or how it stopped
- * @param words a human-readable detail from the hypervisor; may be empty
+ * @param words a human-readable detail from the hypervisor; may be empty. For a VM that has stopped, keep the text the
+ *     same until the VM stops again, and change it then. This reveals a run that falls between two listings.
  * @param memoryMib the memory that the VM may use, in MiB, or 0 if unknown. The memory of VMs that are not in the pool
  *     is subtracted from the host's, and a pool VM that is larger than its record says has its record corrected.
  * @param diskError the disk error that has paused the VM, if any; see {@link Hypervisor#resume}

@@ -49,7 +49,7 @@ public final class SimHypervisor implements AsyncHypervisor {
 
     private final Set<VmId> paused = new TreeSet<>();
     /** The final state of the VMs that last ran on this host. */
-    private final Map<VmId, VmState> ended = new TreeMap<>();
+    private final Map<VmId, VmSight> ended = new TreeMap<>();
     /** The VMs that were running when the machine died, kept for autostart. */
     private final List<VmId> formerly = new ArrayList<>();
 
@@ -168,7 +168,7 @@ public final class SimHypervisor implements AsyncHypervisor {
         boolean ran = running.removeIf(instance -> instance.vm().equals(vm));
         startedByItself.remove(vm);
         if (ran) {
-            ended.put(vm, how);
+            ended.put(vm, new VmSight(vm, how, "at " + queue.now()));
             paused.remove(vm);
         }
         return ran;
@@ -321,7 +321,8 @@ public final class SimHypervisor implements AsyncHypervisor {
             vms.add(instance.vm());
         }
         for (Call call : calls) {
-            boolean hasMovedAway = !call.start && ended.get(call.vm) == VmState.MIGRATED;
+            VmSight end = ended.get(call.vm);
+            boolean hasMovedAway = !call.start && end != null && end.state() == VmState.MIGRATED;
             if (call.effectPending && !call.hidden && call.to == null && !hasMovedAway) {
                 vms.add(call.vm);
             }
@@ -333,9 +334,9 @@ public final class SimHypervisor implements AsyncHypervisor {
             VmSight faulty = host.pool().guests().sight(instance(vm));
             sights.add(faulty == null ? new VmSight(vm, state, "") : faulty);
         }
-        ended.forEach((vm, how) -> {
+        ended.forEach((vm, end) -> {
             if (!vms.contains(vm)) {
-                sights.add(new VmSight(vm, how, ""));
+                sights.add(end);
             }
         });
         return sights;

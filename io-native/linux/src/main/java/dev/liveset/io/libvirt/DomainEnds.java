@@ -43,6 +43,9 @@ final class DomainEnds implements Libvirt.Lifecycle {
     /** Domains that are migrating to this host and are not running here yet. */
     private final Set<VmId> arriving = new HashSet<>();
 
+    /** Numbers the stop events, so that the agent can tell a domain's next stop from its last. */
+    private long stops;
+
     /**
      * One stop event of a domain.
      *
@@ -77,7 +80,8 @@ final class DomainEnds implements Libvirt.Lifecycle {
             shutdownRequested.add(vm);
         } else if (event == STOPPED) {
             String words = "stopped ("
-                    + (detail < STOP_REASONS.size() ? STOP_REASONS.get(detail) : "for reason " + detail) + ")";
+                    + (detail < STOP_REASONS.size() ? STOP_REASONS.get(detail) : "for reason " + detail) + "), event "
+                    + ++stops;
             started.remove(vm);
             boolean byHost = shutdownRequested.remove(vm);
             VmState how = arriving.remove(vm) ? VmState.GONE : state(detail, byHost); // It never ran here.

@@ -2,6 +2,7 @@ package dev.liveset.io.libvirt;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
@@ -39,7 +40,7 @@ class DomainEndsTest {
             ends.onEvent(VM, SHUTDOWN, shutdown);
         }
         ends.onEvent(VM, STOPPED, stopped);
-        assertEquals(List.of(new DomainEnds.End(new VmSight(VM, state, words), 0)), ends.recent(), cause);
+        assertEquals(List.of(new DomainEnds.End(new VmSight(VM, state, words + ", event 1"), 0)), ends.recent(), cause);
     }
 
     @Test
@@ -57,7 +58,8 @@ class DomainEndsTest {
         ends.onEvent(VM, STARTED, 0);
         ends.onEvent(VM, STOPPED, 5);
         ends.forget(former);
-        assertEquals(1, ends.recent().size(), "it looks the same and is another one");
+        assertEquals(1, ends.recent().size());
+        assertNotEquals(former.sight(), ends.recent().iterator().next().sight());
     }
 
     /** It goes on where it came from. */
