@@ -22,7 +22,8 @@ final class IdleWatchdog implements Watchdog {
 
     @Override
     public void reset(String reason) {
-        throw new IllegalStateException("a host fenced itself: " + reason);
+        System.out.println("the watchdog would reset this host: " + reason);
+        System.exit(1);
     }
 
     @Override

@@ -6,7 +6,6 @@ import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
-import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.runtime.calls.NoOpHypervisor;
 import java.io.IOException;
@@ -110,7 +109,7 @@ final class PoolCpu {
                 .pool(pool, pool.host(self).id())
                 .statefile(FileStatefileVdi.open(statefile))
                 .heartbeat(channel)
-                .watchdog(new Unfed())
+                .watchdog(new IdleWatchdog())
                 .hypervisor(new NoOpHypervisor(), 1)
                 .asksForMaster(self == MEASURED)
                 .maxVms(FreshStatefile.MAX_VMS)
@@ -249,38 +248,5 @@ final class PoolCpu {
                 throw new UncheckedIOException(e);
             }
         }
-    }
-
-    /** A dummy watchdog: it never expires. */
-    private static final class Unfed implements Watchdog {
-        @Override
-        public long arm(long timeoutNanos) {
-            return timeoutNanos;
-        }
-
-        @Override
-        public void feed(long deadlineNanos) {}
-
-        @Override
-        public long granularityNanos() {
-            return 0;
-        }
-
-        @Override
-        public void disarm() {}
-
-        @Override
-        public void reset(String reason) {
-            System.out.println("the watchdog would reset this host: " + reason);
-            System.exit(1);
-        }
-
-        @Override
-        public boolean guaranteesAllVms() {
-            return true;
-        }
-
-        @Override
-        public void close() {}
     }
 }

@@ -3,8 +3,8 @@ package dev.liveset.recovery;
 import dev.liveset.Internal;
 
 /**
- * A call that runs on another thread, mostly to monitor this host or one of its VMs. A probe never creates an instance of a VM, so it
- * needs no permit, and a probe that hangs leaves no VM in doubt.
+ * A call that runs on another thread, mostly to monitor this host or one of its VMs. A probe never creates an instance
+ * of a VM, so it needs no permit, and a probe that hangs leaves no VM in doubt.
  *
  * @param kind what to do
  * @param vm the VM, or null for {@link Kind#HOST} and {@link Kind#PLAN}
