@@ -2,6 +2,7 @@ package dev.liveset.tools.lab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -14,6 +15,7 @@ import dev.liveset.io.libvirt.LibvirtHypervisor;
 import dev.liveset.io.libvirt.LibvirtRoute;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmState;
 import java.io.IOException;
@@ -70,7 +72,7 @@ class LibvirtGuestsIT extends HypervisorContract {
         for (LibvirtHypervisor hypervisor : HYPERVISORS.values()) {
             assertEquals(Set.of(), firstAnswer(hypervisor));
         }
-        for (int number = 1; number <= 5; number++) {
+        for (int number = 1; number <= 6; number++) {
             GuestDisk disk = new GuestDisk(directory.resolve("disk" + number));
             OPEN.add(disk);
             VmRecord vm = vm(number);
@@ -131,12 +133,42 @@ class LibvirtGuestsIT extends HypervisorContract {
         }
     }
 
-    /** The request waits in libvirtd's socket, and is carried out when the VM may long run on another host. */
+    /** The request waits in libvirtd's socket. libvirtd either drops it, or carries it out much too late. */
     @Test
     void shouldNotRunAVmWhoseStartWasGivenUpWhileLibvirtdHung() throws Exception {
         VmRecord vm = vm(5);
-        GuestDisk disk = DISKS.get(vm.vm());
-        define(vm, disk.socket());
+        FutureTask<Void> start = startWhileLibvirtdHangs(vm);
+        signal("CONT", libvirtd());
+        ExecutionException why = assertThrows(ExecutionException.class, start::get);
+        assertTrue(why.getCause().getMessage().startsWith("libvirt did not start the VM: "), why.getMessage());
+        assertEquals(Set.of(), firstAnswer(hypervisor()));
+        assertEquals(0, DISKS.get(vm.vm()).count(), "it never ran");
+    }
+
+    /** Here the request is certainly lost, and virsh repeats it after the start has failed. */
+    @Test
+    void shouldNeverListADomainThatIsCreatedAfterItsStartFailed() throws Exception {
+        VmRecord vm = vm(6);
+        FutureTask<Void> start = startWhileLibvirtdHangs(vm);
+        libvirtd().destroyForcibly();
+        ExecutionException why = assertThrows(ExecutionException.class, start::get);
+        assertInstanceOf(VmNotStartedException.class, why.getCause());
+        assertEquals(Set.of(), firstAnswer(hypervisor()));
+
+        String definition = machines.definition(vm.vm()).toString();
+        FutureTask<String> late = new FutureTask<>(() -> machines.virsh("h1", "create", "--paused", definition));
+        new Thread(late).start();
+        while (!late.isDone()) {
+            assertEquals(Set.of(), hypervisor().running());
+        }
+        late.get();
+        assertEquals(Set.of(), hypervisor().running());
+        assertEquals("", machines.virsh("h1", "list", "--name").strip(), "the domain was removed");
+        assertEquals(0, DISKS.get(vm.vm()).count(), "it never ran");
+    }
+
+    /** Suspends libvirtd just before the start sends its request, and returns when that request has timed out. */
+    private FutureTask<Void> startWhileLibvirtdHangs(VmRecord vm) throws Exception {
         Path definition = machines.definition(vm.vm());
         byte[] xml = Files.readAllBytes(definition);
         Files.delete(definition);
@@ -152,18 +184,15 @@ class LibvirtGuestsIT extends HypervisorContract {
         new Thread(start).start();
         try (OutputStream pipe = Files.newOutputStream(definition)) { // Opens when the start reads it.
             signal("STOP", libvirtd());
+            Files.delete(definition);
+            Files.write(definition, xml);
             pipe.write(xml);
         }
         // A listing fails sooner than the start's connection, whose keep-alive gives up after eight seconds.
         for (long begun = System.nanoTime(); System.nanoTime() - begun < 14_000_000_000L; ) {
             assertThrows(IOException.class, hypervisor()::running);
         }
-        signal("CONT", libvirtd());
-        ExecutionException why = assertThrows(ExecutionException.class, start::get);
-        assertTrue(why.getCause().getMessage().startsWith("libvirt did not start the VM: "), why.getMessage());
-        hypervisor().look();
-        assertEquals(Set.of(), hypervisor().running());
-        assertEquals(0, disk.count(), "it never ran");
+        return start;
     }
 
     /** The instance that counts now, as soon as it has begun. */

@@ -40,7 +40,7 @@ final class DomainEnds implements Libvirt.Lifecycle {
     /** Domains that have started and not stopped since, as far as the events show. */
     private final Set<VmId> started = new HashSet<>();
 
-    /** Domains that are migrating to this host and are not running here yet. */
+    /** Domains that have not run here yet, such as those that are migrating to this host. */
     private final Set<VmId> arriving = new HashSet<>();
 
     /** Numbers the stop events, so that the agent can tell a domain's next stop from its last. */
@@ -103,6 +103,11 @@ final class DomainEnds implements Libvirt.Lifecycle {
             case 4 -> VmState.SAVED;
             default -> VmState.GONE;
         };
+    }
+
+    /** Keeps the domain's coming stop from looking like the end of a run. */
+    synchronized void neverRan(VmId vm) {
+        arriving.add(vm);
     }
 
     synchronized Set<VmId> started() {

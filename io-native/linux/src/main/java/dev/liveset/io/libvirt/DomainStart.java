@@ -7,7 +7,6 @@ import dev.liveset.recovery.VmState;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Starts domains in such a way that a failed start cannot succeed later. A hung libvirtd may carry out a request much
@@ -36,13 +35,15 @@ final class DomainStart {
     private final LibvirtLinks libvirtd;
     private final DefinitionFollower definitions;
     private final DomainStop stop;
+    private final DomainEnds ends;
     private final Set<VmId> starting = ConcurrentHashMap.newKeySet();
     private final Set<VmId> abandoned = ConcurrentHashMap.newKeySet();
 
-    DomainStart(LibvirtLinks libvirtd, DefinitionFollower definitions, DomainStop stop) {
+    DomainStart(LibvirtLinks libvirtd, DefinitionFollower definitions, DomainStop stop, DomainEnds ends) {
         this.libvirtd = libvirtd;
         this.definitions = definitions;
         this.stop = stop;
+        this.ends = ends;
     }
 
     /** Returns the VMs whose start is in progress. */
@@ -50,14 +51,25 @@ final class DomainStart {
         return Set.copyOf(starting);
     }
 
-    /** Whether this domain was left behind by an abandoned start. */
-    boolean isLeftover(VmId vm, DomainState state) {
-        return abandoned.contains(vm) && !starting.contains(vm) && state.vmState(null) == VmState.PAUSED;
-    }
-
-    /** Destroys such a leftover domain. Returns false on failure; the domain then stays paused. */
-    boolean clear(VmId vm) throws InterruptedException {
+    /**
+     * Returns whether this domain was left behind by an abandoned start, and destroys it once libvirtd has built it.
+     * Returns false if that fails; the domain then stays paused.
+     *
+     * @param isNew whether the last listing omitted the domain
+     */
+    boolean clearIfLeftover(VmId vm, DomainState state, boolean isNew) throws InterruptedException {
+        if (!abandoned.contains(vm) || starting.contains(vm)) {
+            return false;
+        } else if (state.isRunning()) {
+            abandoned.remove(vm); // It has come here by other means, and may be paused on purpose later.
+            return false;
+        } else if (state.isBeingBuilt()) {
+            return isNew; // An incoming migration begins in the same state, so it is too early to destroy it.
+        } else if (state.vmState(null) != VmState.PAUSED) {
+            return false;
+        }
         try {
+            ends.neverRan(vm);
             stop.atOnce(vm);
             abandoned.remove(vm);
             return true;
@@ -93,6 +105,7 @@ final class DomainStart {
 
     private void startAbsent(VmId vm, DefinitionKeeper keeper, long askedNanos)
             throws IOException, InterruptedException {
+        boolean paused = PAUSING.contains(libvirtd.queryUntilAnswered(Domains::driver));
         Xml definition;
         try {
             definition = keeper.definitionForStart();
@@ -102,7 +115,7 @@ final class DomainStart {
         if (System.nanoTime() - askedNanos > OUT_OF_DATE_NANOS) {
             throw new VmNotStartedException("libvirtd or the storage has only now answered, too late for this start");
         }
-        Creation creation = create(vm, definition.text());
+        Creation creation = create(vm, definition.text(), paused);
         if (creation != Creation.BY_ANOTHER) {
             definitions.onCreated(keeper, definition);
         }
@@ -115,17 +128,15 @@ final class DomainStart {
         return libvirtd.queryUntilAnswered(connection -> Domains.find(connection, vm));
     }
 
-    private Creation create(VmId vm, String xml) throws IOException, InterruptedException {
-        AtomicBoolean paused = new AtomicBoolean();
+    private Creation create(VmId vm, String xml, boolean paused) throws IOException, InterruptedException {
         try {
             return libvirtd.command(connection -> {
-                paused.set(PAUSING.contains(Domains.driver(connection)));
-                long domain = Libvirt.virDomainCreateXML(connection, xml, paused.get() ? Libvirt.START_PAUSED : 0);
+                long domain = Libvirt.virDomainCreateXML(connection, xml, paused ? Libvirt.START_PAUSED : 0);
                 if (domain == 0) {
                     throw LibvirtException.last("libvirt did not start the VM");
                 }
                 Libvirt.virDomainFree(domain);
-                return paused.get() ? Creation.PAUSED : Creation.RUNNING;
+                return paused ? Creation.PAUSED : Creation.RUNNING;
             });
         } catch (LibvirtException e) {
             if (e.outcome() == Outcome.UNKNOWN) {
@@ -133,7 +144,7 @@ final class DomainStart {
                 if (find(vm) != null) {
                     stop.untilGone(vm);
                     abandoned.remove(vm);
-                } else if (!paused.get()) {
+                } else if (!paused) {
                     throw e; // libvirtd may still create the domain, and it would run.
                 }
             } else if (e.outcome() == Outcome.REFUSED && find(vm) != null) {

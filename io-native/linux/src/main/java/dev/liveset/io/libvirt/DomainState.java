@@ -79,6 +79,10 @@ record DomainState(int state, int reason, long memoryMib) {
         return state == PAUSED;
     }
 
+    boolean isBeingBuilt() {
+        return state == PAUSED && reason == STARTING_UP;
+    }
+
     boolean isPausedByDiskError() {
         return state == PAUSED && reason == AFTER_DISK_ERROR;
     }

@@ -65,7 +65,7 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
         stop = new DomainStop(libvirtd);
         FirmwareState firmware = FirmwareState.of(builder.definitions, builder.uri);
         definitions = new DefinitionFollower(libvirtd, files, firmware, builder.patience, builder.warnings);
-        start = new DomainStart(libvirtd, definitions, stop);
+        start = new DomainStart(libvirtd, definitions, stop, ends);
         move = new DomainMove(libvirtd, ends);
         lister = new DomainLister(libvirtd, ends, new AutostartGuard(libvirtd, files));
         guests = new GuestCare(libvirtd);
@@ -205,7 +205,7 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
         for (Map.Entry<VmId, DomainState> domain : active.entrySet()) {
             VmId vm = domain.getKey();
             DomainState state = domain.getValue();
-            if (!start.isLeftover(vm, state) || !start.clear(vm)) {
+            if (!start.clearIfLeftover(vm, state, !known.containsKey(vm))) {
                 here.put(vm, state.vmState(known.get(vm)));
                 sights.put(
                         vm,
