@@ -43,6 +43,8 @@ public final class KeeperWatchdog implements Watchdog {
     private final Path note;
     /** The record left by an earlier process, until its keeper is taken over or abandoned; otherwise null. */
     private KeeperNote former;
+    /** What earlier processes had left when this one started, or null. */
+    private KeeperNote found;
     /** The process groups of earlier host processes that may still have members. */
     private List<ProcessGroup> formerGroups = List.of();
 
@@ -96,6 +98,7 @@ public final class KeeperWatchdog implements Watchdog {
         Libc.require();
         KeeperWatchdog watchdog = new KeeperWatchdog(config, note);
         KeeperNote left = KeeperNote.read(note);
+        watchdog.found = left;
         watchdog.formerGroups = left == null ? List.of() : left.liveGroups();
         if (left != null && left.isKeeperAlive()) {
             watchdog.former = left;
@@ -112,8 +115,19 @@ public final class KeeperWatchdog implements Watchdog {
      */
     public static boolean isOver(Path note) {
         Libc.require();
-        KeeperNote left = KeeperNote.read(note);
+        return isOver(KeeperNote.read(note));
+    }
+
+    private static boolean isOver(KeeperNote left) {
         return left == null || !left.isKeeperAlive() && left.liveGroups().isEmpty();
+    }
+
+    /**
+     * Like {@link #isOver(Path)}, but only for what earlier processes had left when this watchdog was started. Their
+     * VMs may still have been exiting at that time.
+     */
+    public boolean arePredecessorsOver() {
+        return isOver(found);
     }
 
     private void launch() {

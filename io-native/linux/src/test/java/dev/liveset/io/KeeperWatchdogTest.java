@@ -266,6 +266,25 @@ class KeeperWatchdogTest {
     }
 
     @Test
+    void shouldNoticeWhenProcessesThatOutlivedTheirKeeperHaveGone() throws Exception {
+        Path note = directory.resolve("keeper");
+        try (KeeperWatchdog first =
+                KeeperWatchdog.start(KeeperConfig.guarding(host.group()).withEvidence(evidence), note)) {
+            first.arm(LONG_NANOS);
+            ProcessHandle process = keeperProcess();
+            process.destroyForcibly();
+            eventually("the keeper has ended", () -> !process.isAlive());
+        }
+        try (HostProcesses later = HostProcesses.start(Files.createDirectory(directory.resolve("other")));
+                KeeperWatchdog next = KeeperWatchdog.start(KeeperConfig.guarding(later.group()), note)) {
+            assertFalse(next.arePredecessorsOver());
+            host.close();
+            eventually("the first host's processes are gone", next::arePredecessorsOver);
+            assertFalse(KeeperWatchdog.isOver(note), "the new keeper runs");
+        }
+    }
+
+    @Test
     void shouldStartAnotherKeeperWhereTheFormerOneWasNotArmed() throws Exception {
         Path note = directory.resolve("keeper");
         KeeperConfig config = KeeperConfig.guarding(host.group()).withEvidence(evidence);

@@ -334,6 +334,7 @@ final class HostRun {
     void joined() {
         joinFailure = "";
         firstStart.complete(null);
+        watchdog.joined();
         output.joined();
         if (pendingStarts.waiting() > 0) {
             startAgain(host);

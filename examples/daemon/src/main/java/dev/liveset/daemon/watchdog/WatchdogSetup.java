@@ -2,7 +2,6 @@ package dev.liveset.daemon.watchdog;
 
 import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.daemon.status.Trouble;
-import dev.liveset.fencing.Watchdog;
 import dev.liveset.io.BootClock;
 import dev.liveset.io.HardwareWatchdog;
 import dev.liveset.io.HardwareWatchdogConfig;
@@ -41,10 +40,12 @@ public final class WatchdogSetup {
 
     private final HostOutput output;
     private final Set<String> warned = new HashSet<>();
-    private Watchdog keeper;
+    private KeeperWatchdog keeper;
     private volatile HardwareWatchdog device;
     private LongSupplier clock;
     private UUID bootId;
+    /** Whether this process has begun a new boot, or may be running VMs under the old one. */
+    private volatile boolean isBootSettled;
 
     /**
      * @param hardware the machine's watchdog, null for a keeper
@@ -64,12 +65,10 @@ public final class WatchdogSetup {
             host.goesOn(resumeDirectory);
         }
         if (hardware == null) {
-            boolean endsAll = resumeDirectory != null && reachesVms;
-            if (endsAll && (keeper == null || KeeperWatchdog.isOver(resumeDirectory.resolve(NOTE)))) {
-                bootId = boot();
-            }
             if (keeper == null) {
-                keeper = keeper(new KeeperConfig(ProcessGroup.lead(), !reachesVms, !reachesVms, Optional.empty()));
+                startKeeper();
+            } else if (bootId != null && !isBootSettled && keeper.arePredecessorsOver()) {
+                bootId = boot(true);
             }
             return host.acceptsUnarmed(!reachesVms)
                     .bootId(bootId)
@@ -100,21 +99,32 @@ public final class WatchdogSetup {
         return troubles;
     }
 
-    private Watchdog keeper(KeeperConfig config) {
-        return resumeDirectory == null
-                ? KeeperWatchdog.start(config)
-                : KeeperWatchdog.start(config, resumeDirectory.resolve(NOTE));
+    /** Called when the host has joined. From then on it may start VMs, so its boot id must stay. */
+    public void joined() {
+        isBootSettled = true;
+    }
+
+    private void startKeeper() throws IOException {
+        KeeperConfig config = new KeeperConfig(ProcessGroup.lead(), !reachesVms, !reachesVms, Optional.empty());
+        if (resumeDirectory == null) {
+            keeper = KeeperWatchdog.start(config);
+            return;
+        }
+        Path note = resumeDirectory.resolve(NOTE);
+        bootId = reachesVms ? boot(KeeperWatchdog.isOver(note)) : null;
+        keeper = KeeperWatchdog.start(config, note);
     }
 
     /**
-     * Returns the boot id, which changes once the previous keeper is gone. All VMs end together with the host's
-     * processes, so the pool can treat that as a reboot.
+     * Returns the boot id. It changes once the previous keeper and all that it guarded are gone, because the pool can
+     * treat that as a reboot.
      */
-    private UUID boot() throws IOException {
+    private UUID boot(boolean isNew) throws IOException {
         Path file = resumeDirectory.resolve("boot");
-        if (KeeperWatchdog.isOver(resumeDirectory.resolve(NOTE)) || !Files.exists(file)) {
+        if (isNew || !Files.exists(file)) {
             Files.createDirectories(resumeDirectory);
             Files.writeString(file, UUID.randomUUID().toString());
+            isBootSettled = true;
         }
         return UUID.fromString(Files.readString(file).strip());
     }
