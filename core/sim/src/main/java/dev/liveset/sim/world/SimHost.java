@@ -597,6 +597,13 @@ public final class SimHost {
         if (process != null) {
             clock.suspend(nanos);
             process.freeze(nanos, false);
+            // A process that replaces this one in the meantime waits for the storage too.
+            HostProcess suspended = process;
+            pool.queue().after(clock.suspendedForNanos(), () -> {
+                if (process != suspended) {
+                    storage().release();
+                }
+            });
         }
     }
 
