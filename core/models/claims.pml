@@ -9,7 +9,7 @@
 mtype = { PROMISE_IS_KEPT, ALL_PROMISED, CLAIM_BEFORE_START, NO_OTHER_CLAIM, CALL_IS_AWAITED, DISARM_IS_DURABLE,
           DISARM_IS_ANNOUNCED, UNARMED_IS_NOT_FENCED, CLAIMS_ARE_TAKEN_OVER, PERMIT_INCARNATION, ANSWER_IS_FINAL,
           ANSWER_IS_AWAITED, READ_AFTER_LEAVING, OLD_MANIFEST_IS_IGNORED, CONFIRMATION_EXPIRES, WATCHDOG_BEFORE_ARMED,
-          PERMIT_NEVER_EXPIRES, STOP_BEFORE_RELEASE, PAUSE_IS_NOTICED };
+          PERMIT_NEVER_EXPIRES, STOP_BEFORE_RELEASE, PAUSE_IS_NOTICED, LEAVE_IS_KEPT };
 
 #ifndef TRACE
 #define PERMITS (2 * FAULTS + 3)
@@ -41,8 +41,8 @@ bool calling[N], runs[N];            /* a call to start the VM is under way; the
 #define GIVEN(h) (HAS_TURNED(followed[h]) -> 0 : followed[h].assignment)
 
 #define IS_NEW(h, p) (p > own[h].claim && permit[p].host == h)
-#define ACCEPTS(h, p, haOff) (IS_NEW(h, p) && !own[h].leaving \
-    && (own[h].armed && durable[h].armed || haOff) \
+#define ACCEPTS(h, p, haOff) (IS_NEW(h, p) \
+    && (own[h].armed && durable[h].armed || haOff && (!own[h].leaving || OFF(LEAVE_IS_KEPT))) \
     && (permit[p].incarnation == own[h].incarnation || OFF(PERMIT_INCARNATION)) \
     && (permit[p].epoch == own[h].promise || OFF(PROMISE_IS_KEPT)) \
     && (p > own[h].answer || OFF(ANSWER_IS_FINAL)))
@@ -144,7 +144,8 @@ end:do
     :: d_step { ONLINE && MUST_LET_GO && runs[me] -> runs[me] = false }
     :: d_step { ONLINE && MUST_LET_GO && MAY_RELEASE(me) -> release() }
 
-    /* E7. */
+    /* E7. A leave can be called off while the watchdog still runs. The manifest goes on announcing it. */
+    :: d_step { ONLINE && own[me].leaving && !own[me].armed && watchdog[me] -> own[me].armed = true; unannounced[me] = false }
     :: d_step { ONLINE && member[me] && !own[me].armed && !own[me].leaving && !watchdog[me] && !HA_OFF ->
                 watchdog[me] = !OFF(WATCHDOG_BEFORE_ARMED); own[me].armed = true }
     :: d_step { !down[me] && unannounced[me] -> unannounced[me] = false }

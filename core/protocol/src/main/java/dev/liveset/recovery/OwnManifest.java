@@ -233,6 +233,11 @@ final class OwnManifest {
         }
     }
 
+    /** Whether this host has announced a leave. That stays true if the leave is called off. */
+    boolean hasAnnouncedLeave() {
+        return leaves;
+    }
+
     /** Records whether HA is off. An agent that starts while it is off does not arm the watchdog first. */
     void noteHa(boolean off) {
         if (haOff != off) {
