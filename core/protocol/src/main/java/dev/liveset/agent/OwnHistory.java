@@ -57,7 +57,9 @@ final class OwnHistory {
             first = formerHistory == null ? first : formerHistory.first();
             return first;
         }
-        last.record(last.stayedArmed(manifest, isArmingRecord) ? End.ARMED : End.UNARMED);
+        // A watchdog that has not reset this boot was stopped, whatever a restored statefile says.
+        boolean isSameBoot = boot != 0 && formerHistory != null && formerHistory.boot() == boot;
+        last.record(!isSameBoot && last.stayedArmed(manifest, isArmingRecord) ? End.ARMED : End.UNARMED);
         boolean isUnbroken = true;
         long oldestKnown = first;
         boolean isHidden = isOfMember && manifest.incarnation() >= former && manifest.incarnation() > last.number;
