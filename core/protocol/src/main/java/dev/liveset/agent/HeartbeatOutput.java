@@ -2,6 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.quorum.roles.QuorumInput;
 import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.recovery.VmRecovery;
 import java.util.List;
@@ -18,6 +19,7 @@ final class HeartbeatOutput {
     private final Lease lease;
     private final PoolChanges changes;
     private final QuorumView quorum;
+    private final QuorumInput joins;
     private final VmRecovery recovery;
     private final List<Effect> effects;
     private final boolean isStrict;
@@ -33,6 +35,7 @@ final class HeartbeatOutput {
         lease = parts.lease;
         changes = parts.changes;
         quorum = parts.quorum;
+        joins = parts.quorum;
         recovery = parts.recovery;
         effects = parts.effects;
         isStrict = parts.config.pool().mode() == PoolConfig.Mode.STRICT;
@@ -64,6 +67,7 @@ final class HeartbeatOutput {
         if (write != null) {
             publisher.fill(write.section, nowNanos);
             changes.beforeWrite(write.section);
+            joins.refuseJoins(changes.hostsToRemove());
             effects.add(write);
             lease.writeBegins(write.section);
         }

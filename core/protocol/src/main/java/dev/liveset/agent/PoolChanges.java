@@ -214,6 +214,11 @@ final class PoolChanges {
         }
     }
 
+    /** Returns the hosts that must not join, because this host has agreed to remove them from the pool. */
+    long hostsToRemove() {
+        return vote.hostsToRemove();
+    }
+
     /** Returns why this host cannot run the configuration, null if it can, or {@link EditionVote#NOT_YET}. */
     private String judge(PoolConfig next) {
         if (facts == null) {

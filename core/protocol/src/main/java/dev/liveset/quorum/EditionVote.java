@@ -169,6 +169,11 @@ public final class EditionVote {
         return missing;
     }
 
+    /** Returns the hosts that are removed by the configuration that this host has promised to accept, or holds. */
+    public long hostsToRemove() {
+        return running.countedHosts() & ~(next == null ? held : next).countedHosts();
+    }
+
     /** Returns the newest configuration that this host knows to be decided. */
     public PoolConfig held() {
         return held;

@@ -140,7 +140,7 @@ final class JoinHandler {
             return ackedByAll(host) ? added : null;
         }
         boolean onStatefile = HostSet.contains(state.sfdomain & ~seen.unwritten, host) || state.sr2;
-        boolean mayAck = !inRound && allHeard(nowNanos);
+        boolean mayAck = !inRound && allHeard(nowNanos) && !HostSet.contains(state.unwelcome, host);
         if (mayAck && onStatefile && mayEnterNow()) {
             return state.sr2 ? RuleBranch.JOIN_ACKED_UNDER_RULE_2 : RuleBranch.JOIN_ACKED;
         }
@@ -171,6 +171,11 @@ final class JoinHandler {
     }
 
     private boolean ackedByAll(int joiner) {
+        // The joiner waits until a lost member is removed. If counted now, it would look silent in the meantime.
+        boolean isAnyLost = !HostSet.isSubset(state.current & ~state.kept, state.hbdomain & state.proposed);
+        if (isAnyLost && state.pool.mode() == PoolConfig.Mode.STRICT) {
+            return false;
+        }
         for (long rest = HostSet.without(state.current, state.self); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             // Unlike in xhad, a host that is still joining accepts no other host. It counts the joiner once it has

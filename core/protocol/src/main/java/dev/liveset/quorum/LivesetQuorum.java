@@ -59,6 +59,9 @@ public interface LivesetQuorum extends QuorumInput, QuorumView {
     }
 
     @Override
+    default void refuseJoins(long hosts) {}
+
+    @Override
     default long confirmedOff() {
         return HostSet.EMPTY;
     }

@@ -46,6 +46,8 @@ final class LivesetState {
     boolean disarmed;
     /** Hosts that this host would have removed if it were armed. It keeps them until they return. */
     long kept;
+    /** Hosts that a change is about to remove from the pool. */
+    long unwelcome;
     /** Members that the last round found to be running without the statefile, under the majority policy. */
     long withoutStatefile;
     /**

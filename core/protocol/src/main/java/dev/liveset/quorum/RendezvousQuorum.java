@@ -97,6 +97,11 @@ public final class RendezvousQuorum implements LivesetQuorum {
     }
 
     @Override
+    public void refuseJoins(long hosts) {
+        state.unwelcome = hosts;
+    }
+
+    @Override
     public void onOwnStall(long noJudgementUntilNanos) {
         state.noJudgementUntilNanos = Math.max(state.noJudgementUntilNanos, noJudgementUntilNanos);
     }

@@ -38,6 +38,9 @@ public interface QuorumInput {
      */
     boolean confirmOff(long nowNanos, int host);
 
+    /** Sets the hosts that a change is about to remove from the pool. Their requests to join are not accepted. */
+    void refuseJoins(long hosts);
+
     /**
      * Reports that this host was paused. Until the given time, it does not treat another host's silence as a failure.
      */
