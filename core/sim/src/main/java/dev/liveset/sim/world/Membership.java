@@ -7,6 +7,7 @@ public final class Membership {
     private int memberInLife = -1;
 
     private int leavings;
+    private int copiesBeforeJoin;
 
     Membership(SimHost host) {
         this.host = host;
@@ -16,7 +17,13 @@ public final class Membership {
     void note() {
         if (host.isOnline()) {
             memberInLife = host.life();
+            copiesBeforeJoin = host.hanging().size();
         }
+    }
+
+    /** Returns whether the machine is a clone that has never been a member. */
+    public boolean isNewClone() {
+        return host.hanging().size() > copiesBeforeJoin;
     }
 
     /** Called when the agent's process has ended. */
