@@ -339,6 +339,7 @@ final class AgentStart {
             if (own.claim(vm) == null) {
                 LocalClaim found = LocalClaim.found(vm, settings);
                 found.inherited = true;
+                found.arrived = sameBoot || arriving.contains(vm);
                 own.add(found);
             }
         }
@@ -427,6 +428,7 @@ final class AgentStart {
             taken.called = state != ClaimState.INCOMING;
             taken.held = state == ClaimState.RUNNING;
             taken.inherited = true;
+            taken.arrived = taken.isFound() && (claim.arrived() || !last.knowsAttributes());
             taken.mayBePoolMove = true;
             if (taken.called && (!runs || listFailed)) {
                 taken.mayComeUpNanos = view.nowNanos + RecoverySettings.LATE_START_NANOS;

@@ -270,6 +270,12 @@ final class ClaimLedger {
         if (claim.isFound() && claim.foundNanos == 0) {
             claim.foundNanos = view.nowNanos;
         }
+        if (claim.isFound() && !claim.arrived && !claim.reportedBootCopy && record != null && record.gone()) {
+            claim.reportedBootCopy = true;
+            actions.warn("VM " + record.name() + " has left the pool, but was running on host "
+                    + settings.name(settings.self()) + " before its agent started. If it also runs elsewhere, stop one"
+                    + " copy and check its disks. Otherwise adopt it with " + SuggestedCommands.start(record) + ".");
+        }
         boolean paused = claim.seen == VmState.PAUSED
                 && claim.isHere
                 && !claim.missing
@@ -461,9 +467,12 @@ final class ClaimLedger {
         return record.order() == lastOrder;
     }
 
-    /** While HA is on, an unarmed host refuses VMs, including arriving ones. They then start elsewhere. */
+    /**
+     * While HA is on, an unarmed host refuses VMs, including arriving ones. They then start elsewhere. While HA is off,
+     * it refuses them once it has announced a leave, because its permits then end as soon as it is removed.
+     */
     private boolean isArmedOrNeedNotBe(boolean isArmed) {
-        return isArmed || settings.acceptsUnarmed() || table.table().haOff();
+        return isArmed || settings.acceptsUnarmed() || table.table().haOff() && !own.hasAnnouncedLeave();
     }
 
     /** Transfers an existing claim to a newer permit for the same VM. */

@@ -36,6 +36,15 @@ final class KnownManifest {
         return claims.get(vm);
     }
 
+    /**
+     * Whether the VM has no permit here and was already running when this boot's first agent started. It then says
+     * nothing about where a migrated VM went. Release 0.1.0 does not record that.
+     */
+    boolean mayHaveStartedAtBoot(VmId vm) {
+        Claim claim = claims.get(vm);
+        return claim != null && claim.permit().epoch() == 0 && !claim.arrived() && manifest.knowsAttributes();
+    }
+
     /** Returns the answer to exactly this permit, or null. */
     Answer answer(VmId vm, Permit permit) {
         Answer answer = answers.get(vm);

@@ -99,6 +99,7 @@ final class LocalClaim {
 
     boolean reportedPaused;
     boolean reportedMissing;
+    boolean reportedBootCopy;
     /** When the VM was found here without a permit; 0 until the next pass. */
     long foundNanos;
     /** When the VM was last started here, or 0 if that is unknown. */
@@ -115,7 +116,7 @@ final class LocalClaim {
     boolean moved;
     /** Whether only a listing has shown that. Another tool may have migrated the VM before the pool could. */
     boolean moveUnconfirmed;
-    /** Whether the VM of an incoming claim has appeared on this host. */
+    /** Whether the VM of an incoming claim has appeared on this host, or a found VM has appeared since the boot. */
     boolean arrived;
     /** When the end of the move was seen; 0 until then. */
     long movedNanos;
@@ -169,8 +170,8 @@ final class LocalClaim {
                 vm,
                 permit,
                 state,
-                hasMigrated() ? migration : Claim.Migration.NONE,
-                state == ClaimState.INCOMING ? arrived : state == ClaimState.CLAIMED && !migrationIsNews,
+                hasMigrated() || moveUnconfirmed ? migration : Claim.Migration.NONE,
+                state == ClaimState.INCOMING || isFound() ? arrived : state == ClaimState.CLAIMED && !migrationIsNews,
                 problem,
                 largerMib);
     }

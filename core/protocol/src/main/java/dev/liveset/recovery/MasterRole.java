@@ -115,6 +115,7 @@ final class MasterRole {
             epochAcquisition.reset();
             commandQueue.lose(view, actions);
             planning.clear();
+            migrations.clear();
             restarts.clear();
             evacuation.clear();
             failback.clear();

@@ -1,6 +1,9 @@
 package dev.liveset.recovery;
 
 import dev.liveset.HostSet;
+import dev.liveset.VmId;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Marks a VM as gone when another tool has migrated it out of the pool, or when its host was removed while the VM may
@@ -12,10 +15,18 @@ final class MigrationWatch {
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
 
+    /** The source of each move that has turned, which the table no longer names. */
+    private final Map<VmId, Integer> sources = new HashMap<>();
+
     MigrationWatch(RecoverySettings settings, MasterTable table, AssignmentFacts assignmentFacts) {
         this.settings = settings;
         this.table = table;
         this.assignmentFacts = assignmentFacts;
+    }
+
+    /** Called when this host's term as master has ended. */
+    void clear() {
+        sources.clear();
     }
 
     void advance(RecoveryView view, RecoveryActions actions) {
@@ -43,7 +54,12 @@ final class MigrationWatch {
         }
         int source = record.hasMoveTurned() ? assignmentFacts.claimer(record.vm(), view) : given.host();
         if (source < 0) {
+            markIfGoneBeforeItsMove(record, view, actions);
             return;
+        } else if (record.hasMoveTurned()) {
+            sources.put(record.vm(), source);
+        } else {
+            sources.remove(record.vm());
         }
         boolean isMember = HostSet.contains(view.liveset, source);
         Claim claim = isMember
@@ -58,9 +74,33 @@ final class MigrationWatch {
         boolean isCurrent = claim.permit().equals(given) || record.hasMoveTurned();
         if (isMember && isCurrent && claim.migration() == Claim.Migration.OUTSIDE) {
             table.put(record.asGone());
-        } else if (!isMember && isCurrent && assignmentFacts.claimer(record.vm(), view) < 0) {
+        } else if (!isMember && isCurrent && !isSeenOnMember(record, view)) {
             table.put(record.asGone());
             actions.tell(PoolNews.Missing.migrated(record, source, settings.name(source)));
+        }
+    }
+
+    /** The source of a move was lost after it had recorded a migration, and the destination has not seen the VM. */
+    private void markIfGoneBeforeItsMove(VmRecord record, RecoveryView view, RecoveryActions actions) {
+        int destination = record.move().host();
+        Claim there = HostSet.contains(view.liveset, destination)
+                ? assignmentFacts.claim(destination, record.vm(), view)
+                : assignmentFacts.lastClaim(destination, record.vm(), view);
+        if (assignmentFacts.isUnknown(destination, view) || there != null && there.arrived()) {
+            return;
+        }
+        Integer known = sources.get(record.vm());
+        long candidates = known == null ? HostSet.without(view.countedHosts(), destination) : HostSet.of(known);
+        for (long rest = candidates & ~view.liveset; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            Claim claim = assignmentFacts.lastClaim(host, record.vm(), view);
+            if (claim != null
+                    && claim.migration() != Claim.Migration.NONE
+                    && assignmentFacts.lastPromise(host) >= record.move().epoch()) {
+                table.put(record.asGone());
+                actions.tell(PoolNews.Missing.migrated(record, host, settings.name(host)));
+                return;
+            }
         }
     }
 
@@ -76,7 +116,7 @@ final class MigrationWatch {
                     && claim.permit().epoch() == 0
                     && claim.migration() != Claim.Migration.NONE
                     && assignmentFacts.lastPromise(host) >= record.assignment().epoch()
-                    && assignmentFacts.claimer(record.vm(), view) < 0) {
+                    && !isSeenOnMember(record, view)) {
                 table.put(record.asGone());
                 actions.tell(PoolNews.Missing.migrated(record, host, settings.name(host)));
                 return;
@@ -84,9 +124,15 @@ final class MigrationWatch {
         }
     }
 
+    /** A copy that a hypervisor may have started at boot does not count, because the VM may be running outside too. */
+    private boolean isSeenOnMember(VmRecord record, RecoveryView view) {
+        int host = assignmentFacts.claimer(record.vm(), view);
+        return host >= 0 && !assignmentFacts.current(host, view).mayHaveStartedAtBoot(record.vm());
+    }
+
     private void adoptIfBack(VmRecord record, RecoveryView view) {
         int host = assignmentFacts.claimer(record.vm(), view);
-        if (host < 0 || record.move() != null) {
+        if (!isSeenOnMember(record, view) || record.move() != null) {
             return;
         }
         Claim claim = assignmentFacts.claim(host, record.vm(), view);

@@ -202,6 +202,12 @@ final class RunningList {
         take(running);
     }
 
+    /** Records the listing with which this agent started, so that an end reported in it does not look new later. */
+    void onSeenAtStart(Collection<VmSight> sights) {
+        states.clear();
+        sights.forEach(sight -> states.put(sight.vm(), sight));
+    }
+
     private boolean isEndOfUnseenRun(VmSight end) {
         VmSight before = states.get(end.vm());
         boolean wasSeen = before != null && before.state().isHere() && before.state() != VmState.ARRIVING;
@@ -367,6 +373,7 @@ final class RunningList {
             found.seen = VmState.ARRIVING;
             found.isHere = true;
         }
+        found.arrived = true;
         found.listFloor = lists;
         own.add(found);
     }

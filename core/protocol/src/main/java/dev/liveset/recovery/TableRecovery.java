@@ -206,6 +206,7 @@ public final class TableRecovery implements VmRecovery {
             list.onVmsSeen(sights);
         } else {
             start.onVmsSeen(sights);
+            list.onSeenAtStart(sights);
         }
     }
 

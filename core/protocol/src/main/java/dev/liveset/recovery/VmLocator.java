@@ -106,26 +106,28 @@ final class VmLocator {
     }
 
     /**
-     * Locates a VM after a move with an unknown outcome. Returns {@link #UNKNOWN} until the destination has listed its
-     * VMs, and {@link #OUTSIDE} if it has not seen the VM. Otherwise returns the destination, even if that host is lost
-     * or runs a release that cannot report arrivals.
+     * Locates a VM after a move with an unknown outcome. Returns the destination if it has seen the VM, or runs a
+     * release that cannot report arrivals. Otherwise returns {@link #OUTSIDE}, even if the destination was lost before
+     * it could tell. Returns {@link #UNKNOWN} until its manifest is up to date.
      */
     int ofMoved(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
         int host = claim.movedTo.host();
-        if (!HostSet.contains(view.liveset, host) || view.incarnation[host] != claim.movedTo.incarnation()) {
-            return host;
-        }
-        if (view.listedNanos[host] - claim.movedNanos < 0) {
+        boolean isMember = HostSet.contains(view.liveset, host);
+        if (isMember && view.listedNanos[host] - claim.movedNanos < 0) {
             wake.at(view.nowNanos + LOOK_AGAIN_NANOS);
             return UNKNOWN;
         }
-        if (!regionCache.isReadSince(host, claim.movedNanos)) {
+        if (isMember ? !regionCache.isReadSince(host, claim.movedNanos) : !regionCache.isReadSinceLeft(host, view)) {
             regionCache.wantManifest(host, view, actions);
-            return UNKNOWN;
+            return isMember || view.nowNanos - view.leftNanos[host] < ARRIVAL_NANOS ? UNKNOWN : OUTSIDE;
         }
-        Claim there = regionCache.manifest(host).claim(claim.vm);
+        KnownManifest last = regionCache.manifest(host);
+        Claim there = last.claim(claim.vm);
+        if (last.manifest().incarnation() != claim.movedTo.incarnation()) {
+            return there == null ? OUTSIDE : host;
+        }
         boolean isAwaited = there != null && there.state() == ClaimState.INCOMING && !there.arrived();
-        return isAwaited && regionCache.manifest(host).manifest().followed() ? OUTSIDE : host;
+        return isAwaited && last.manifest().followed() ? OUTSIDE : host;
     }
 
     private static boolean hadNoTimeToBoot(int host, long untilNanos, RecoveryView view) {
@@ -172,6 +174,9 @@ final class VmLocator {
                 continue;
             }
             Claim other = regionCache.manifest(host).claim(claim.vm);
+            if (claim.hasMigrated() && regionCache.manifest(host).mayHaveStartedAtBoot(claim.vm)) {
+                continue;
+            }
             if (other != null && other.state() == ClaimState.INCOMING) {
                 // Another tool may have moved the VM there before the pool did. The outcome of the pool's move decides.
                 known &= !listed || !claim.missing || claim.state == ClaimState.INCOMING;
