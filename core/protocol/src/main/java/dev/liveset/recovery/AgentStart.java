@@ -334,12 +334,17 @@ final class AgentStart {
         keepMigrations(formerIsLost && remembered != null ? remembered : last, sameBoot);
         if (sameBoot) {
             takeOver(last, view);
+        } else {
+            answerArrivals(last);
         }
         for (VmId vm : running) {
             if (own.claim(vm) == null) {
                 LocalClaim found = LocalClaim.found(vm, settings);
                 found.inherited = true;
-                found.arrived = sameBoot || arriving.contains(vm);
+                // A live migration can outlast a reset of its destination.
+                Claim before = former.claim(vm);
+                boolean wasExpected = before != null && before.state() == ClaimState.INCOMING;
+                found.arrived = sameBoot || arriving.contains(vm) || wasExpected;
                 own.add(found);
             }
         }
@@ -401,13 +406,22 @@ final class AgentStart {
         }
     }
 
+    /** The source of a move may still be waiting to learn that the VM did arrive here, before the reboot. */
+    private void answerArrivals(Manifest last) {
+        for (Claim claim : last.claims()) {
+            if (claim.state() == ClaimState.INCOMING && claim.arrived()) {
+                own.answer(claim.vm(), claim.permit(), Answer.Kind.STOPPED);
+            }
+        }
+    }
+
     /** Whether a migration reported by the hypervisor may have ended a run under this claim, not an earlier run. */
     private static boolean mayHaveRun(Claim claim) {
         return switch (claim.state()) {
             case RUNNING -> true;
             case INCOMING -> claim.arrived();
-            case CLAIMED -> !claim.arrived();
-            case STOPPING, UNKNOWN -> false;
+            case CLAIMED, STOPPING, UNKNOWN ->
+                !claim.arrived() || claim.permit().epoch() == 0;
         };
     }
 
@@ -428,9 +442,12 @@ final class AgentStart {
             taken.called = state != ClaimState.INCOMING;
             taken.held = state == ClaimState.RUNNING;
             taken.inherited = true;
+            taken.migrationIsNews = !listFailed && !migrated.contains(claim.vm());
             taken.arrived = taken.isFound() && (claim.arrived() || !last.knowsAttributes());
             taken.mayBePoolMove = true;
-            if (taken.called && (!runs || listFailed)) {
+            // A hypervisor may list a VM only because it is being stopped.
+            boolean isUnsettled = claim.state() == ClaimState.UNKNOWN || claim.state() == ClaimState.STOPPING;
+            if (taken.called && (!runs || listFailed || isUnsettled)) {
                 taken.mayComeUpNanos = view.nowNanos + RecoverySettings.LATE_START_NANOS;
             }
             // The permit is still valid, so the VM could start again while the previous agent's start is in progress.

@@ -104,6 +104,14 @@ final class AssignmentFacts {
         return last == null || isUnknown(host, view) ? null : last.claim(vm);
     }
 
+    /** Whether the destination of the VM's move has seen the VM, or its manifest must still be read. */
+    boolean mayHaveArrived(VmRecord record, RecoveryView view) {
+        int host = record.move().host();
+        KnownManifest known =
+                HostSet.contains(view.liveset, host) ? current(host, view) : regionCache.anyManifest(host);
+        return isUnknown(host, view) || known != null && known.showsArrival(record.vm(), record.move());
+    }
+
     /** Whether the VM can never run under this permit again. */
     boolean isEnded(VmId vm, Permit permit, RecoveryView view) {
         if (permit == null) {
@@ -373,6 +381,16 @@ final class AssignmentFacts {
                 && last.answer(record.vm(), record.assignment()) == null
                 && !isOfFormerAgent(record.assignment());
         return !last.manifest().armed() && (last.claim(record.vm()) != null || mayStillClaim);
+    }
+
+    /** Whether the host claimed the VM while unarmed, and was removed from the pool without being confirmed off. */
+    boolean isClaimedByRemovedHost(int host, VmId vm, RecoveryView view) {
+        KnownManifest last = regionCache.anyManifest(host);
+        return HostSet.contains(view.vacant, host)
+                && !isConfirmedByPerson(host, view)
+                && last != null
+                && !last.manifest().armed()
+                && last.claim(vm) != null;
     }
 
     private boolean isConfirmedByPerson(int host, RecoveryView view) {

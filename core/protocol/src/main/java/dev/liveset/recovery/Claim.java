@@ -11,9 +11,8 @@ import dev.liveset.VmId;
  * @param state what the host knows about the VM's state
  * @param migration whether another tool has migrated the VM away from the host
  * @param arrived whether the VM has been seen on this host. For an incoming VM, true means that the VM has arrived. For
- *     a VM that is about to start, true means that the VM ran here before, so a migration reported by the hypervisor
- *     may refer to that earlier run. For a VM without a permit, false means that the hypervisor may have started it at
- *     boot.
+ *     a VM without a permit, false means that the hypervisor may have started it at boot. For any other VM, true means
+ *     that a migration reported by the hypervisor may refer to an earlier run, or to the pool's own move.
  * @param problem what is wrong with the VM on this host
  * @param largerMib the VM's size in MiB according to the hypervisor, if that is more than its record says; otherwise 0
  */

@@ -206,7 +206,7 @@ final class ClaimLedger {
         }
         int there = locator.ofMigrated(claim, view, actions);
         if (there == VmLocator.OUTSIDE) {
-            return claim.isFound() ? null : markOutside(claim, record, actions);
+            return claim.isFound() && !isGivenHere(record) ? null : markOutside(claim, record, actions);
         }
         if (there == VmLocator.NOWHERE) {
             claim.forgetMigration();

@@ -36,6 +36,16 @@ final class KnownManifest {
         return claims.get(vm);
     }
 
+    /** Whether this host has seen the VM since the pool began to move it here under that permit. */
+    boolean showsArrival(VmId vm, Permit move) {
+        Claim claim = claims.get(vm);
+        if (claim != null) {
+            return claim.state() != ClaimState.INCOMING || claim.arrived();
+        }
+        Answer answer = answer(vm, move);
+        return answer != null && answer.kind() == Answer.Kind.STOPPED;
+    }
+
     /**
      * Whether the VM has no permit here and was already running when this boot's first agent started. It then says
      * nothing about where a migrated VM went. Release 0.1.0 does not record that.

@@ -171,9 +171,14 @@ final class LocalClaim {
                 permit,
                 state,
                 hasMigrated() || moveUnconfirmed ? migration : Claim.Migration.NONE,
-                state == ClaimState.INCOMING || isFound() ? arrived : state == ClaimState.CLAIMED && !migrationIsNews,
+                state == ClaimState.INCOMING || isFound() ? arrived : isMigrationExplained(),
                 problem,
                 largerMib);
+    }
+
+    /** Whether a migration that the hypervisor reports may be from an earlier run, or is the pool's own. */
+    private boolean isMigrationExplained() {
+        return state != ClaimState.RUNNING && (!migrationIsNews || moved && !moveUnconfirmed);
     }
 
     /** Whether the VM was found running instead of being started under a permit from the pool. */

@@ -112,15 +112,15 @@ final class MaintenanceGate {
     }
 
     /**
-     * Whether the previous agent ended unarmed and without leaving, while VMs may have been running here. Those VMs
-     * cannot start elsewhere until an agent on this host has resolved their claims (E7), so this agent joins and then
-     * leaves.
+     * Whether the previous agent ended unarmed while pool VMs may have been running here. Those VMs cannot start
+     * elsewhere until an agent on this host has resolved their claims (E7), so this agent joins and then leaves.
      */
     private boolean mayHoldUpVms() {
+        KnownManifest last = new KnownManifest(former);
         return !former.armed()
-                && former.mayClaim()
-                && (!former.claims().isEmpty()
-                        || newest.vms().stream().anyMatch(vm -> isOwn(vm.assignment()) || isOwn(vm.move())));
+                && newest.vms().stream()
+                        .anyMatch(vm -> last.claim(vm.vm()) != null
+                                || former.mayClaim() && (isOwn(vm.assignment()) || isOwn(vm.move())));
     }
 
     /**

@@ -43,13 +43,7 @@ final class MigrationWatch {
     private void markIfGone(VmRecord record, RecoveryView view, RecoveryActions actions) {
         Permit given = record.assignment();
         if (assignmentFacts.mayRunOnRemovedHost(record, view)) {
-            table.put(record.asGone());
-            actions.tell(new PoolNews.Missing(
-                    record.vm(),
-                    given.host(),
-                    "VM " + record.name() + " may still run on a host that was removed from the pool without an armed"
-                            + " watchdog, so it is not restarted. When that host is off, start it with "
-                            + SuggestedCommands.start(record) + "."));
+            markGoneWithRemovedHost(record, given.host(), actions);
             return;
         }
         int source = record.hasMoveTurned() ? assignmentFacts.claimer(record.vm(), view) : given.host();
@@ -71,7 +65,8 @@ final class MigrationWatch {
             }
             return;
         }
-        boolean isCurrent = claim.permit().equals(given) || record.hasMoveTurned();
+        // A host that is shutting down refuses the permit for a VM that it has found.
+        boolean isCurrent = claim.permit().equals(given) || claim.permit().epoch() == 0 || record.hasMoveTurned();
         if (isMember && isCurrent && claim.migration() == Claim.Migration.OUTSIDE) {
             table.put(record.asGone());
         } else if (!isMember && isCurrent && !isSeenOnMember(record, view)) {
@@ -80,23 +75,40 @@ final class MigrationWatch {
         }
     }
 
-    /** The source of a move was lost after it had recorded a migration, and the destination has not seen the VM. */
+    private void markGoneWithRemovedHost(VmRecord record, int host, RecoveryActions actions) {
+        table.put(record.asGone());
+        actions.tell(new PoolNews.Missing(
+                record.vm(),
+                host,
+                "VM " + record.name() + " may still run on a host that was removed from the pool without an armed"
+                        + " watchdog, so it is not restarted. When that host is off, start it with "
+                        + SuggestedCommands.start(record) + "."));
+    }
+
+    /**
+     * The destination of a move has not seen the VM. Its source was lost after it had recorded a migration, or was
+     * removed from the pool while unarmed.
+     */
     private void markIfGoneBeforeItsMove(VmRecord record, RecoveryView view, RecoveryActions actions) {
         int destination = record.move().host();
-        Claim there = HostSet.contains(view.liveset, destination)
-                ? assignmentFacts.claim(destination, record.vm(), view)
-                : assignmentFacts.lastClaim(destination, record.vm(), view);
-        if (assignmentFacts.isUnknown(destination, view) || there != null && there.arrived()) {
+        if (assignmentFacts.mayHaveArrived(record, view)) {
             return;
         }
         Integer known = sources.get(record.vm());
-        long candidates = known == null ? HostSet.without(view.countedHosts(), destination) : HostSet.of(known);
+        long candidates =
+                known == null ? HostSet.without(view.countedHosts() | view.vacant, destination) : HostSet.of(known);
         for (long rest = candidates & ~view.liveset; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             Claim claim = assignmentFacts.lastClaim(host, record.vm(), view);
-            if (claim != null
-                    && claim.migration() != Claim.Migration.NONE
-                    && assignmentFacts.lastPromise(host) >= record.move().epoch()) {
+            if (claim == null
+                    || known == null
+                            && assignmentFacts.lastPromise(host) < record.move().epoch()) {
+                continue; // That claim is from an earlier run of the VM.
+            }
+            if (claim.permit().epoch() > 0 && assignmentFacts.isClaimedByRemovedHost(host, record.vm(), view)) {
+                markGoneWithRemovedHost(record.withAssignment(claim.permit()).withMove(null), host, actions);
+                return;
+            } else if (claim.migration() != Claim.Migration.NONE) {
                 table.put(record.asGone());
                 actions.tell(PoolNews.Missing.migrated(record, host, settings.name(host)));
                 return;

@@ -122,12 +122,13 @@ final class VmLocator {
             return isMember || view.nowNanos - view.leftNanos[host] < ARRIVAL_NANOS ? UNKNOWN : OUTSIDE;
         }
         KnownManifest last = regionCache.manifest(host);
-        Claim there = last.claim(claim.vm);
-        if (last.manifest().incarnation() != claim.movedTo.incarnation()) {
-            return there == null ? OUTSIDE : host;
-        }
-        boolean isAwaited = there != null && there.state() == ClaimState.INCOMING && !there.arrived();
-        return isAwaited && last.manifest().followed() ? OUTSIDE : host;
+        boolean hasReleased =
+                last.manifest().incarnation() == claim.movedTo.incarnation() && last.claim(claim.vm) == null;
+        return hasReleased
+                        || last.showsArrival(claim.vm, claim.movedTo)
+                        || !last.manifest().knowsAttributes()
+                ? host
+                : OUTSIDE;
     }
 
     private static boolean hadNoTimeToBoot(int host, long untilNanos, RecoveryView view) {
@@ -180,7 +181,7 @@ final class VmLocator {
             if (other != null && other.state() == ClaimState.INCOMING) {
                 // Another tool may have moved the VM there before the pool did. The outcome of the pool's move decides.
                 known &= !listed || !claim.missing || claim.state == ClaimState.INCOMING;
-            } else if (other != null && other.state() == ClaimState.UNKNOWN && claim.hasMigrated()) {
+            } else if (other != null && claim.hasMigrated() && isInDoubt(other)) {
                 // The VM is arriving there, or has left that host too. If both hosts released their claims, no host
                 // would know that it left.
                 known &= other.migration() != Claim.Migration.NONE;
@@ -189,6 +190,11 @@ final class VmLocator {
             }
         }
         return known ? NOWHERE : UNKNOWN;
+    }
+
+    /** A new agent also stops a VM that is not there, if its predecessor was in doubt about it. */
+    private static boolean isInDoubt(Claim claim) {
+        return claim.state() == ClaimState.UNKNOWN || claim.state() == ClaimState.STOPPING;
     }
 
     /**
