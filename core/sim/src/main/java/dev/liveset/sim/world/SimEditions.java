@@ -112,7 +112,10 @@ public final class SimEditions {
         return inForce().policy();
     }
 
-    /** Returns the newest configuration of any online host. After a restore, a pool may revert to an older one. */
+    /**
+     * Returns the newest configuration of any online host, or else the one that a starting host has last found. That is
+     * not the newest one after a restore, or if no host could switch and the change was dropped.
+     */
     private PoolConfig inForce() {
         PoolConfig found = null;
         for (SimHost host : pool.hosts()) {
@@ -124,7 +127,7 @@ public final class SimEditions {
                 found = config;
             }
         }
-        return found != null ? found : pool.statefileSwap().wasRestored() && lastGiven != null ? lastGiven : newest;
+        return found != null ? found : changes() && lastGiven != null ? lastGiven : newest;
     }
 
     private boolean changes() {
