@@ -48,7 +48,7 @@ final class MigrationWatch {
         }
         int source = record.hasMoveTurned() ? assignmentFacts.claimer(record.vm(), view) : given.host();
         if (source < 0) {
-            markIfGoneBeforeItsMove(record, view, actions);
+            markIfGoneDuringItsMove(record, view, actions);
             return;
         } else if (record.hasMoveTurned()) {
             sources.put(record.vm(), source);
@@ -70,9 +70,13 @@ final class MigrationWatch {
         if (isMember && isCurrent && claim.migration() == Claim.Migration.OUTSIDE) {
             table.put(record.asGone());
         } else if (!isMember && isCurrent && !isSeenOnMember(record, view)) {
-            table.put(record.asGone());
-            actions.tell(PoolNews.Missing.migrated(record, source, settings.name(source)));
+            markMigrated(record, source, actions);
         }
+    }
+
+    private void markMigrated(VmRecord record, int host, RecoveryActions actions) {
+        table.put(record.asGone());
+        actions.tell(PoolNews.Missing.migrated(record, host, settings.name(host)));
     }
 
     private void markGoneWithRemovedHost(VmRecord record, int host, RecoveryActions actions) {
@@ -86,11 +90,18 @@ final class MigrationWatch {
     }
 
     /**
-     * The destination of a move has not seen the VM. Its source was lost after it had recorded a migration, or was
-     * removed from the pool while unarmed.
+     * Handles a move that has turned while no member has the VM. One of its hosts may have been lost after it had
+     * recorded a migration, or the source may have been removed from the pool while unarmed.
      */
-    private void markIfGoneBeforeItsMove(VmRecord record, RecoveryView view, RecoveryActions actions) {
+    private void markIfGoneDuringItsMove(VmRecord record, RecoveryView view, RecoveryActions actions) {
         int destination = record.move().host();
+        Claim there = HostSet.contains(view.liveset, destination)
+                ? null
+                : assignmentFacts.lastClaim(destination, record.vm(), view);
+        if (there != null && there.permit().equals(record.move()) && there.migration() != Claim.Migration.NONE) {
+            markMigrated(record, destination, actions);
+            return;
+        }
         if (assignmentFacts.mayHaveArrived(record, view)) {
             return;
         }
@@ -109,8 +120,7 @@ final class MigrationWatch {
                 markGoneWithRemovedHost(record.withAssignment(claim.permit()).withMove(null), host, actions);
                 return;
             } else if (claim.migration() != Claim.Migration.NONE) {
-                table.put(record.asGone());
-                actions.tell(PoolNews.Missing.migrated(record, host, settings.name(host)));
+                markMigrated(record, host, actions);
                 return;
             }
         }
@@ -129,8 +139,7 @@ final class MigrationWatch {
                     && claim.migration() != Claim.Migration.NONE
                     && assignmentFacts.lastPromise(host) >= record.assignment().epoch()
                     && !isSeenOnMember(record, view)) {
-                table.put(record.asGone());
-                actions.tell(PoolNews.Missing.migrated(record, host, settings.name(host)));
+                markMigrated(record, host, actions);
                 return;
             }
         }
