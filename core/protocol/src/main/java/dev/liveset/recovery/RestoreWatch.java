@@ -90,6 +90,10 @@ final class RestoreWatch {
         if (view.online && view.statefileUsable) {
             checkAbsentHosts(view, actions);
         }
+    }
+
+    /** Also called while the start is pending, because a start that fails may already have discarded the mark. */
+    void report(RecoveryActions actions) {
         if (news != null) {
             actions.tell(new PoolNews.StatefileRestored(news));
             news = null;

@@ -116,6 +116,7 @@ public final class TableRecovery implements VmRecovery {
         if (start.isTaken()) {
             restores.advance(view, actions);
         }
+        restores.report(actions);
         if (start.isDone()) {
             rules.hit(own.arm(view.watchdogTimeoutMillis));
             leaves = view.leaves;
