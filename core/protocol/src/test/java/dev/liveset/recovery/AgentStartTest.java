@@ -149,9 +149,9 @@ class AgentStartTest {
                         new Claim(new VmId(0, 3), PERMIT, ClaimState.UNKNOWN),
                         new Claim(new VmId(0, 4), PERMIT, ClaimState.INCOMING)),
                 fixture.own.claims());
+        Permit none = new Permit(0, 0, 1, RecoveryFixture.INCARNATION);
         assertEquals(
-                List.of(new Claim(TWO, new Permit(0, 0, 1, RecoveryFixture.INCARNATION), ClaimState.RUNNING)),
-                fixture.own.foreign());
+                List.of(new Claim(TWO, none, ClaimState.RUNNING, Claim.Migration.NONE, true)), fixture.own.foreign());
     }
 
     @Test
@@ -264,6 +264,8 @@ class AgentStartTest {
         fixture.running = Set.of();
         fixture.stopped(fixture.stops.get(0), CallOutcome.DONE);
         fixture.leap(1000);
+        assertEquals(1, fixture.own.claims().size(), "the stop may have been meant for a start that is still running");
+        fixture.pass(RecoverySettings.LATE_START_NANOS / 1_000_000);
         assertEquals(List.of(), fixture.own.claims());
         assertEquals(List.of(new Answer(ONE, PERMIT, Answer.Kind.STOPPED)), fixture.own.answers());
     }
@@ -280,7 +282,7 @@ class AgentStartTest {
         assertEquals(2, fixture.stops.size());
         fixture.running = Set.of();
         fixture.stopped(fixture.stops.get(1), CallOutcome.DONE);
-        fixture.leap(1000);
+        fixture.pass(RecoverySettings.LATE_START_NANOS / 1_000_000);
         assertEquals(List.of(), fixture.own.claims());
     }
 

@@ -228,7 +228,8 @@ class MaintenanceTest {
     @Test
     void shouldJoinOnceWhenItsFormerClaimsHoldUpVms() {
         RecoveryFixture fixture = new RecoveryFixture(1, 3, false, RecoveryRules.ALL, true);
-        fixture.tables.put(0, table(7, new PoolIntent(HostSet.of(1), 0, 0, 0, false)));
+        PoolIntent intent = new PoolIntent(HostSet.of(1), 0, 0, 0, false);
+        fixture.tables.put(0, new PoolTable(64, 7, true, 0, List.of(), List.of(vm(ONE, 512, RESTART)), false, intent));
         List<Claim> claims = List.of(new Claim(ONE, new Permit(64, 1, 1, 4), ClaimState.RUNNING));
         fixture.own =
                 new Manifest(1, 4, 1, 0, 1, false, 0, 64, 4096, claims, List.of(), RecoveryFixture.MACHINE, true, true);

@@ -68,9 +68,20 @@ class MigratedOutTest {
     @Test
     void shouldAdoptItWhenItReturns() {
         RecoveryFixture fixture = gone();
-        fixture.promise(2, List.of(new Claim(ONE, new Permit(0, 0, 2, 5), ClaimState.RUNNING)), List.of());
+        fixture.promise(2, List.of(found(true)), List.of());
         assertTrue(record(fixture, ONE).desiredRunning());
         assertEquals(2, assignment(fixture, ONE).host());
+    }
+
+    @Test
+    void shouldNotAdoptACopyThatWasStartedAtBoot() {
+        RecoveryFixture fixture = gone();
+        fixture.promise(2, List.of(found(false)), List.of());
+        assertTrue(record(fixture, ONE).gone());
+    }
+
+    private static Claim found(boolean arrived) {
+        return new Claim(ONE, new Permit(0, 0, 2, 5), ClaimState.RUNNING, Claim.Migration.NONE, arrived);
     }
 
     @Test
@@ -94,7 +105,8 @@ class MigratedOutTest {
         fixture.follow(0, table(2, RUNNING));
         fixture.pass(5000);
         assertEquals(
-                List.of(new Claim(ONE, PERMIT, ClaimState.UNKNOWN, Claim.Migration.OUTSIDE)), fixture.own.claims());
+                List.of(new Claim(ONE, PERMIT, ClaimState.UNKNOWN, Claim.Migration.OUTSIDE, true)),
+                fixture.own.claims());
         fixture.follow(0, table(3, RUNNING.asGone()));
         assertEquals(List.of(), fixture.own.claims());
         assertEquals(List.of(), fixture.starts);
@@ -118,8 +130,25 @@ class MigratedOutTest {
             fixture.peers.put(
                     2,
                     new Manifest(
-                            2, 5, 9, 0, 2, true, 2000, EPOCH, 4096, incoming, List.of(), 0, true, false, List.of(), 0,
-                            true));
+                            2,
+                            5,
+                            9,
+                            0,
+                            2,
+                            true,
+                            2000,
+                            EPOCH,
+                            4096,
+                            incoming,
+                            List.of(),
+                            0,
+                            true,
+                            false,
+                            List.of(),
+                            0,
+                            true,
+                            true,
+                            Manifest.Fitness.FIT));
             fixture.view.regionSequence[2] = 9;
             fixture.follow(0, table(2, RUNNING.withAssignment(move).withMove(move)));
             fixture.stopped(fixture.stops.get(0), CallOutcome.RETURNED_LATE);
