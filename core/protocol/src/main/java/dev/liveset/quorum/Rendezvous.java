@@ -59,11 +59,13 @@ enum Rendezvous {
      * <i>Limits of the rendezvous</i>).
      */
     private boolean passed(int phase, boolean inSecond) {
+        if (this == FIFTH) {
+            // Every member has reached FH4. One in an earlier phase is a new agent, which has begun the next round.
+            boolean isNextRound = phase >= Phase.FHREADY.ordinal() && phase < Phase.FH4.ordinal();
+            return phase == Phase.STARTED.ordinal() || isNextRound || !inSecond && phase == Phase.FH4DONE.ordinal();
+        }
         boolean out =
                 phase == Phase.STARTED.ordinal() || phase == Phase.FHREADY.ordinal() || phase == Phase.FH1.ordinal();
-        if (this == FIFTH) {
-            return out || !inSecond && phase == Phase.FH4DONE.ordinal();
-        }
         int wanted = inSecond ? second.ordinal() : first.ordinal();
         boolean further = phase >= wanted && phase <= Phase.FH4DONE.ordinal();
         return further || out && (this == THIRD || this == FOURTH);

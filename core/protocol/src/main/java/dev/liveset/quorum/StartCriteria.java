@@ -356,7 +356,8 @@ final class StartCriteria {
             enterLiveset(liveset);
             return RuleBranch.START_JOINED;
         }
-        return null;
+        // The members already count this host. If it kept waiting, it would look silent and be removed too.
+        return !besideXhad && takenByLowest(running) ? RuleBranch.START_TAKEN_BY_LOWEST : null;
     }
 
     private boolean proposedByAll(long running) {
