@@ -18,7 +18,7 @@ public final class ChangePart {
     private final Consumer<Effect.AnswerCommand> runtime;
 
     public ChangePart(PoolConfig pool, int self, LongSupplier clock, Consumer<Effect.AnswerCommand> runtime) {
-        changes = new PoolChanges(new AgentConfig(pool, self, 7, true), effects);
+        changes = new PoolChanges(new AgentConfig(pool, self, 7, true), new Arming(pool.timings()), effects);
         this.clock = clock;
         this.runtime = runtime;
         changes.onStep(clock.getAsLong());

@@ -54,7 +54,7 @@ final class AgentParts {
         invariants = new Invariants(pool.timings(), recovery instanceof TableRecovery);
         link = new RecoveryLink(config, statefile, invariants, effects);
         proof = new FenceProof(config, recovery, arming, link);
-        fates = new FateWatch(config, quorum, arming, proof, link);
+        fates = new FateWatch(config, quorum, recovery, arming, proof, link);
         machineCheck = new MachineIdentityCheck(pool);
         intake = new StatefileIntake(config, quorum, link.view, machineCheck, proof, fates);
         eviction = new EvictionNotice(config, quorum, rules);
@@ -70,6 +70,6 @@ final class AgentParts {
         reporter = new Reporter(config, quorum, beats, health, intake);
         packets = new PacketIntake(config, quorum, lease, reporter, eviction, verdicts, link.view, machineCheck);
         confirmations = new StartConfirmations(this);
-        changes = new PoolChanges(config, effects);
+        changes = new PoolChanges(config, arming, effects);
     }
 }

@@ -16,6 +16,7 @@ final class EditionSwitch {
     private final PoolConfig running;
     private final int self;
     private final EditionVote vote;
+    private final Arming arming;
     private final List<Effect> effects;
     /** Tracks failures of the final dry run. */
     private final FailureStreak failures;
@@ -29,10 +30,11 @@ final class EditionSwitch {
     /** When a read last found no switch pending. */
     private long levelNanos;
 
-    EditionSwitch(PoolConfig running, int self, EditionVote vote, List<Effect> effects) {
+    EditionSwitch(PoolConfig running, int self, EditionVote vote, Arming arming, List<Effect> effects) {
         this.running = running;
         this.self = self;
         this.vote = vote;
+        this.arming = arming;
         this.effects = effects;
         failures = new FailureStreak(running.timings().statefileTimeoutNanos());
     }
@@ -62,7 +64,7 @@ final class EditionSwitch {
                 || vote.hasFailedBefore()
                         && nowNanos - failedNanos < running.timings().bootJoinTimeoutNanos()
                 || !isAtRest && vote.isDue()
-                || isPatient && (facts.startsOrStopsVms() || !facts.watchdogRuns() && isNeededByArmed(read, liveset))) {
+                || isPatient && (facts.startsOrStopsVms() || waitsForWatchdog(facts, read, liveset))) {
             return;
         }
         isUnderWay = true;
@@ -87,6 +89,14 @@ final class EditionSwitch {
         Timings timings = running.timings();
         long cycleNanos = Math.max(timings.heartbeatIntervalNanos(), timings.statefileIntervalNanos());
         return !isOnNewDisk || nowNanos - unrestNanos > 3 * cycleNanos;
+    }
+
+    /**
+     * A host that is about to disarm must finish that first. Its next agent would keep the watchdog running, while the
+     * other members already count on it being off.
+     */
+    private boolean waitsForWatchdog(ChangeInput.Facts facts, StatefileSnapshot read, long liveset) {
+        return facts.watchdogRuns() ? arming.isUnwanted() : isNeededByArmed(read, liveset);
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.liveset.agent.Fates.Reason;
 import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecovery;
 import dev.liveset.statefile.BootHistory;
 import dev.liveset.statefile.BootHistory.Status;
 import dev.liveset.statefile.BootRecord;
@@ -60,7 +61,13 @@ final class FateWatch {
     private long publishedExamined;
     private boolean publishedMaster;
 
-    FateWatch(AgentConfig config, QuorumView quorum, Arming arming, FenceProof proof, RecoveryLink link) {
+    FateWatch(
+            AgentConfig config,
+            QuorumView quorum,
+            VmRecovery recovery,
+            Arming arming,
+            FenceProof proof,
+            RecoveryLink link) {
         this.config = config;
         this.quorum = quorum;
         this.arming = arming;
@@ -73,7 +80,7 @@ final class FateWatch {
                     new LastIncarnation(host, BootRecord.key(pool.host(host).id()), ledger);
         }
         merged = new BootHistory[hosts.length];
-        checks = new ManifestChecks(config, link);
+        checks = new ManifestChecks(config, recovery, link);
         own = new OwnHistory(config, ledger, hosts[self]);
         output = new HistoryOutput(self, hosts);
         confirmations = new FateConfirmations(config, quorum, link, ledger, hosts);

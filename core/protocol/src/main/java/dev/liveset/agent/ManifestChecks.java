@@ -5,6 +5,7 @@ import dev.liveset.quorum.Sightings;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.RegionStatus;
+import dev.liveset.recovery.VmRecovery;
 import java.util.Arrays;
 
 /** Obtains the manifests of absent hosts for {@link FateWatch}. It uses VM recovery's reads where there are any. */
@@ -12,6 +13,7 @@ final class ManifestChecks {
     /** After this many failed reads, the manifest counts as unreadable until a read succeeds. */
     private static final int ATTEMPTS = 3;
 
+    private final VmRecovery recovery;
     private final RecoveryLink link;
     private final int self;
     private final long retryNanos;
@@ -24,7 +26,8 @@ final class ManifestChecks {
     private final long[] againNanos;
     private long requested;
 
-    ManifestChecks(AgentConfig config, RecoveryLink link) {
+    ManifestChecks(AgentConfig config, VmRecovery recovery, RecoveryLink link) {
+        this.recovery = recovery;
         this.link = link;
         self = config.self();
         retryNanos = config.pool().timings().statefileIntervalNanos();
@@ -58,10 +61,12 @@ final class ManifestChecks {
     boolean onRead(long nowNanos, Event.RegionRead read) {
         int host = read.host();
         if (read.beganNanos() >= validNanos[host] && manifests[host] == null) {
-            manifests[host] = read.status().isValid() ? read.manifest() : null;
+            // An outdated manifest may say "armed" although the host has disarmed since.
+            boolean isUsable = read.status().isValid() && (host == self || !recovery.isOutdated(host, read.manifest()));
+            manifests[host] = isUsable ? read.manifest() : null;
             // While the whole extension area is unreadable, a failure says nothing about this manifest.
             int failed = link.view.diskVms == 0 && read.status() == RegionStatus.UNREADABLE ? 0 : 1;
-            failures[host] = read.status().isValid() ? 0 : Math.min(ATTEMPTS, failures[host] + failed);
+            failures[host] = isUsable ? 0 : Math.min(ATTEMPTS, failures[host] + failed);
             againNanos[host] = nowNanos + (failures[host] < ATTEMPTS || host == self ? retryNanos : slowRetryNanos);
         }
         boolean wasRequested = HostSet.contains(requested, host);

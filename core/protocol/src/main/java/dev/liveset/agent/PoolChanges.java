@@ -67,13 +67,13 @@ final class PoolChanges {
     private ChangeInput.Prepared prepared;
     private ChangeAction.Prepare nextWork;
 
-    PoolChanges(AgentConfig config, List<Effect> effects) {
+    PoolChanges(AgentConfig config, Arming arming, List<Effect> effects) {
         running = config.pool();
         self = config.self();
         fates = config.fates();
         this.effects = effects;
         vote = new EditionVote(running, self, this::refuse, this::isReady);
-        switcher = new EditionSwitch(running, self, vote, effects);
+        switcher = new EditionSwitch(running, self, vote, arming, effects);
         read = new StatefileSnapshot(running.hostCount());
         words = new PoolWord[running.hostCount()];
         unprepared = new FailureStreak(running.timings().statefileTimeoutNanos());

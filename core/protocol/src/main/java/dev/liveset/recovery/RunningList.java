@@ -4,6 +4,7 @@ import dev.liveset.VmId;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -46,6 +47,9 @@ final class RunningList {
 
     private boolean reportedFull;
     private boolean reportsEnds;
+    /** Whether {@link #states} is from a listing, so that an end that it lacks is new. */
+    private boolean hasListed;
+
     private boolean silent;
     private long silentNanos;
     private boolean reportedSilent;
@@ -192,20 +196,20 @@ final class RunningList {
         for (VmSight sight : sights) {
             if (sight.state().isHere()) {
                 running.add(sight.vm());
-            } else if (reportsEnds && isEndOfUnseenRun(sight)) {
+            } else if (hasListed && isEndOfUnseenRun(sight)) {
                 shortRuns.add(sight.vm());
             }
         }
-        states.clear();
-        sights.forEach(sight -> states.put(sight.vm(), sight));
-        reportsEnds = true;
+        remember(sights);
         take(running);
     }
 
-    /** Records the listing with which this agent started, so that an end reported in it does not look new later. */
-    void onSeenAtStart(Collection<VmSight> sights) {
+    /** Also called with the listing at the agent's start, so that an end reported in it does not look new later. */
+    void remember(Collection<VmSight> sights) {
         states.clear();
         sights.forEach(sight -> states.put(sight.vm(), sight));
+        reportsEnds |= !sights.isEmpty();
+        hasListed = true;
     }
 
     private boolean isEndOfUnseenRun(VmSight end) {
@@ -217,7 +221,7 @@ final class RunningList {
     /** Processes a listing, which is null if the hypervisor could not provide one. */
     void onVmsListed(Set<VmId> running) {
         if (running != null) {
-            states.clear();
+            remember(List.of());
             shortRuns.clear();
         }
         take(running);
@@ -379,10 +383,11 @@ final class RunningList {
     }
 
     /**
-     * Whether the hypervisor is responding and reports how VMs ended. If so, the next listing is requested immediately.
+     * Whether the hypervisor is responding and may report how VMs ended. If so, the next listing is requested immediately.
      */
     boolean asksHowVmsEnded() {
-        isUrgent = reportsEnds && !reportedSilent;
+        // A listing without an ended VM does not show whether the hypervisor reports ends.
+        isUrgent = (reportsEnds || settings.movesRunningVms()) && !reportedSilent;
         return isUrgent;
     }
 

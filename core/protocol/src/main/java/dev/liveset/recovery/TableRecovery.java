@@ -4,6 +4,7 @@ import dev.liveset.Internal;
 import dev.liveset.VmId;
 import dev.liveset.failover.FailoverPlanner;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -195,6 +196,9 @@ public final class TableRecovery implements VmRecovery {
             list.onVmsListed(running);
         } else {
             start.onVmsListed(running);
+            if (running != null) {
+                list.remember(List.of());
+            }
         }
     }
 
@@ -207,7 +211,7 @@ public final class TableRecovery implements VmRecovery {
             list.onVmsSeen(sights);
         } else {
             start.onVmsSeen(sights);
-            list.onSeenAtStart(sights);
+            list.remember(sights);
         }
     }
 
@@ -266,6 +270,11 @@ public final class TableRecovery implements VmRecovery {
             return true;
         }
         return own.isDurablyDisarmed() && (!leaves || list.hasLookedLast());
+    }
+
+    @Override
+    public boolean isOutdated(int host, Manifest manifest) {
+        return regionCache.isOlderThanTrailer(new KnownManifest(manifest), host);
     }
 
     @Override

@@ -76,6 +76,16 @@ public interface VmRecovery {
     @Internal
     default void onProbed(long callId, Probe.Result result) {}
 
+    /**
+     * Returns whether a newer manifest of the host is known, so that this one is from a stale read or a restore.
+     *
+     * @hidden
+     */
+    @Internal
+    default boolean isOutdated(int host, Manifest manifest) {
+        return false;
+    }
+
     /** Called with the outcome of a request to stop or move a VM. */
     void onVmStopped(VmId vm, long callId, CallOutcome outcome, String why);
 
