@@ -50,7 +50,7 @@ public final class WorldChanges {
             return true;
         }
         boolean isWriterGone = writer == null || !writer.isUp() || writer.incarnation() != writerIncarnation;
-        return isWriterGone && host.process().master() == host.index();
+        return isWriterGone && written.epoch() > 0 && host.process().master() == host.index();
     }
 
     /** The pool table that the newest master wrote last. */
