@@ -22,6 +22,9 @@ final class AgentStart {
      */
     static final int MOST_STALE_READS = 3;
 
+    private static final String OLD_KEY =
+            "If you have just changed the pool key, list the old key second in the key file again.";
+
     private static final String REGIONS_LOST =
             "Both the manifest and the pool table of this host on the statefile have no valid slot,"
                     + " so no epoch is known that it has not used. It waits until another host is master;"
@@ -102,6 +105,9 @@ final class AgentStart {
     String whyNotReady() {
         if (awaitsEpoch && !taken) {
             return REGIONS_LOST;
+        }
+        if (taken && !isDone()) {
+            return "This host cannot write its manifest to the statefile; check the disk. " + OLD_KEY;
         }
         return refusal != null ? refusal : previousMachine.whyNotReady();
     }
@@ -209,7 +215,7 @@ final class AgentStart {
         }
         refusal = "The manifest of this host on the heartbeat disk has no valid slot, so it is unknown which VMs"
                 + " may run here; check the disk, and reboot this machine: then nothing of before runs,"
-                + " and a new manifest is written.";
+                + " and a new manifest is written. " + OLD_KEY;
         return RuleBranch.E8_REFUSED_MANIFEST_LOST;
     }
 
@@ -408,6 +414,14 @@ final class AgentStart {
 
     /** The source of a move may still be waiting to learn that the VM did arrive here, before the reboot. */
     private void answerArrivals(Manifest last) {
+        KnownManifest known = new KnownManifest(last);
+        for (VmRecord record : settings.highWater().table().vms()) {
+            Permit move = record.move();
+            if (move != null && move.host() == settings.self() && known.showsArrival(record.vm(), move)) {
+                own.answer(record.vm(), move, Answer.Kind.STOPPED);
+            }
+        }
+        // A reinstalled host remembers no table.
         for (Claim claim : last.claims()) {
             if (claim.state() == ClaimState.INCOMING && claim.arrived()) {
                 own.answer(claim.vm(), claim.permit(), Answer.Kind.STOPPED);
@@ -443,7 +457,9 @@ final class AgentStart {
             taken.held = state == ClaimState.RUNNING;
             taken.inherited = true;
             taken.migrationIsNews = !listFailed && !migrated.contains(claim.vm());
-            taken.arrived = taken.isFound() && (claim.arrived() || !last.knowsAttributes());
+            taken.arrived = taken.isFound()
+                    ? claim.arrived() || !last.knowsAttributes()
+                    : state == ClaimState.INCOMING && claim.arrived();
             taken.mayBePoolMove = true;
             // A hypervisor may list a VM only because it is being stopped.
             boolean isUnsettled = claim.state() == ClaimState.UNKNOWN || claim.state() == ClaimState.STOPPING;

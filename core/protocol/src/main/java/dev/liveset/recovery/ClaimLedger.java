@@ -242,7 +242,7 @@ final class ClaimLedger {
 
     /** Releases a VM that was moved away, once it is certain where it went (E6). */
     private RuleBranch leave(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
-        if (claim.listed && claim.shown) {
+        if (claim.listed && claim.shown && claim.seen != VmState.ARRIVING) {
             return calls.refuseMove(claim); // Another tool has brought it back.
         }
         boolean isGivenUp = record == null || !record.desiredRunning();

@@ -48,10 +48,7 @@ final class MasterFollower {
         if (promises) {
             own.promise(table.epoch());
             masterTable.outlived();
-            if (masterTable.durable() != null && masterTable.durable().sequence() > table.sequence()) {
-                // After a restore, the pool continued without that table. No later master may go back to it.
-                RestoreWatch.rewrite(table, masterTable);
-            }
+            restores.compare(table, masterTable);
         }
         PoolTable last = ledger.table().table();
         if (table.epoch() == own.promisedEpoch() && table.newerThan(last)) {

@@ -66,6 +66,17 @@ final class RestoreWatch {
         }
     }
 
+    /** Checks a new master's table. The statefile may have been restored after this agent had read the tables. */
+    void compare(PoolTable ofMaster, MasterTable region) {
+        boolean isOwnNewer = region.durable() != null && region.durable().sequence() > ofMaster.sequence();
+        if (isOwnNewer) {
+            rewrite(ofMaster, region); // The pool has continued without that table. No later master may go back to it.
+        }
+        if (isOwnNewer || mark.table().sequence() > ofMaster.sequence()) {
+            news = RESTORED;
+        }
+    }
+
     /** Writes a table to this host's master region, where the next master finds it. */
     static void rewrite(PoolTable remembered, MasterTable region) {
         region.keep(remembered);

@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -13,6 +14,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -56,15 +58,34 @@ class RandomSchedulesTest {
         keepsEveryRuleWithAllOptions(3, 20);
     }
 
-    private static void keepsEveryRuleWithAllOptions(int hosts, int schedules) {
-        Simulation simulation = new Simulation(SimPools.fast(hosts), SimSettings.rough())
+    /** These failures depend on delays of a few milliseconds, which a timeline cannot express. */
+    @ParameterizedTest(name = "{2}")
+    @CsvSource({
+        "5, 15000475, HA is switched off just as a host switches to a new configuration",
+        "5, 15025427, an agent restarts at the end of a round and overtakes a member",
+        "3, 15003817, a restore makes a host that has left look armed",
+        "5, 15004615, a restore hides that a host without storage has disarmed",
+        "4, 15002994, a VM leaves its destination while that agent restarts",
+        "5, 14065923, the destination of a move reboots before the source has heard of the arrival",
+        "3, 14071617, the destination of a move reboots twice",
+        "2, 14050880, another tool brings a VM back while its source still looks for it"
+    })
+    void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
+        assertNull(withAllOptions(hosts).run(seed).violation());
+    }
+
+    private static Simulation withAllOptions(int hosts) {
+        return new Simulation(SimPools.fast(hosts), SimSettings.rough())
                 .withOtherHands()
                 .withStrangeHosts()
                 .withSuccessors()
                 .withChanges()
                 .withOperations();
+    }
+
+    private static void keepsEveryRuleWithAllOptions(int hosts, int schedules) {
         // Some of these schedules have no faults, and some pools begin with one host.
-        keepsEveryRule(simulation, hosts, schedules, schedules / 3, " (with all options)");
+        keepsEveryRule(withAllOptions(hosts), hosts, schedules, schedules / 3, " (with all options)");
     }
 
     private static void keepsEveryRule(PoolConfig pool, int schedules, String policy) {
@@ -87,8 +108,8 @@ class RandomSchedulesTest {
                 .count();
         if (!failing.isEmpty()) {
             long seed = Collections.min(failing);
-            fail(String.join("\n", simulation.explain(seed)) + "\n\nReplay: mvn -Pfull -pl core test "
-                    + "-Dtest=RandomSchedulesTest -Dliveset.sim.hosts=" + hosts
+            fail(String.join("\n", simulation.explain(seed)) + "\n\nReplay: mvn -Pfull -pl core/sim -am test "
+                    + "-Dsurefire.failIfNoSpecifiedTests=false -Dtest=RandomSchedulesTest -Dliveset.sim.hosts=" + hosts
                     + " -Dliveset.sim.seed=" + seed + " -Dliveset.sim.schedules=1" + variant);
         }
         assertTrue(evicting >= leastEvicting, evicting + " of " + schedules + " schedules cost a host its membership");
