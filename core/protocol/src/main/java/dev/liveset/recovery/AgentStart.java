@@ -106,6 +106,10 @@ final class AgentStart {
         if (awaitsEpoch && !taken) {
             return REGIONS_LOST;
         }
+        if (!taken && refusal == null && staleReads >= MOST_STALE_READS && !formerIsLost) {
+            return "The statefile has lost this host's last manifest, so it is unknown which VMs may run here. Check"
+                    + " the disk, and reboot this machine.";
+        }
         if (taken && !isDone()) {
             return "This host cannot write its manifest to the statefile; check the disk. " + OLD_KEY;
         }

@@ -129,6 +129,7 @@ final class ClaimLedger {
             LocalClaim claim, RecoveryView view, boolean usable, boolean mayClaim, RecoveryActions actions) {
         VmRecord record = table.find(claim.vm);
         claim.runsAgain = record != null && record.desiredRunning() && !claim.isFound();
+        claim.wasWanted |= record != null && record.desiredRunning();
         if (claim.moved) {
             claim.movedNanos = claim.movedNanos == 0 ? view.nowNanos : claim.movedNanos;
             return usable ? leave(claim, record, view, actions) : null;
@@ -404,7 +405,7 @@ final class ClaimLedger {
             return moving && isArmedOrNeedNotBe(view.watchdogTimeoutMillis > 0) ? Wish.STAY : Wish.DROP;
         }
         if (!record.isToRunNow()) {
-            return claim.isFound() ? Wish.STAY : Wish.STOP;
+            return claim.isFound() && !isShutDownSinceFound(claim, record) ? Wish.STAY : Wish.STOP;
         }
         if (claim.isFound() || record.assignment() == null) {
             return Wish.STAY;
@@ -431,6 +432,15 @@ final class ClaimLedger {
             return isOn && !record.assignment().equals(claim.refusedMove) ? Wish.MOVE : Wish.STAY;
         }
         return Wish.STOP;
+    }
+
+    /** The master repeats such a shutdown with a permit, but the next master does not know of it. */
+    private static boolean isShutDownSinceFound(LocalClaim claim, VmRecord record) {
+        return claim.wasWanted
+                && !record.desiredRunning()
+                && !record.gone()
+                && claim.state == ClaimState.RUNNING
+                && !claim.missing;
     }
 
     /** A migration that has begun is followed to its end, even if the table now asks for a cold move. */

@@ -30,7 +30,9 @@ final class EpochAcquisition {
     private final WakeTime wake;
     private State state = State.IDLE;
     private long beganNanos;
-    private boolean told;
+    /** The hosts that the operator was told about in this term. */
+    private long told;
+
     private long excused;
     /** Whether an operator's confirmation lets the master skip a region that may hold a newer table. */
     private boolean goesWithout;
@@ -72,7 +74,7 @@ final class EpochAcquisition {
         if (state == State.IDLE && !table.isWriteUnderWay()) {
             state = State.READING;
             beganNanos = view.nowNanos;
-            told = false;
+            told = HostSet.EMPTY;
             regionCache.beginTenure();
         }
         return state == State.READING ? read(view, actions) : null;
@@ -91,8 +93,8 @@ final class EpochAcquisition {
         }
         if (view.nowNanos - beganNanos < REPORT_AFTER_NANOS) {
             wake.at(beganNanos + REPORT_AFTER_NANOS);
-        } else if (!told) {
-            told = true;
+        } else if (!HostSet.contains(told, missing)) {
+            told = HostSet.with(told, missing);
             actions.warn("This host is master but cannot act: what host " + settings.name(missing)
                     + " wrote on the statefile cannot be read; repair the disk, or switch that host off and"
                     + " confirm that it is off.");

@@ -37,6 +37,8 @@ final class LocalClaim {
     long mayComeUpNanos = RecoveryView.NEVER;
     /** Whether the pool will start the VM again after a stop, here or elsewhere. */
     boolean runsAgain;
+    /** Whether a table has wanted the VM to run at any time since this claim was made. */
+    boolean wasWanted;
     /** Whether the VM was stopped, and a listing must still confirm that it stays down and was not migrated away. */
     boolean stopped;
     /** Whether the listing awaited after such a stop, or after a move with an unknown outcome, has arrived. */

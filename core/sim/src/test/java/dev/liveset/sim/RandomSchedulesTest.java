@@ -68,6 +68,8 @@ class RandomSchedulesTest {
         "4, 15002994, a VM leaves its destination while that agent restarts",
         "5, 14065923, the destination of a move reboots before the source has heard of the arrival",
         "3, 14071617, the destination of a move reboots twice",
+        "5, 15041519, a new master cannot read the regions of two hosts",
+        "5, 14053199, a VM is shut down as another tool moves it and the master changes",
         "2, 14050880, another tool brings a VM back while its source still looks for it"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
