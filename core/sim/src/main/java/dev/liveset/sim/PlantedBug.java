@@ -104,10 +104,10 @@ public enum PlantedBug {
      */
     LATER_PHASE_BLOCKS(edit(
             "quorum/Rendezvous",
-            "boolean out =",
+            "if (this == FIFTH) {",
             "Phase third = this == FIFTH ? Phase.FHREADY : Phase.of(second.ordinal() + 1);"
                     + " if (true) { return phase == second.ordinal() || phase == (inSecond ? third : first).ordinal(); }"
-                    + " boolean out =")),
+                    + " if (this == FIFTH) {")),
     /**
      * When the network splits into two equal halves, each half concludes that it survives. Exactly one half should win
      * the tie.
@@ -132,7 +132,7 @@ public enum PlantedBug {
      * should have to wait until they have finished.
      */
     JOIN_ACKED_IN_FAULT_HANDLING(
-            edit("quorum/JoinHandler", "boolean mayAck = !inRound && allHeard(nowNanos);", "boolean mayAck = true;"),
+            edit("quorum/JoinHandler", "boolean mayAck = !inRound && allHeard(nowNanos) &&", "boolean mayAck ="),
             edit("quorum/JoinHandler", "if (hasRestarted || isUnheard || member", "if (member")),
     /**
      * While the hosts agree on who survives a fault, a host adds peers to its list of those that it sees on the network
