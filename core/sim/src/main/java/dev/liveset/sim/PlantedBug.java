@@ -93,9 +93,11 @@ public enum PlantedBug {
             "deadMan.statefileExcused(nowNanos)")),
     /**
      * While the hosts agree on who survives a fault, a host waits for its peers indefinitely. It should stop waiting
-     * after a timeout.
+     * after a timeout. The bug also makes a host wait for a peer that is well into the next agreement, because no known
+     * fault leaves two healthy hosts waiting for each other otherwise.
      */
     ROUNDS_UNLIMITED(
+            edit("quorum/Rendezvous", "&& phase < Phase.FH4.ordinal();", "&& phase <= Phase.FH1.ordinal();"),
             edit("quorum/FaultHandler", "return rendezvous == Rendezvous.THIRD", "return false"),
             edit("quorum/FaultHandler", "if (rendezvous == null || fenced) {", "if (true) {")),
     /**
