@@ -4,7 +4,6 @@ import dev.liveset.VmId;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -221,7 +220,8 @@ final class RunningList {
     /** Processes a listing, which is null if the hypervisor could not provide one. */
     void onVmsListed(Set<VmId> running) {
         if (running != null) {
-            remember(List.of());
+            states.clear();
+            hasListed = true;
             shortRuns.clear();
         }
         take(running);
