@@ -54,8 +54,10 @@ class RendezvousTest {
         assertPassed(Rendezvous.THIRD, true, and(from(Phase.FH3), OUT_OR_NEXT));
         assertPassed(Rendezvous.FOURTH, false, and(from(Phase.FH3DONE), OUT_OR_NEXT));
         assertPassed(Rendezvous.FOURTH, true, and(from(Phase.FH4), OUT_OR_NEXT));
-        assertPassed(Rendezvous.FIFTH, false, and(from(Phase.FH4DONE), OUT_OR_NEXT));
-        assertPassed(Rendezvous.FIFTH, true, OUT_OR_NEXT);
+        // An agent that was restarted at the end of the round may be well into the next one.
+        Set<Phase> outOrWellIntoNext = and(EnumSet.range(Phase.FHREADY, Phase.FH3DONE), OUT_OR_NEXT);
+        assertPassed(Rendezvous.FIFTH, false, and(from(Phase.FH4DONE), outOrWellIntoNext));
+        assertPassed(Rendezvous.FIFTH, true, outOrWellIntoNext);
     }
 
     @Test

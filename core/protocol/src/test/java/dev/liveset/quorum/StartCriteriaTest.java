@@ -117,7 +117,7 @@ class StartCriteriaTest {
     }
 
     @Test
-    void shouldTakeAtTheLimitTheLivesetThatAlreadyCountsItWhenAllOfItProposeIt() {
+    void shouldTakeTheLivesetThatAlreadyCountsItWhenAllOfItProposeIt() {
         for (boolean byAll : new boolean[] {true, false}) {
             QuorumFixture four = new QuorumFixture(4, 0);
             four.crash(3);
@@ -132,8 +132,9 @@ class StartCriteriaTest {
             four.pass(5_000);
             assertFalse(four.quorum.online(), "host 3 is still counted");
             four.peers[1].current = 0b1111;
+            long due = byAll ? four.now : 12_000; // At once, or at the limit of the join.
             four.until("decided", () -> four.quorum.online() || four.quorum.failure() != null);
-            assertTrue(four.now > 12_000 && four.now <= 12_100, four.now + " ms");
+            assertTrue(four.now > due && four.now <= due + (byAll ? 500 : 100), four.now + " ms");
             assertEquals(byAll, four.quorum.online(), "another may be about to remove us");
             assertEquals(byAll ? 0b1111 : 0b0110, four.quorum.currentLiveset());
             assertEquals(byAll ? null : Code.CANNOT_JOIN_EXISTING_LIVESET, four.quorum.failure());
