@@ -382,7 +382,7 @@ public enum PlantedBug {
      * A restarted agent gives up a VM that the previous agent process had asked the hypervisor to start. It should keep
      * the VM for as long as that request may still succeed.
      */
-    FORMER_START_FORGOTTEN(edit("recovery/AgentStart", "if (taken.called && (!runs || listFailed)) {", "if (false) {")),
+    FORMER_START_FORGOTTEN(edit("recovery/AgentStart", "if (taken.called && (", "if (false && (")),
     /**
      * A new agent process keeps the host running even though the previous process had decided to fence the host. It
      * should let the watchdog reset the host.
