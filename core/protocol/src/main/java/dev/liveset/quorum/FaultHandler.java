@@ -292,6 +292,7 @@ final class FaultHandler {
         takeSnapshot();
         state.meetsOnStatefile = network.isProven();
         if (!consistent && !state.meetsOnStatefile) {
+            view.dropLeavers(state.saidGoodbye());
             mergeViews();
         }
         enterFirst(Rendezvous.THIRD);

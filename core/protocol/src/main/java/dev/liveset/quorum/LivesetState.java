@@ -242,12 +242,26 @@ final class LivesetState {
      * been seen since.
      */
     long departed() {
-        long departed = 0;
-        for (long rest = current & seen.excluded & ~hbdomain & ~sfdomain; rest != 0; rest &= rest - 1) {
+        return haveLeft(current & ~hbdomain & ~sfdomain);
+    }
+
+    /**
+     * Returns the other members whose last sections say that they have left, even if they have not yet timed out of the
+     * domains. Always empty beside xhad, which counts such members until then.
+     */
+    long saidGoodbye() {
+        return pool.mode() == PoolConfig.Mode.STRICT
+                ? haveLeft(HostSet.without(current, self) & ~unseen & ~seen.unwritten)
+                : 0;
+    }
+
+    private long haveLeft(long hosts) {
+        long left = 0;
+        for (long rest = hosts & seen.excluded; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            departed = seen.watchdogNanos[host] == 0 ? HostSet.with(departed, host) : departed;
+            left = hasLeft(host) ? HostSet.with(left, host) : left;
         }
-        return departed;
+        return left;
     }
 
     /**
@@ -256,6 +270,11 @@ final class LivesetState {
      * does not wait, so neither is included.
      */
     long leftBehind() {
+        return leftBehind(false);
+    }
+
+    /** @param withUnarmed whether to include the hosts that were last seen without a watchdog */
+    long leftBehind(boolean withUnarmed) {
         long left = 0;
         for (long rest = pool.mode() == PoolConfig.Mode.STRICT ? gone() : 0; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
@@ -268,7 +287,7 @@ final class LivesetState {
                     !HostSet.contains(counted, host) || pool.edition().number() > 0 && seen.hasNeverWritten(host);
             boolean waits = isEmpty || (seen.readNetworkSigns[host] & NetworkSigns.KNOWS_RULE_3) != 0;
             boolean isDead = isEmpty || seen.watchdogNanos[host] > 0 || HostSet.contains(seen.excluded, host);
-            left = waits && isDead ? HostSet.with(left, host) : left;
+            left = waits && (isDead || withUnarmed) ? HostSet.with(left, host) : left;
         }
         return left;
     }

@@ -48,7 +48,8 @@ final class StorageLoss {
                 return RuleBranch.RULE_2_WAITS_FOR_OTHERS;
             }
         }
-        long accounted = state.hbdomain | state.seen.excluded | state.leftBehind();
+        // A removed host without a watchdog may still run, but with the statefile its claims protect its VMs again.
+        long accounted = state.hbdomain | state.seen.excluded | state.leftBehind(true);
         return HostSet.isSubset(state.counted, accounted) ? RuleBranch.RULE_2_ENDS : null;
     }
 }

@@ -46,6 +46,19 @@ public final class SurvivalView {
     /** The committed weight of each host, including this one. */
     public final int[] weight = new int[HostSet.MAX_HOSTS];
 
+    /** Drops hosts that have left cleanly from every domain. Otherwise one of them could win against a live host. */
+    void dropLeavers(long leavers) {
+        gone |= leavers;
+        hbdomain &= ~leavers;
+        sfdomain &= ~leavers;
+        for (int host = 0; host < hostCount; host++) {
+            readHbdomain[host] &= ~leavers;
+            readSfdomain[host] &= ~leavers;
+            heardHbdomain[host] &= ~leavers;
+            heardSfdomain[host] &= ~leavers;
+        }
+    }
+
     /** Returns the members of the liveset that this host hears. */
     public long hbd() {
         return hbdomain & liveset;

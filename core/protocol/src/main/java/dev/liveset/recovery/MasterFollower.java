@@ -51,9 +51,15 @@ final class MasterFollower {
             restores.compare(table, masterTable);
         }
         PoolTable last = ledger.table().table();
-        if (table.epoch() == own.promisedEpoch() && table.newerThan(last)) {
+        if (table.epoch() == own.promisedEpoch() && table.newerThan(last) && !isOutdated(table)) {
             ledger.follow(table);
         }
         return promises ? RuleBranch.E2_PROMISED : null;
+    }
+
+    /** A restored statefile can show a resumed agent permits that its predecessor has already used up. */
+    private boolean isOutdated(PoolTable table) {
+        PoolTable followedBefore = settings.highWater().table();
+        return settings.goesOn() && followedBefore.epoch() == table.epoch() && followedBefore.newerThan(table);
     }
 }

@@ -302,14 +302,14 @@ final class RunningList {
         } else {
             claim.isHere = false;
             boolean isOfThisRun = !claim.startOrdered || state == VmState.MIGRATED && claim.migrationIsNews;
-            if (claim.missing && state != null && isOfThisRun) {
-                noteEnding(claim, state);
-            } else if (hasLeftBeforeItsStop(claim, state)) {
+            if (hasLeftBeforeItsStop(claim, state)) {
                 claim.lettingGo = false;
                 claim.stopped = false;
                 claim.missing = true;
                 claim.ending = state;
                 become(claim, ClaimState.UNKNOWN);
+            } else if (claim.missing && state != null && isOfThisRun) {
+                noteEnding(claim, state);
             } else if (claim.state == ClaimState.RUNNING || hasNotArrived(claim) || hasPassedThrough(claim, state)) {
                 claim.called = true;
                 claim.missing = true;
@@ -398,11 +398,11 @@ final class RunningList {
 
     /** Whether another tool has migrated a VM that this host is about to stop. The stop would hide the migration. */
     private static boolean hasLeftBeforeItsStop(LocalClaim claim, VmState state) {
-        return claim.state == ClaimState.STOPPING
+        return (claim.state == ClaimState.STOPPING || claim.state == ClaimState.UNKNOWN && claim.lettingGo)
                 && state == VmState.MIGRATED
                 && claim.migrationIsNews
                 && claim.called
                 && claim.movedTo == null
-                && !claim.missing;
+                && !claim.hasMigrated();
     }
 }

@@ -70,7 +70,13 @@ class RandomSchedulesTest {
         "3, 14071617, the destination of a move reboots twice",
         "5, 15041519, a new master cannot read the regions of two hosts",
         "5, 14053199, a VM is shut down as another tool moves it and the master changes",
-        "2, 14050880, another tool brings a VM back while its source still looks for it"
+        "2, 14050880, another tool brings a VM back while its source still looks for it",
+        "5, 15048491, a host leaves cleanly while the round for an earlier leave is under way",
+        "5, 16002623, a host joins while the others are switched off one by one",
+        "5, 16014351, a restore shows a resumed agent a permit that is used up",
+        "5, 16018351, a VM whose start was in doubt leaves the pool before its stop",
+        "5, 16018675, a VM that came up unseen leaves the pool before its stop",
+        "5, 16011183, a host without a watchdog is lost as a storage outage ends"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
