@@ -196,6 +196,9 @@ final class RestartPlanner {
             return;
         }
         String blocked = needs.blocked(record, view);
+        if (blocked == null && record.hasMoveTurned()) {
+            blocked = assignmentFacts.whyHeld(record.vm(), view);
+        }
         if (blocked != null) {
             news.failed(record.vm(), blocked, actions);
         } else if (record.move() == null && record.assignment() != null) {

@@ -76,7 +76,8 @@ class RandomSchedulesTest {
         "5, 16014351, a restore shows a resumed agent a permit that is used up",
         "5, 16018351, a VM whose start was in doubt leaves the pool before its stop",
         "5, 16018675, a VM that came up unseen leaves the pool before its stop",
-        "5, 16011183, a host without a watchdog is lost as a storage outage ends"
+        "5, 16011183, a host without a watchdog is lost as a storage outage ends",
+        "3, 15045229, a move waits for a lost host that had started a copy of the VM at boot"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
