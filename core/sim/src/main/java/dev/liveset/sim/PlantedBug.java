@@ -224,7 +224,7 @@ public enum PlantedBug {
     LOWER_EPOCH_ACCEPTED(
             edit(
                     "recovery/MasterFollower",
-                    "if (table.epoch() == own.promisedEpoch() && table.newerThan(last)) {",
+                    "if (table.epoch() == own.promisedEpoch() && table.newerThan(last) && !isOutdated(table)) {",
                     "if (!table.equals(last)) {"),
             edit("recovery/ClaimLedger", "claim.permit.epoch() == own.promisedEpoch()", "true"),
             edit("recovery/PermitCheck", "if (permit.epoch() != promisedEpoch) {", "if (false) {")),
