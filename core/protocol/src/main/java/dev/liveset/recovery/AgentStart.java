@@ -418,6 +418,11 @@ final class AgentStart {
 
     /** The source of a move may still be waiting to learn that the VM did arrive here, before the reboot. */
     private void answerArrivals(Manifest last) {
+        for (Answer answer : last.answers()) {
+            if (answer.kind() == Answer.Kind.STOPPED) {
+                own.answer(answer.vm(), answer.permit(), answer.kind());
+            }
+        }
         KnownManifest known = new KnownManifest(last);
         for (VmRecord record : settings.highWater().table().vms()) {
             Permit move = record.move();

@@ -77,7 +77,8 @@ class RandomSchedulesTest {
         "5, 16018351, a VM whose start was in doubt leaves the pool before its stop",
         "5, 16018675, a VM that came up unseen leaves the pool before its stop",
         "5, 16011183, a host without a watchdog is lost as a storage outage ends",
-        "3, 15045229, a move waits for a lost host that had started a copy of the VM at boot"
+        "3, 15045229, a move waits for a lost host that had started a copy of the VM at boot",
+        "2, 17001172, the destination of a move reboots twice and remembers no table"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
