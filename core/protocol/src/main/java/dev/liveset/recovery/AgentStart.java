@@ -418,6 +418,7 @@ final class AgentStart {
 
     /** The source of a move may still be waiting to learn that the VM did arrive here, before the reboot. */
     private void answerArrivals(Manifest last) {
+        // After a second reboot, only the previous agent's answer records the arrival.
         for (Answer answer : last.answers()) {
             if (answer.kind() == Answer.Kind.STOPPED) {
                 own.answer(answer.vm(), answer.permit(), answer.kind());

@@ -57,7 +57,7 @@ final class MasterFollower {
         return promises ? RuleBranch.E2_PROMISED : null;
     }
 
-    /** A restored statefile can show a resumed agent permits that its predecessor has already used up. */
+    /** After a restore, a resumed agent may read an old table, with permits that its predecessor has already used. */
     private boolean isOutdated(PoolTable table) {
         PoolTable followedBefore = settings.highWater().table();
         return settings.goesOn() && followedBefore.epoch() == table.epoch() && followedBefore.newerThan(table);
