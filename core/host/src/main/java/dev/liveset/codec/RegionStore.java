@@ -316,13 +316,19 @@ final class RegionStore implements AutoCloseable {
         }
     }
 
-    /** Reads the area's header on first use. Returns false if there is no header of this generation. */
+    /**
+     * Reads the area's header on first use. Returns false if there is no header of this generation. Throws if the disk
+     * has shrunk, because the regions may be intact when it has its size back.
+     */
     private boolean findGeometry() throws IOException {
         if (geometry == null) {
             try (CheckedMemory page = CheckedMemory.allocate(CheckedMemory.PAGE_BYTES)) {
                 vdi.read(Geometry.AREA, page.buffer(0, CheckedMemory.PAGE_BYTES));
                 Optional<Geometry> found = codec.area.decode(page, 0);
-                if (found.isPresent() && found.get().statefileBytes() <= vdi.sizeBytes()) {
+                if (found.isPresent() && found.get().statefileBytes() > vdi.sizeBytes()) {
+                    throw new IOException("the disk is shorter than the statefile that was formatted on it");
+                }
+                if (found.isPresent()) {
                     geometry = found.get();
                     signpost = codec.word.decode(page, 0);
                     memory = CheckedMemory.allocate(Math.max(
