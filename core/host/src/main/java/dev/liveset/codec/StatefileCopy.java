@@ -180,7 +180,7 @@ public final class StatefileCopy {
      * the disk was lost and so has never read it. Its section stays blank until its first write.
      *
      * @param manifestFile the content of a {@link ManifestFile}, or null
-     * @param tableFile the content of a {@link TableFile}, or null if this host was never master
+     * @param tableFile the content of a {@link TableFile}, or null
      * @param regionSequence the highest region sequence number that the previous agent used
      */
     public void resumeFrom(byte[] manifestFile, byte[] tableFile, long regionSequence) {
@@ -189,9 +189,10 @@ public final class StatefileCopy {
         }
         byte[][] slots = hosts[codec.self].slots;
         slots[0] = slots[0] == null ? manifestFile : slots[0];
-        if (slots[1] == null) {
-            PoolTable table = tableFile == null ? null : TableFile.decode(codec, incarnation, tableFile);
-            table = table == null ? PoolTable.EMPTY : table;
+        PoolTable table = tableFile == null ? null : TableFile.decode(codec, incarnation, tableFile);
+        if (slots[1] == null && table == null) {
+            slots[1] = UNKNOWN;
+        } else if (slots[1] == null) {
             // The file's slot has no region sequence, so it is encoded again.
             byte[] slot = TableFile.encode(codec, incarnation, table);
             try (CheckedMemory memory = CheckedMemory.allocate(slot.length)) {

@@ -35,6 +35,7 @@ public final class SavedRegions implements AutoCloseable {
     private final ExecutorService thread;
     private final Kept<PoolTable> table;
     private final Kept<Manifest> manifest;
+    private boolean hasTable;
 
     /**
      * @param codec for this object alone
@@ -73,14 +74,23 @@ public final class SavedRegions implements AutoCloseable {
             return found;
         }
         return switch (kind) {
-            case MASTER -> table.newest(found);
+            case MASTER -> keptIfFirst(table.newest(found));
             case MANIFEST -> manifest.newest(found);
             case LAST_WORDS -> found;
         };
     }
 
+    /** A table of an earlier incarnation may still be the pool's newest, and a lost disk would take it along. */
+    private RegionContent keptIfFirst(RegionContent found) {
+        if (!hasTable && found.content() instanceof PoolTable resting) {
+            keep(resting);
+        }
+        return found;
+    }
+
     /** Saves a table that is durable in the statefile. */
     public void keep(PoolTable durable) {
+        hasTable = true;
         table.keep(durable);
     }
 
