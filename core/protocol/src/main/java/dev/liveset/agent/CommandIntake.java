@@ -101,14 +101,15 @@ final class CommandIntake implements Command.Taker {
      * its previous machine (E8).
      */
     private PoolCommand asKnownHere(PoolCommand command) {
-        if (command instanceof PoolCommand.ConfirmHostDead word
-                && word.incarnation() == PoolCommand.ConfirmHostDead.NOT_SAID
-                && word.host() != parts.config.self()
-                && word.host() >= 0
-                && word.host() < parts.config.pool().hostCount()) {
-            return new PoolCommand.ConfirmHostDead(word.host(), link.view.incarnation[word.host()]);
+        if (!(command instanceof PoolCommand.ConfirmHostDead word)
+                || word.incarnation() != PoolCommand.ConfirmHostDead.NOT_SAID
+                || word.host() < 0
+                || word.host() >= parts.config.pool().hostCount()) {
+            return command;
         }
-        return command;
+        boolean isAboutSelf = word.host() == parts.config.self() && !quorum.online();
+        return new PoolCommand.ConfirmHostDead(
+                word.host(), isAboutSelf ? parts.config.incarnation() - 1 : link.view.incarnation[word.host()]);
     }
 
     @Override
