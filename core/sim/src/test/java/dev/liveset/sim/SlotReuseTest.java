@@ -79,15 +79,20 @@ class SlotReuseTest {
     }
 
     @Test
-    void shouldNotRestartAVmThatMayStillRunOnAnUnarmedRemovedHost() {
+    void shouldNotRemoveAnUnarmedHostThatMayStillRunAVm() {
+        play(0, "15 disarm h2", "20 lose-host h2", "32 remove-host h2", "32 admit-host h2", "80 expect-starts 2 1");
+    }
+
+    @Test
+    void shouldRemoveAnUnarmedHostOnceItIsConfirmedOff() {
         play(
                 1,
                 "15 disarm h2",
-                "20 power-off h2 for 40",
+                "20 lose-host h2",
                 "32 remove-host h2",
                 "32 admit-host h2",
-                "80 expect-online all",
-                "80 expect-starts 2 1");
+                "50 confirm-dead h2",
+                "80 expect-vm-among 2 101");
     }
 
     /** The members no longer list the slot as excluded, and write nothing that would show that they are running. */
