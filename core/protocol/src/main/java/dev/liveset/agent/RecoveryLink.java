@@ -71,7 +71,9 @@ final class RecoveryLink implements RecoveryActions {
         }
         long liveset = quorum.online() ? quorum.currentLiveset() : 0;
         for (long left = livesetBefore & ~liveset; left != 0; left &= left - 1) {
-            view.leftNanos[HostSet.lowest(left)] = nowNanos;
+            int host = HostSet.lowest(left);
+            view.leftNanos[host] = nowNanos;
+            view.removedIncarnation[host] = quorum.removedIncarnation(host);
         }
         if (livesetBefore == 0 && liveset != 0) {
             for (int host = 0; host < view.hostCount; host++) {

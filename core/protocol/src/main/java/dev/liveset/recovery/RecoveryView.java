@@ -66,6 +66,8 @@ public final class RecoveryView {
      * was read before that time may be out of date and must not be used.
      */
     public final long[] leftNanos = new long[HostSet.MAX_HOSTS];
+    /** For each host, the run that this host last removed from the liveset, or 0 if it has removed none. */
+    public final long[] removedIncarnation = new long[HostSet.MAX_HOSTS];
     /** The index of the master (the host that holds the master lock), or -1 if there is none. */
     public int lockHolder = -1;
     /**

@@ -20,8 +20,8 @@ final class RegionCache {
     private final long[] trailerIncarnation = new long[HostSet.MAX_HOSTS];
 
     private final long[] trailerSequence = new long[HostSet.MAX_HOSTS];
-    /** The incarnation with which each host last joined the liveset or, if it never did, the first one seen. */
-    private final long[] memberIncarnation = new long[HostSet.MAX_HOSTS];
+    /** The first incarnation seen of each host. Its silence counts even if it was never a member with this host. */
+    private final long[] firstIncarnation = new long[HostSet.MAX_HOSTS];
 
     /** The sequence number in each host's trailer when the view last changed. It may be older than the newest. */
     private final long[] shownSequence = new long[HostSet.MAX_HOSTS];
@@ -34,7 +34,6 @@ final class RegionCache {
     /** Hosts whose manifests were valid in the last read, but older than one known before. */
     private long rolledBack;
 
-    private long members;
     private long tenure;
     private long news;
     private long stamp;
@@ -53,9 +52,8 @@ final class RegionCache {
         for (int host = 0; host < view.hostCount; host++) {
             long incarnation = view.incarnation[host];
             long sequence = view.regionSequence[host];
-            boolean enters = HostSet.contains(view.liveset & ~members, host);
-            if (enters || memberIncarnation[host] == 0) {
-                memberIncarnation[host] = incarnation;
+            if (firstIncarnation[host] == 0) {
+                firstIncarnation[host] = incarnation;
             }
             // A member that writes with a lower incarnation than the remembered one has been reinstalled.
             boolean isReinstalled = HostSet.contains(remembered & view.liveset, host)
@@ -75,7 +73,6 @@ final class RegionCache {
                 tableReads[host].isBehind = true;
             }
         }
-        members = view.liveset;
     }
 
     /** Records the newest manifest that this host's previous agent knew of. Older ones are rejected. */
@@ -146,7 +143,8 @@ final class RegionCache {
     boolean isArmedIncarnationGone(int host, long incarnation, RecoveryView view) {
         return incarnation < view.incarnation[host]
                 || HostSet.contains(view.silentHosts, host)
-                        && (incarnation <= memberIncarnation[host] || staysUnseen(host, incarnation, view));
+                        && (incarnation <= Math.max(firstIncarnation[host], view.removedIncarnation[host])
+                                || staysUnseen(host, incarnation, view));
     }
 
     /**
