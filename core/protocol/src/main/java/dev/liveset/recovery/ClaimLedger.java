@@ -130,8 +130,11 @@ final class ClaimLedger {
         VmRecord record = table.find(claim.vm);
         claim.runsAgain = record != null && record.desiredRunning() && !claim.isFound();
         claim.wasWanted |= record != null && record.desiredRunning();
+        // The end of a move is timed when it is seen, although fault handling may delay acting on it.
+        if (claim.movedNanos == 0 && (claim.moved || claim.movedTo != null && claim.listed && !claim.shown)) {
+            claim.movedNanos = view.nowNanos;
+        }
         if (claim.moved) {
-            claim.movedNanos = claim.movedNanos == 0 ? view.nowNanos : claim.movedNanos;
             return usable ? leave(claim, record, view, actions) : null;
         }
         note(claim, record, view, actions);
