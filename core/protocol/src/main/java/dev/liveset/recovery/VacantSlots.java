@@ -57,7 +57,12 @@ public final class VacantSlots {
     private boolean isSettled(VmRecord record, long slots, RecoveryView view) {
         return isHeldIn(slots, record.assignment())
                 && (record.move() == null || record.hasMoveTurned())
-                && assignmentFacts.claimer(record.vm(), view) < 0;
+                && (assignmentFacts.claimer(record.vm(), view) < 0 || isOnlyStartedByOthers(record, view));
+    }
+
+    /** The pool leaves such a VM alone, so its claim may never end. */
+    private boolean isOnlyStartedByOthers(VmRecord record, RecoveryView view) {
+        return !record.desiredRunning() && assignmentFacts.finder(record.vm(), -1, view) >= 0;
     }
 
     /**
