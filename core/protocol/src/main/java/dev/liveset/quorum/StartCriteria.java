@@ -284,8 +284,9 @@ final class StartCriteria {
         }
         blockedBy = mayRun(present, absent);
         // A failed start discards the confirmations. After each one, the operator gets time to give the next, and a
-        // host that gave up for lack of it gets time to come back.
-        boolean isConfirming = lastNanos - confirmedNanos <= timings.bootJoinTimeoutNanos();
+        // host that gave up for lack of it gets time to come back. An early confirmation counts from the timeout.
+        boolean isConfirming = confirmedNanos != Sightings.NEVER
+                && lastNanos - Math.max(confirmedNanos, beganNanos + limit(sampled)) <= timings.bootJoinTimeoutNanos();
         if (blockedBy != 0) {
             if (isConfirming) {
                 return null;
