@@ -387,8 +387,8 @@ public final class SimEditions {
 
     /**
      * Handles requests that the pool rightly refuses. If a host to be removed stays online, the operator keeps it. If
-     * the new disk was formatted with a key that has since been dropped, the operator formats it again, as {@code ha
-     * disk} does each time.
+     * the new disk was formatted with a key that has since been dropped, or for fewer VMs than the pool now has room
+     * for, the operator formats it again, as {@code ha disk} does each time.
      */
     private void dropRefusedWishes(PoolConfig now) {
         long leaving = now.countedHosts() & (~wanted.countedHosts() | now.slotsWithOtherIds(wanted));
@@ -404,7 +404,9 @@ public final class SimEditions {
         boolean isMoveDue = now.edition().mirror() == null
                 && !wanted.edition().statefile().equals(StatefilePlace.GIVEN)
                 && !now.edition().statefile().equals(wanted.edition().statefile());
-        if (isMoveDue && formattedWith != pool.keys().current()) {
+        boolean isTooSmall = wanted.edition().statefile().maxVms()
+                < now.edition().statefile().maxVms();
+        if (isMoveDue && (isTooSmall || formattedWith != pool.keys().current())) {
             moveStatefile(0);
         }
     }
