@@ -78,7 +78,14 @@ class RandomSchedulesTest {
         "5, 16018675, a VM that came up unseen leaves the pool before its stop",
         "5, 16011183, a host without a watchdog is lost as a storage outage ends",
         "3, 15045229, a move waits for a lost host that had started a copy of the VM at boot",
-        "2, 17001172, the destination of a move reboots twice and remembers no table"
+        "2, 17001172, the destination of a move reboots twice and remembers no table",
+        "3, 18006609, an unarmed host that hangs with its VM is removed",
+        "4, 18001738, a host starts while the disk is truncated",
+        "3, 18009161, the statefile is replaced after the last master has rebooted and restarted its agent",
+        "2, 15051504, the global section is damaged and only a new host is left",
+        "4, 16004318, a host is admitted before its section is read, and is then lost",
+        "4, 16029502, a stopped VM of a removed host is started at another host's boot",
+        "5, 16022891, only one of several starting hosts gets a confirmation"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
