@@ -190,7 +190,7 @@ final class StartCriteria {
                 stage = Stage.FORMING;
                 return null;
             }
-            return timeout ? formWithout() : null;
+            return timeout || isEveryHostAccountedFor() ? formWithout() : null;
         }
         if (sampled == PoolState.INIT && state.poolState == PoolState.INIT) {
             // The host that forms a liveset writes ACTIVE a moment later.
@@ -275,9 +275,19 @@ final class StartCriteria {
         return elapsed > limit(sampled) + patience ? fail(RuleBranch.START_FAILED_FORMING, code) : null;
     }
 
+    /** After an operator's confirmation, the pool need not wait for hosts that are known not to come. */
+    private boolean isEveryHostAccountedFor() {
+        long left = sampled == PoolState.INIT ? 0 : seen.excluded & ~state.hbdomain & ~state.sfdomain;
+        return state.confirmedOff() != 0 && HostSet.isSubset(state.counted, present() | state.confirmedOff() | left);
+    }
+
+    private long present() {
+        return state.hbdomain & state.counted & (seen.heardJoining | HostSet.of(state.self));
+    }
+
     /** Handles a start with missing hosts. The largest partition forms the liveset once their silence is proven. */
     private RuleBranch formWithout() {
-        long present = state.hbdomain & state.counted & (seen.heardJoining | HostSet.of(state.self));
+        long present = present();
         long absent = state.counted & ~present & ~state.confirmedOff();
         if (sampled == PoolState.INIT && (absent != 0 || state.confirmedOff() == 0)) {
             return fail(RuleBranch.START_FAILED_INIT_WITH_HOST_MISSING, Code.BOOTJOIN_TIMEOUT);
