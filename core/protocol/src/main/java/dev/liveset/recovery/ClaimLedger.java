@@ -128,7 +128,7 @@ final class ClaimLedger {
     private RuleBranch advance(
             LocalClaim claim, RecoveryView view, boolean usable, boolean mayClaim, RecoveryActions actions) {
         VmRecord record = table.find(claim.vm);
-        claim.runsAgain = record != null && record.desiredRunning() && !claim.isFound();
+        claim.runsAgain = record != null && record.desiredRunning() && claim.reason != VmStop.Reason.SECOND_COPY;
         claim.wasWanted |= record != null && record.desiredRunning();
         // The end of a move is timed when it is seen, although fault handling may delay acting on it.
         if (claim.movedNanos == 0 && (claim.moved || claim.movedTo != null && claim.listed && !claim.shown)) {
