@@ -47,6 +47,7 @@ final class AgentStart {
     private boolean formerUnderWay;
     private boolean tableKnown;
     private boolean tableMissing;
+    private boolean tableDamaged;
     private boolean tableUnderWay;
     /** The epoch of the table in this host's master region, or 0 if there is none. */
     private long ownEpoch;
@@ -227,6 +228,7 @@ final class AgentStart {
         tableUnderWay = false;
         tableKnown = status != RegionStatus.UNREADABLE;
         tableMissing = status == RegionStatus.NO_VALID_SLOT;
+        tableDamaged = status == RegionStatus.VALID_IN_ONE_SLOT;
         ownEpoch = table == null ? 0 : table.epoch();
         if (table != null) {
             masterTable.keep(table);
@@ -331,6 +333,9 @@ final class AgentStart {
             }
         } else if (tableMissing) {
             masterTable.writeInitial();
+        }
+        if (tableDamaged) {
+            masterTable.writeAgain();
         }
         if (settings.goesOn()) {
             own.resumeArmed(last.watchdogTimeoutMillis());

@@ -71,7 +71,7 @@ final class RegionCheck {
             askedNanos = view.nowNanos;
             sequenceWhenAsked = own.durableSequence();
             actions.readRegion(settings.self(), RegionKind.MANIFEST);
-            if (isTableDue(view.nowNanos)) {
+            if (isTableDue(view)) {
                 tableUnderWay = true;
                 tableAskedNanos = view.nowNanos;
                 tableWhenAsked = masterTable.durable();
@@ -80,8 +80,12 @@ final class RegionCheck {
         }
     }
 
-    private boolean isTableDue(long nowNanos) {
-        boolean due = !masterTable.isResting() || nowNanos - tableAskedNanos >= RESTING_EVERY_NANOS;
+    private boolean isTableDue(RecoveryView view) {
+        // A new master that has not produced a table yet may be waiting for this region.
+        boolean isAwaited = view.lockHolder >= 0
+                && own.promisedEpoch() > 0
+                && Permit.epochMaster(own.promisedEpoch()) != view.lockHolder;
+        boolean due = isAwaited || !masterTable.isResting() || view.nowNanos - tableAskedNanos >= RESTING_EVERY_NANOS;
         return due && masterTable.durable() != null && !masterTable.isWriteUnderWay();
     }
 

@@ -68,7 +68,10 @@ public final class SavedRegions implements AutoCloseable {
         return found.incarnation() < incarnation ? Long.MIN_VALUE : Long.MAX_VALUE;
     }
 
-    /** Returns the content that was read, or the previous agent's copy if that is newer. */
+    /**
+     * Returns the content that was read, or the previous agent's copy if that is newer. The region then counts as
+     * damaged, so that the agent writes it again.
+     */
     public RegionContent newest(int host, RegionKind kind, RegionContent found) {
         if (host != self || found.status() == RegionStatus.UNREADABLE) {
             return found;
@@ -140,7 +143,7 @@ public final class SavedRegions implements AutoCloseable {
             boolean isThere = former == null
                     || type.isInstance(found.content())
                             && rank.applyAsLong(type.cast(found.content())) >= rank.applyAsLong(former);
-            return isThere ? found : new RegionContent(RegionStatus.VALID, former);
+            return isThere ? found : new RegionContent(RegionStatus.VALID_IN_ONE_SLOT, former);
         }
 
         void keep(T durable) {
