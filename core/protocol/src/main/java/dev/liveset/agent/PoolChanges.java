@@ -227,7 +227,7 @@ final class PoolChanges {
         SlotHandover handover = new SlotHandover(running, facts.hasTable(), this::owedFates);
         String refusal = PoolSteps.refusal(running, next, running.allHosts() & ~liveset);
         refusal = refusal == null ? handover.refusal(next, read) : refusal;
-        if (refusal == null && status != null) {
+        if (refusal == null && status != null && facts.hasTable()) {
             refusal = RemovalCheck.refusal(running, next, status.table(), read);
         }
         if (refusal == null && !facts.watchdogRuns()) {

@@ -5,8 +5,8 @@ import dev.liveset.PoolConfig;
 import dev.liveset.ShellWords;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.VmRecord;
 import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
 
 /**
@@ -20,11 +20,10 @@ final class RemovalCheck {
     static String refusal(PoolConfig running, PoolConfig next, PoolTable table, StatefileSnapshot read) {
         for (long rest = running.countedHosts() & ~next.countedHosts(); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            VmRecord vm = isUnfenced(host, table, read) ? anyVmOn(host, table) : null;
-            if (vm != null) {
+            if (isUnfenced(host, table, read) && mayRunVms(host, table)) {
                 String name = running.host(host).name();
-                return "Host " + name + " was last seen without an armed watchdog, so VM " + vm.name()
-                        + " may still run there. Make sure that the host is off, confirm that with "
+                return "Host " + name + " was last seen without an armed watchdog, so VMs may still run there."
+                        + " Make sure that the host is off, confirm that with "
                         + ShellWords.cited("confirm-dead", name) + ", and then remove it.";
             }
         }
@@ -33,18 +32,18 @@ final class RemovalCheck {
 
     private static boolean isUnfenced(int host, PoolTable table, StatefileSnapshot read) {
         HostSection last = read.section[host];
-        return read.status[host].usable()
+        return read.status[host] == SectionStatus.VALID
                 && last.watchdogTimeoutMillis == 0
                 && !last.excluded
                 && table.confirmedDead().stream()
                         .noneMatch(word -> word.host() == host && word.incarnation() >= last.incarnation);
     }
 
-    private static VmRecord anyVmOn(int host, PoolTable table) {
-        return table.vms().stream()
-                .filter(vm -> vm.desiredRunning() && (isOn(host, vm.assignment()) || isOn(host, vm.move())))
-                .findFirst()
-                .orElse(null);
+    /** This agent may have read no table yet, because the master is waiting for the same host. */
+    private static boolean mayRunVms(int host, PoolTable table) {
+        return table.epoch() == 0
+                || table.vms().stream()
+                        .anyMatch(vm -> vm.desiredRunning() && (isOn(host, vm.assignment()) || isOn(host, vm.move())));
     }
 
     private static boolean isOn(int host, Permit permit) {

@@ -363,8 +363,8 @@ final class AssignmentFacts {
     }
 
     /**
-     * Whether the VM was assigned to a host that has since been removed from the pool while unarmed and not confirmed
-     * off.
+     * Whether the VM was assigned to a host that has since been removed from the pool without being confirmed off, and
+     * whose manifest does not show that it was armed.
      */
     boolean mayRunOnRemovedHost(VmRecord record, RecoveryView view) {
         int host = record.assignment().host();
@@ -375,7 +375,7 @@ final class AssignmentFacts {
         }
         KnownManifest last = regionCache.anyManifest(host);
         if (last == null) {
-            return regionCache.isRolledBack(host);
+            return true;
         }
         boolean mayStillClaim = last.manifest().mayClaim()
                 && last.answer(record.vm(), record.assignment()) == null

@@ -85,7 +85,10 @@ class RandomSchedulesTest {
         "2, 15051504, the global section is damaged and only a new host is left",
         "4, 16004318, a host is admitted before its section is read, and is then lost",
         "4, 16029502, a stopped VM of a removed host is started at another host's boot",
-        "5, 16022891, only one of several starting hosts gets a confirmation"
+        "5, 16022891, only one of several starting hosts gets a confirmation",
+        "2, 22008304, a VM that another tool has brought leaves the pool as its host shuts down",
+        "5, 22009567, an unarmed host with a wiped manifest is removed",
+        "3, 23003537, a restore takes away the regions of a new host"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
