@@ -142,6 +142,7 @@ final class VmCalls {
         claim.mayBePoolMove = false;
         claim.movedTo = move;
         claim.moved = true;
+        claim.movedNanos = claim.missingNanos;
         claim.moveUnconfirmed = true;
         wake.at(view.nowNanos);
     }
