@@ -351,7 +351,7 @@ final class StartCriteria {
         }
         propose(running);
         if (!proposedByAll(running)) {
-            return null;
+            return !besideXhad && isTakenDespiteSilentMember(running) ? RuleBranch.START_TAKEN_BY_LOWEST : null;
         }
         long counted = 0;
         for (long rest = running; rest != 0; rest &= rest - 1) {
@@ -369,6 +369,23 @@ final class StartCriteria {
         }
         // The members already count this host. If it kept waiting, it would look silent and be removed too.
         return !besideXhad && takenByLowest(running) ? RuleBranch.START_TAKEN_BY_LOWEST : null;
+    }
+
+    /**
+     * A member may fall silent after its acceptance has reached another member, but not this host. That other member
+     * counts this host already, and would lose it in the coming round if it kept waiting.
+     */
+    private boolean isTakenDespiteSilentMember(long running) {
+        long heard = 0;
+        long counting = 0;
+        for (long rest = running; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if (lastNanos - seen.heardNanos[host] <= timings.heartbeatTimeoutNanos() / 2) {
+                heard = HostSet.with(heard, host);
+                counting |= HostSet.contains(seen.heardCurrent[host], state.self) ? HostSet.of(host) : 0;
+            }
+        }
+        return proposedByAll(heard) && takenByLowest(counting);
     }
 
     private boolean proposedByAll(long running) {

@@ -88,7 +88,9 @@ class RandomSchedulesTest {
         "5, 16022891, only one of several starting hosts gets a confirmation",
         "2, 22008304, a VM that another tool has brought leaves the pool as its host shuts down",
         "5, 22009567, an unarmed host with a wiped manifest is removed",
-        "3, 23003537, a restore takes away the regions of a new host"
+        "3, 23003537, a restore takes away the regions of a new host",
+        "5, 23010083, a member leaves after accepting a host that has missed the acceptance",
+        "2, 24000280, the source of a move restarts its agent and the destination is lost"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
