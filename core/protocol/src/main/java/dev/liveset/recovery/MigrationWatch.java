@@ -157,9 +157,13 @@ final class MigrationWatch {
             return;
         }
         Claim claim = assignmentFacts.claim(host, record.vm(), view);
+        // The source of a move claims the VM as running until its call returns, even if the VM left long ago.
+        boolean mayBeMoving = claim.permit().epoch() > 0
+                && record.assignment() != null
+                && assignmentFacts.current(host, view).answer(record.vm(), record.assignment()) == null;
         if (claim.state() == ClaimState.RUNNING
                 && (claim.permit().equals(record.assignment())
-                        || assignmentFacts.isEnded(record.vm(), record.assignment(), view))
+                        || !mayBeMoving && assignmentFacts.isEnded(record.vm(), record.assignment(), view))
                 && assignmentFacts.isReceiving(host, view)
                 && assignmentFacts.isClear(record.vm(), host, view)) {
             table.put(record.withDesired(true).withAssignment(table.permit(host, view.incarnation[host])));
