@@ -286,10 +286,27 @@ final class TableEditor {
                         + " armed; try again when it is well, or stop the VM there.";
             }
             halted = halted.withAssignment(table.permit(claimer, view.incarnation[claimer]));
+        } else {
+            int finder = finderBesideAssignedHost(record, view);
+            halted = finder < 0 ? halted : halted.withAssignment(table.permit(finder, view.incarnation[finder]));
         }
         table.put(halted);
         restarts.shutDown(vm, view);
         return null;
+    }
+
+    /**
+     * Returns the member to which another tool has just moved the VM, or -1. The assigned host still claims the VM, so
+     * its permit may be replaced: that claim blocks any start until it ends.
+     */
+    private int finderBesideAssignedHost(VmRecord record, RecoveryView view) {
+        Permit given = record.assignment();
+        Claim claim =
+                given == null || record.move() != null ? null : assignmentFacts.claim(given.host(), record.vm(), view);
+        int finder = claim != null && claim.permit().equals(given)
+                ? assignmentFacts.finder(record.vm(), given.host(), view)
+                : -1;
+        return finder >= 0 && assignmentFacts.isReceiving(finder, view) ? finder : -1;
     }
 
     private String move(VmId vm, int toHost, RecoveryView view) {
