@@ -23,6 +23,7 @@ final class EditionSwitch {
 
     private boolean isUnderWay;
     private boolean isOnNewDisk;
+    private boolean delaysArming;
     /** When a switch last failed. This host retries Tboot later. */
     private long failedNanos;
     /** When a read last found that the resume record did not show a stable pool. */
@@ -49,6 +50,11 @@ final class EditionSwitch {
         return isUnderWay;
     }
 
+    /** Whether an unarmed host must not arm yet, because the members that drop out at their switch are its majority. */
+    boolean delaysArming() {
+        return delaysArming;
+    }
+
     void onDiskReplaced(long nowNanos) {
         isOnNewDisk = true;
         unrestNanos = nowNanos;
@@ -60,6 +66,7 @@ final class EditionSwitch {
         boolean isAtRest = facts != null && isAtRest(nowNanos, facts);
         boolean isPatient = nowNanos - levelNanos < PATIENCE_NANOS;
         levelNanos = vote.isAhead() ? levelNanos : nowNanos;
+        delaysArming = vote.isAhead() && isPatient && needsMajority() && !isNeededByArmed(read, liveset);
         if (!isDue
                 || vote.hasFailedBefore()
                         && nowNanos - failedNanos < running.timings().bootJoinTimeoutNanos()
@@ -104,15 +111,17 @@ final class EditionSwitch {
      * member that is still armed could lose its majority that way.
      */
     private boolean isNeededByArmed(StatefileSnapshot read, long liveset) {
-        boolean needsMajority =
-                running.policy() == PoolConfig.Policy.MAJORITY || vote.held().policy() == PoolConfig.Policy.MAJORITY;
-        for (long rest = HostSet.without(liveset, self); needsMajority && rest != 0; rest &= rest - 1) {
+        for (long rest = HostSet.without(liveset, self); needsMajority() && rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             if (read.status[host].usable() && read.section[host].watchdogTimeoutMillis > 0) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean needsMajority() {
+        return running.policy() == PoolConfig.Policy.MAJORITY || vote.held().policy() == PoolConfig.Policy.MAJORITY;
     }
 
     /** The agent keeps running. {@code refusal} is null unless something that worked at the vote has failed now. */

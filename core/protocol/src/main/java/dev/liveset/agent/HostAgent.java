@@ -150,7 +150,7 @@ public final class HostAgent {
     }
 
     private RuleBranch run(long nowNanos) {
-        arming.rest(recovery.watchdogsRest());
+        arming.rest(recovery.watchdogsRest() || arming.rests() && parts.changes.delaysArming());
         if (!arming.isSteady()) {
             arming.onReady(recovery.mayLiveOn());
             arming.armAgain(nowNanos, parts.effects);

@@ -214,6 +214,10 @@ final class PoolChanges {
         }
     }
 
+    boolean delaysArming() {
+        return switcher.delaysArming();
+    }
+
     /** Returns the hosts that must not join, because this host has agreed to remove them from the pool. */
     long hostsToRemove() {
         return vote.hostsToRemove();

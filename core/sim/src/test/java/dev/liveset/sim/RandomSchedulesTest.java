@@ -90,7 +90,10 @@ class RandomSchedulesTest {
         "5, 22009567, an unarmed host with a wiped manifest is removed",
         "3, 23003537, a restore takes away the regions of a new host",
         "5, 23010083, a member leaves after accepting a host that has missed the acceptance",
-        "2, 24000280, the source of a move restarts its agent and the destination is lost"
+        "2, 24000280, the source of a move restarts its agent and the destination is lost",
+        "3, 23014593, a VM leaves the pool from its destination while the call that moved it hangs",
+        "5, 24002527, a VM that another tool has just moved is shut down and the master changes",
+        "5, 24005499, HA is switched on just as the hosts switch to a new configuration"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
