@@ -98,7 +98,7 @@ final class CommandIntake implements Command.Taker {
     /**
      * Binds a confirmation that a host is off to that host's currently known incarnation. The command may have to wait
      * for a master, and the host may restart in the meantime. A confirmation about this host itself can only refer to
-     * its previous machine (E8).
+     * its previous machine (E8), so a starting host binds it to a number below its own incarnation.
      */
     private PoolCommand asKnownHere(PoolCommand command) {
         if (!(command instanceof PoolCommand.ConfirmHostDead word)

@@ -50,7 +50,10 @@ final class EditionSwitch {
         return isUnderWay;
     }
 
-    /** Whether an unarmed host must not arm yet, because the members that drop out at their switch are its majority. */
+    /**
+     * Whether this host must stay unarmed until its switch. Unarmed members drop out of the liveset when they switch, so
+     * a host that armed now would lose its majority and be reset.
+     */
     boolean delaysArming() {
         return delaysArming;
     }
@@ -111,7 +114,8 @@ final class EditionSwitch {
      * member that is still armed could lose its majority that way.
      */
     private boolean isNeededByArmed(StatefileSnapshot read, long liveset) {
-        for (long rest = HostSet.without(liveset, self); needsMajority() && rest != 0; rest &= rest - 1) {
+        long others = needsMajority() ? HostSet.without(liveset, self) : HostSet.EMPTY;
+        for (long rest = others; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             if (read.status[host].usable() && read.section[host].watchdogTimeoutMillis > 0) {
                 return true;

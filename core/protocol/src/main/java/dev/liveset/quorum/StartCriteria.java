@@ -294,7 +294,8 @@ final class StartCriteria {
         }
         blockedBy = mayRun(present, absent);
         // A failed start discards the confirmations. After each one, the operator gets time to give the next, and a
-        // host that gave up for lack of it gets time to come back. An early confirmation counts from the timeout.
+        // host that gave up for lack of it gets time to come back. That time is added to the join timeout, even if the
+        // confirmation came early.
         boolean isConfirming = confirmedNanos != Sightings.NEVER
                 && lastNanos - Math.max(confirmedNanos, beganNanos + limit(sampled)) <= timings.bootJoinTimeoutNanos();
         if (blockedBy != 0) {
