@@ -415,6 +415,24 @@
                 <excludedGroups/>
             </properties>
         </profile>
+        <!--
+          For a run beside another one in a tree that is built. The compiler plugin rewrites its lists of sources even when
+          nothing changed; a second run that reads one half written deletes the classes under the first one's tests.
+        -->
+        <profile>
+            <id>built</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <artifactId>maven-compiler-plugin</artifactId>
+                        <configuration>
+                            <skipMain>true</skipMain>
+                            <skip>true</skip>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
         <!-- What goes to a repository: sources, Javadoc, and a list of everything that is in it (SBOM): mvn -Prelease verify. -->
         <profile>
             <id>release</id>
