@@ -253,6 +253,21 @@ final class AssignmentFacts {
         return finder;
     }
 
+    /** Whether a shutdown went to the host that found the VM, and the VM's previous host has not released it yet. */
+    boolean isClaimedUnderReplacedPermit(VmRecord record, RecoveryView view) {
+        long others = HostSet.without(
+                claims.claimers(record.vm()), record.assignment().host());
+        for (long rest = others; rest != 0; rest &= rest - 1) {
+            Claim claim = claim(HostSet.lowest(rest), record.vm(), view);
+            if (claim != null
+                    && claim.state() != ClaimState.INCOMING
+                    && claim.permit().epoch() > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the member that still runs the VM because its move failed, or -1 if there is none. */
     int refuser(VmRecord record, RecoveryView view) {
         for (int host = 0; host < settings.hostCount(); host++) {

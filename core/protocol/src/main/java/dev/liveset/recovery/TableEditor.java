@@ -234,7 +234,8 @@ final class TableEditor {
             table.put(record.withDesired(true).withAssignment(null));
         } else if (record.move() == null
                 && !record.gone()
-                && HostSet.contains(view.liveset, record.assignment().host())) {
+                && HostSet.contains(view.liveset, record.assignment().host())
+                && !assignmentFacts.isClaimedUnderReplacedPermit(record, view)) {
             stops.release(record, view); // The VM starts once its stop has completed.
         } else {
             return "VM " + record.name()
