@@ -1,6 +1,7 @@
 package dev.liveset.codec;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -142,8 +143,15 @@ class StatefileFormatTest {
     @Test
     void shouldRecogniseAnInterruptedFormat() throws IOException {
         ImageVdi disk = formatted(POOL, PoolKeys.none());
-        Arrays.fill(disk.bytes, 0, 4096, (byte) 0);
+        Arrays.fill(disk.bytes, 0, 2 * 4096, (byte) 0);
         refused(disk, PoolKeys.none(), Code.INVALID_STATEFILE, "never formatted");
+    }
+
+    @Test
+    void shouldAcceptAnUnusedDiskThatLacksOnlyItsGlobalSection() throws IOException {
+        ImageVdi disk = formatted(POOL, PoolKeys.none());
+        Arrays.fill(disk.bytes, 0, 4096, (byte) 0);
+        assertDoesNotThrow(() -> StatefileFormat.inspect(disk, POOL, PoolKeys.none()));
     }
 
     @Test
