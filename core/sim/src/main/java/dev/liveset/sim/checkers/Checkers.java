@@ -12,6 +12,7 @@ public final class Checkers {
     private final CommandsKept commandsKept;
     private final FencedIsDead fencedIsDead;
     private final OutsideVms outsideVms;
+    private final LostManifests lostManifests;
 
     private Checkers(SimPool pool) {
         blastRadius = new BlastRadius(pool);
@@ -20,6 +21,7 @@ public final class Checkers {
         commandsKept = new CommandsKept(pool);
         fencedIsDead = new FencedIsDead(pool);
         outsideVms = new OutsideVms(pool);
+        lostManifests = new LostManifests(pool);
     }
 
     /** Creates the checkers and attaches them to the pool. */
@@ -51,6 +53,7 @@ public final class Checkers {
                 new ReportedIsFenced(pool),
                 fencedIsDead,
                 outsideVms,
+                lostManifests,
                 commandsKept,
                 blastRadius,
                 needlessReset,
@@ -80,6 +83,10 @@ public final class Checkers {
 
     public OutsideVms outsideVms() {
         return outsideVms;
+    }
+
+    LostManifests lostManifests() {
+        return lostManifests;
     }
 
     public Moments moments() {

@@ -19,11 +19,13 @@ public final class VmsRun {
     private final SimPool pool;
     private final CommandsKept commands;
     private final OutsideVms outside;
+    private final LostManifests lostManifests;
 
     public VmsRun(SimPool pool, Checkers checkers) {
         this.pool = pool;
         commands = checkers.commandsKept();
         outside = checkers.outsideVms();
+        lostManifests = checkers.lostManifests();
     }
 
     /** Describes the first VM that is in the wrong state. The result is empty if there is none. */
@@ -120,6 +122,7 @@ public final class VmsRun {
         return mayRun(vm)
                 && (isProtected || isOwed)
                 && hasPlace
-                && !pool.otherHands().runsOutside(vm.vm());
+                && !pool.otherHands().runsOutside(vm.vm())
+                && !lostManifests.holdUpStarts();
     }
 }

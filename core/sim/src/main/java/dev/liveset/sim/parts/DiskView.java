@@ -158,9 +158,15 @@ public final class DiskView implements AutoCloseable {
     public long newestIncarnation(int host) {
         StatefileSnapshot now = read();
         long section = now.status[host].usable() ? now.section[host].incarnation : 0;
+        Manifest manifest = manifest(host);
+        return manifest == null ? section : Math.max(section, manifest.incarnation());
+    }
+
+    /** Returns the host's manifest, or null if it is unreadable. */
+    public Manifest manifest(int host) {
         vdi.begin(-1);
         RegionContent region = store.readRegion(host, RegionKind.MANIFEST);
-        return region.status().isValid() ? Math.max(section, ((Manifest) region.content()).incarnation()) : section;
+        return region.status().isValid() ? (Manifest) region.content() : null;
     }
 
     /** The hosts that this host's section lists as excluded. */

@@ -2,6 +2,7 @@ package dev.liveset.sim.world;
 
 import dev.liveset.VmId;
 import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.VmState;
 import java.util.HashMap;
@@ -18,12 +19,15 @@ public final class ExternalTools {
     private static final long SECOND = 1_000_000_000L;
 
     private final SimPool pool;
-    /** VMs that these tools have ever moved. */
+    /** VMs that these tools have ever moved, or may have moved as far as the pool can know. */
     private final Set<VmId> moved = new HashSet<>();
     /** VMs that run on a machine outside the pool. */
     private final Set<VmId> outside = new HashSet<>();
     /** The outside VMs whose departure is known only to the hypervisor of the mapped host. */
     private final Map<VmId, SimHost> unrecorded = new HashMap<>();
+
+    /** The pool's own moves whose arrival on the mapped host is not on the statefile yet. */
+    private final Map<VmId, SimHost> unconfirmed = new HashMap<>();
 
     private boolean movesLive;
 
@@ -100,7 +104,7 @@ public final class ExternalTools {
         return outside.contains(vm);
     }
 
-    public boolean hasMoved(VmId vm) {
+    public boolean mayHaveMoved(VmId vm) {
         return moved.contains(vm);
     }
 
@@ -114,11 +118,29 @@ public final class ExternalTools {
             if (claim.migration() != Claim.Migration.NONE) {
                 unrecorded.remove(claim.vm(), host);
             }
+            if (claim.state() != ClaimState.INCOMING || claim.arrived()) {
+                unconfirmed.remove(claim.vm(), host);
+            }
         }
     }
 
-    /** Treats a VM as stopped if its source could not record its departure, which no pool can know (RECOVERY.md). */
-    void sourceDies(SimHost host) {
+    /** Completes a move by the pool. */
+    void moveForPool(VmId vm, SimHost from, SimHost to) {
+        handOver(vm, from, to);
+        unconfirmed.put(vm, to);
+    }
+
+    /**
+     * Treats a VM as stopped if its source could not record its departure, which no pool can know. A VM whose
+     * destination could not record its arrival may just as well have been migrated by another tool (RECOVERY.md).
+     */
+    void hostDies(SimHost host) {
+        unconfirmed.forEach((vm, destination) -> {
+            if (destination == host) {
+                moved.add(vm);
+            }
+        });
+        unconfirmed.values().removeIf(destination -> destination == host);
         for (VmId vm : List.copyOf(unrecorded.keySet())) {
             if (unrecorded.get(vm) == host) {
                 stopOutside(vm);
@@ -126,8 +148,7 @@ public final class ExternalTools {
         }
     }
 
-    /** Completes a move. */
-    void handOver(VmId vm, SimHost from, SimHost to) {
+    private void handOver(VmId vm, SimHost from, SimHost to) {
         VmInstance instance = from.hypervisor().giveAway(vm);
         if (instance != null) {
             pool.log().add(from.index(), () -> "VM " + pool.log().vmName(vm) + " goes on on " + to.name());

@@ -14,6 +14,7 @@ public final class Reports {
     private final SimPool pool;
     private final Set<VmId> missing = new HashSet<>();
     private long toConfirm;
+    private long everToConfirm;
 
     Reports(SimPool pool) {
         this.pool = pool;
@@ -39,6 +40,7 @@ public final class Reports {
                     .matcher(sentence)
                     .find()) {
                 toConfirm = HostSet.with(toConfirm, host.index());
+                everToConfirm |= toConfirm;
             }
         }
     }
@@ -48,6 +50,11 @@ public final class Reports {
         boolean asked = HostSet.contains(toConfirm, host);
         toConfirm = HostSet.without(toConfirm, host);
         return asked;
+    }
+
+    /** Whether any report has asked for the confirmation that this host is off. */
+    public boolean hasAskedToConfirm(int host) {
+        return HostSet.contains(everToConfirm, host);
     }
 
     /** Whether a host has reported that it cannot find the VM. */

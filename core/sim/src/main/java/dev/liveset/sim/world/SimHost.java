@@ -485,7 +485,7 @@ public final class SimHost {
         life++;
         clock.die();
         watchdog.disarm();
-        pool.otherHands().sourceDies(this);
+        pool.otherHands().hostDies(this);
         hypervisor.die();
         manifest = null;
         pool.changes().hostDied(this, cause);
