@@ -567,7 +567,8 @@ final class ClaimLedger {
                 return letBe(claim, record, there, view, actions);
             }
         }
-        boolean restart = claim.held && isProtected;
+        // A VM that a previous agent was in doubt about may have been listed without ever running here.
+        boolean restart = claim.held && isProtected && (mayClaim || claim.mayComeUpNanos == RecoveryView.NEVER);
         boolean first = !claim.held
                 && claim.permit.incarnation() == settings.incarnation()
                 && mayClaim
