@@ -48,7 +48,7 @@ final class MasterFollower {
         if (promises) {
             own.promise(table.epoch());
             masterTable.outlived();
-            restores.compare(table, masterTable);
+            restores.compare(table);
         }
         PoolTable last = ledger.table().table();
         if (table.epoch() == own.promisedEpoch() && table.newerThan(last) && !isOutdated(table)) {
