@@ -44,7 +44,8 @@ final class MasterFollower {
         }
         boolean promises = table.epoch() > own.promisedEpoch()
                 && Permit.epochMaster(table.epoch()) == master
-                && restores.isSettled();
+                && restores.isSettled()
+                && !mayBeAbandoned(table, master, view, actions);
         if (promises) {
             own.promise(table.epoch());
             masterTable.outlived();
@@ -55,6 +56,21 @@ final class MasterFollower {
             ledger.follow(table);
         }
         return promises ? RuleBranch.E2_PROMISED : null;
+    }
+
+    /**
+     * A table that is older than one this host knows may be the lock holder's first write of an earlier term, which
+     * the next master did not wait for. It counts only if the lock holder has promised its epoch, as after a restore.
+     */
+    private boolean mayBeAbandoned(PoolTable table, int master, RecoveryView view, RecoveryActions actions) {
+        PoolTable stored = masterTable.durable();
+        long known = Math.max(settings.highWater().table().sequence(), stored == null ? 0 : stored.sequence());
+        KnownManifest manifest = regionCache.anyManifest(master);
+        if (table.sequence() >= known || manifest != null && manifest.manifest().promisedEpoch() == table.epoch()) {
+            return false;
+        }
+        regionCache.wantManifest(master, view, actions);
+        return true;
     }
 
     /** After a restore, a resumed agent may read an old table, with permits that its predecessor has already used. */
