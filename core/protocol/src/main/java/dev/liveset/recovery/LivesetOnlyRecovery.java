@@ -21,6 +21,8 @@ public final class LivesetOnlyRecovery implements VmRecovery {
     /** The hosts that have been in the liveset together with this one, or were already reported as dead. */
     private long known;
 
+    private long joinedNanos = RecoveryView.NEVER;
+
     /**
      * Creates an instance that reports no news, for a pool that includes xhad.
      *
@@ -49,6 +51,10 @@ public final class LivesetOnlyRecovery implements VmRecovery {
         known |= view.liveset | view.vacant;
         if (settings == null || !view.online || !view.statefileUsable) {
             return;
+        }
+        joinedNanos = joinedNanos == RecoveryView.NEVER ? view.nowNanos : joinedNanos;
+        if (view.nowNanos - joinedNanos <= view.timings.statefileTimeoutNanos()) {
+            return; // The other members may have just removed a later incarnation, and not recorded that yet.
         }
         for (long rest = view.silentHosts & ~known; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);

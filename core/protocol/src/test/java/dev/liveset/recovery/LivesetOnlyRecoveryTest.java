@@ -25,6 +25,10 @@ class LivesetOnlyRecoveryTest {
 
         fixture.view.liveset = 0b00001;
         fixture.view.silentHosts = 0b10110;
+        recovery.advance(fixture.view, fixture);
+        assertEquals(List.of(), fixture.news, "the other members may know of a later incarnation");
+
+        fixture.view.nowNanos += fixture.view.timings.statefileTimeoutNanos() + 1;
         new LivesetOnlyRecovery(0).advance(fixture.view, fixture);
         recovery.advance(fixture.view, fixture);
         recovery.advance(fixture.view, fixture);
