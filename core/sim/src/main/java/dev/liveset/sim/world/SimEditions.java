@@ -207,7 +207,8 @@ public final class SimEditions {
             Edition edition = other.config().edition();
             boolean isThere = edition.statefile().disk().equals(name)
                     || edition.mirror() != null && edition.mirror().disk().equals(name);
-            boolean writes = other.published().hbdomain != 0; // The host is visible, whether or not it is a member.
+            // A starting host has not written yet, or has written a section that does not count.
+            boolean writes = HostSet.contains(other.published().liveset, other.index());
             living |= isThere && writes ? HostSet.of(other.index()) : 0;
         }
         SimVdi vdi = new SimVdi(pool.disk());

@@ -16,6 +16,9 @@ public final class WorldChanges {
     private PoolTable table = PoolTable.EMPTY;
     private SimHost writer;
     private long writerIncarnation;
+    /** The table that each host wrote last. */
+    private final PoolTable[] written = new PoolTable[HostSet.MAX_HOSTS];
+
     private int shutdowns;
 
     WorldChanges(SimPool pool) {
@@ -37,20 +40,25 @@ public final class WorldChanges {
             writer = host;
             writerIncarnation = host.incarnation();
         }
+        if (effect instanceof Effect.WriteTable write) {
+            written[host.index()] = write.table();
+        }
         host.membership().note();
         tell(host, published, liveset, phase, request, sr2);
     }
 
     /**
      * A table with a lower epoch counts if the master of the higher epoch is gone, because that master's table may
-     * never have reached the statefile. Hosts that are not master write only to repair the table of their last tenure.
+     * never have reached the statefile. Any host may also repair the table of its last tenure.
      */
-    private boolean isNewer(SimHost host, PoolTable written) {
-        if (written.epoch() >= table.epoch() && written.epoch() > 0 || written.sequence() > table.sequence()) {
+    private boolean isNewer(SimHost host, PoolTable next) {
+        if (next.epoch() >= table.epoch() && next.epoch() > 0 || next.sequence() > table.sequence()) {
             return true;
         }
         boolean isWriterGone = writer == null || !writer.isUp() || writer.incarnation() != writerIncarnation;
-        return isWriterGone && written.epoch() > 0 && host.process().master() == host.index();
+        PoolTable last = written[host.index()];
+        boolean isRepair = last != null && next.epoch() == last.epoch() && next.sequence() <= last.sequence();
+        return isWriterGone && next.epoch() > 0 && !isRepair && host.process().master() == host.index();
     }
 
     /** The pool table that the newest master wrote last. */
