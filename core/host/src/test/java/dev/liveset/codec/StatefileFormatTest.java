@@ -1,7 +1,6 @@
 package dev.liveset.codec;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -46,9 +45,11 @@ class StatefileFormatTest {
     }
 
     @Test
-    void shouldAcceptADamagedGlobalSectionOnlyOnADiskThatThePoolHasUsed() throws IOException {
+    void shouldAcceptADamagedGlobalSectionOnlyOnADiskThatIsUsedOrOtherwiseIntact() throws IOException {
         ImageVdi disk = formatted(POOL, PoolKeys.none());
         disk.bytes[GlobalSectionLayout.POOL_STATE] ^= 1;
+        StatefileFormat.inspect(disk, POOL, PoolKeys.none());
+        disk.bytes[HostSectionLayout.offset(1)] ^= 1;
         refused(disk, PoolKeys.none(), Code.INVALID_STATEFILE, "corrupted");
         try (StatefileStore host = new StatefileStore(new PoolCodec(POOL, 0, PoolKeys.none()), 5, disk)) {
             HostSection section = new HostSection();
@@ -145,13 +146,6 @@ class StatefileFormatTest {
         ImageVdi disk = formatted(POOL, PoolKeys.none());
         Arrays.fill(disk.bytes, 0, 2 * 4096, (byte) 0);
         refused(disk, PoolKeys.none(), Code.INVALID_STATEFILE, "never formatted");
-    }
-
-    @Test
-    void shouldAcceptAnUnusedDiskThatLacksOnlyItsGlobalSection() throws IOException {
-        ImageVdi disk = formatted(POOL, PoolKeys.none());
-        Arrays.fill(disk.bytes, 0, 4096, (byte) 0);
-        assertDoesNotThrow(() -> StatefileFormat.inspect(disk, POOL, PoolKeys.none()));
     }
 
     @Test
