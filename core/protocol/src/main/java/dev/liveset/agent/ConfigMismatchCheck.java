@@ -148,6 +148,10 @@ final class ConfigMismatchCheck {
     }
 
     private String runsWith(int host, String what) {
-        return "Host " + pool.host(host).name() + " runs with " + what + " than this host; give every host the same.";
+        String advice = what.equals(OTHER_HOSTS)
+                ? ", or another version of the pool's configuration. If the pool has just changed, start this host"
+                        + " again; otherwise give every host the same list."
+                : "; give every host the same.";
+        return "Host " + pool.host(host).name() + " runs with " + what + " than this host" + advice;
     }
 }

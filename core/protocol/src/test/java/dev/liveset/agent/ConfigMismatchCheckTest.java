@@ -41,7 +41,9 @@ class ConfigMismatchCheckTest {
         write(2, hosts + 1, timings);
         String name = POOL.host(2).name();
         assertEquals(
-                "Host " + name + " runs with another list of hosts than this host; give every host the same.",
+                "Host " + name + " runs with another list of hosts than this host, or another version of the pool's"
+                        + " configuration. If the pool has just changed, start this host again; otherwise give every"
+                        + " host the same list.",
                 config.trouble(1, snapshot, false));
         write(2, hosts, timings + 1);
         assertEquals(
