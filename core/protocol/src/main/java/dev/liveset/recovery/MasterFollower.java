@@ -49,7 +49,7 @@ final class MasterFollower {
         if (promises) {
             own.promise(table.epoch());
             masterTable.outlived();
-            restores.compare(table);
+            restores.compare(table, masterTable);
         }
         PoolTable last = ledger.table().table();
         if (table.epoch() == own.promisedEpoch() && table.newerThan(last) && !isOutdated(table)) {

@@ -21,7 +21,6 @@ final class RestoreWatch {
     private final HighWaterMark mark;
     private final RegionCache regionCache;
     private final OwnManifest own;
-    private final MasterTable region;
     private final WakeTime wake;
     /** When each host's section was found to be outdated, or when the master last changed. */
     private final long[] doubtedNanos = new long[HostSet.MAX_HOSTS];
@@ -33,9 +32,7 @@ final class RestoreWatch {
     private long notedSequence;
     private String news;
 
-    RestoreWatch(
-            RecoverySettings settings, RegionCache regionCache, OwnManifest own, MasterTable region, WakeTime wake) {
-        this.region = region;
+    RestoreWatch(RecoverySettings settings, RegionCache regionCache, OwnManifest own, WakeTime wake) {
         this.settings = settings;
         this.mark = settings.highWater();
         this.regionCache = regionCache;
@@ -62,7 +59,7 @@ final class RestoreWatch {
     }
 
     /** Writes the table that this host last followed to its master region, if it is newer than all stored tables. */
-    void recoverTable(long newestSequence) {
+    void recoverTable(long newestSequence, MasterTable region) {
         if (mark.table().sequence() > newestSequence) {
             rewrite(mark.table(), region);
             news = RESTORED;
@@ -70,7 +67,7 @@ final class RestoreWatch {
     }
 
     /** Checks a new master's table. The statefile may have been restored after this agent had read the tables. */
-    void compare(PoolTable ofMaster) {
+    void compare(PoolTable ofMaster, MasterTable region) {
         boolean isOwnNewer = region.durable() != null && region.durable().sequence() > ofMaster.sequence();
         if (isOwnNewer) {
             rewrite(ofMaster, region); // The pool has continued without that table. No later master may go back to it.
@@ -149,19 +146,6 @@ final class RestoreWatch {
         }
         if (own.noteRolledBack(rolledBack)) {
             news = RESTORED;
-        }
-        if (HostSet.contains(rolledBack, Permit.epochMaster(mark.table().epoch()))
-                && view.lockHolder != settings.self()) {
-            offerTable();
-        }
-    }
-
-    /** The last master's table was lost with its manifest, and the next master may never have followed it. */
-    private void offerTable() {
-        boolean isOlder = region.durable() == null
-                || region.durable().sequence() < mark.table().sequence();
-        if (isOlder && mark.table().epoch() > 0 && !region.isWriteUnderWay()) {
-            rewrite(mark.table(), region);
         }
     }
 }

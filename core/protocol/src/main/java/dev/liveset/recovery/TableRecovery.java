@@ -82,7 +82,7 @@ public final class TableRecovery implements VmRecovery {
         start = new AgentStart(settings, own, regionCache, masterTable, wake);
         check = new RegionCheck(settings, own, masterTable, wake);
         gate = new MaintenanceGate(settings, wake);
-        restores = new RestoreWatch(settings, regionCache, own, masterTable, wake);
+        restores = new RestoreWatch(settings, regionCache, own, wake);
         follower = new MasterFollower(settings, regionCache, own, ledger, masterTable, restores);
         master = new MasterRole(settings, rules, planner, regionCache, own, ledger, masterTable, probes, wake);
     }
@@ -135,7 +135,7 @@ public final class TableRecovery implements VmRecovery {
             boolean wasTaken = start.isTaken();
             rules.hit(start.advance(view, actions));
             if (!wasTaken && start.isTaken()) {
-                restores.recoverTable(gate.newestSequence());
+                restores.recoverTable(gate.newestSequence(), masterTable);
             }
         }
         if (!master.awaitsPlacement()) {
