@@ -118,7 +118,7 @@ final class LocalClaim {
     boolean moved;
     /** Whether only a listing has shown that. Another tool may have migrated the VM before the pool could. */
     boolean moveUnconfirmed;
-    /** Whether the VM of an incoming claim has appeared on this host, or a found VM has appeared since the boot. */
+    /** Whether the VM of an incoming claim has run on this host, or a found VM has appeared since the boot. */
     boolean arrived;
     /** When the end of the move was seen; 0 until then. */
     long movedNanos;

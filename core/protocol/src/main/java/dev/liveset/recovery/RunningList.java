@@ -277,7 +277,10 @@ final class RunningList {
         boolean ranUnseen = shortRuns.contains(claim.vm);
         if (claim.state == ClaimState.INCOMING) {
             claim.seen = ranUnseen ? VmState.RUNNING : claim.seen;
-            noteArrival(claim, runs || ranUnseen);
+            if (!claim.arrived && (runs && state != VmState.ARRIVING || ranUnseen)) {
+                claim.arrived = true; // It stays recorded, whatever happens to the VM afterwards.
+                own.touch();
+            }
         }
         claim.migrationIsNews |= state != VmState.MIGRATED || ranUnseen;
         if (runs) {
@@ -316,15 +319,6 @@ final class RunningList {
                 claim.ending = state == null ? VmState.GONE : state;
                 become(claim, ClaimState.UNKNOWN); // This shows the other hosts that the VM may be elsewhere.
             }
-        }
-    }
-
-    /** A completed arrival stays recorded, whatever happens to the VM afterwards. */
-    private void noteArrival(LocalClaim claim, boolean runs) {
-        boolean arrived = runs || claim.arrived && claim.seen != VmState.ARRIVING;
-        if (claim.arrived != arrived) {
-            claim.arrived = arrived;
-            own.touch();
         }
     }
 

@@ -98,7 +98,7 @@ final class VmLocator {
         boolean isKnown = view.incarnation[host] == claim.movedTo.incarnation()
                 ? hadNoTimeToBoot(host, claim.movedNanos, view)
                 : HostSet.contains(view.liveset, host) && view.listedNanos[host] - claim.movedNanos >= 0;
-        if (isKnown || isConfirmedOff(host, table, view)) {
+        if (isKnown || hasRecordedArrival(claim) || isConfirmedOff(host, table, view)) {
             return true;
         }
         wake.at(view.nowNanos + LOOK_AGAIN_NANOS);
@@ -129,6 +129,15 @@ final class VmLocator {
                         || !last.manifest().knowsAttributes()
                 ? host
                 : OUTSIDE;
+    }
+
+    private boolean hasRecordedArrival(LocalClaim claim) {
+        KnownManifest last = regionCache.anyManifest(claim.movedTo.host());
+        Claim there = last == null ? null : last.claim(claim.vm);
+        return there != null
+                && there.state() == ClaimState.INCOMING
+                && there.permit().equals(claim.movedTo)
+                && there.arrived();
     }
 
     private static boolean hadNoTimeToBoot(int host, long untilNanos, RecoveryView view) {

@@ -98,7 +98,9 @@ class RandomSchedulesTest {
         "2, 23006876, the global section of an unused statefile is wiped",
         "4, 15043178, a host is disarmed after its agent has inherited a stop",
         "3, 25103357, a host that died with its first table unannounced takes the lock again",
-        "5, 25302055, a host joins just after an unarmed incarnation was removed"
+        "5, 25302055, a host joins just after an unarmed incarnation was removed",
+        "2, 16027628, a move fails because the VM has left the pool and the destination is lost",
+        "2, 25600756, the source of a move reboots and the destination is lost after the arrival"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());

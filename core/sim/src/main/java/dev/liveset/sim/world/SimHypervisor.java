@@ -295,7 +295,7 @@ public final class SimHypervisor implements AsyncHypervisor {
     void move(VmMove order, Consumer<Throwable> end, Work work) {
         VmId vm = order.vm().vm();
         SimHost to = host.pool().host(host.config().indexOf(order.to().id()));
-        if (runs(vm) && to.isUp() && !to.hypervisor().runs(vm)) {
+        if (to.isUp() && !to.hypervisor().runs(vm)) {
             to.hypervisor().arrives(vm, true);
         }
         begin(new Call(false, vm, order.permit(), end, to).after(work));
