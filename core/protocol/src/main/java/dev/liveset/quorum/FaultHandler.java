@@ -65,9 +65,17 @@ final class FaultHandler {
         }
     }
 
-    /** Starts a new round, because this incarnation's previous agent was in a round whose state is now lost. */
-    void beginAgain() {
+    /**
+     * Starts a new round, because this incarnation's previous agent was in a round whose state is now lost.
+     *
+     * @param wasLastRendezvous whether that round must end first. Other members may still be waiting for a silent host,
+     *     and would not come to a new round in time
+     */
+    void beginAgain(boolean wasLastRendezvous) {
         called = true;
+        if (wasLastRendezvous) {
+            enterFirst(Rendezvous.FIFTH);
+        }
     }
 
     /** Whether a round is in progress, including its last rendezvous. */

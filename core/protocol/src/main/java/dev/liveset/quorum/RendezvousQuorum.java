@@ -66,7 +66,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
         start.goOn();
         lock.goOn(lockGrants);
         if (Sightings.inFaultHandling(said.phase)) {
-            faults.beginAgain();
+            faults.beginAgain(said.phase == Phase.FH4DONE.ordinal());
         }
     }
 
