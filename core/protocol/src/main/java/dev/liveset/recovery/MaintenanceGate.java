@@ -29,7 +29,10 @@ final class MaintenanceGate {
     private boolean hasMissedTable;
     private Manifest former;
     private long tablesUnderWay;
-    private boolean manifestUnderWay;
+    private long manifestsUnderWay;
+    /** Whether the master has seen a newer manifest of this host than the one on the statefile. */
+    private boolean isRolledBack;
+
     private boolean listUnderWay;
     /** Whether the local hypervisor has a VM that the pool runs. Only a starting agent can stop such a second copy. */
     private boolean hasPoolVm;
@@ -72,7 +75,7 @@ final class MaintenanceGate {
 
     /** Issues any reads that are due. Returns whether the start may begin. */
     boolean advance(RecoveryView view, RecoveryActions actions) {
-        if (open || tablesUnderWay != 0 || manifestUnderWay || listUnderWay) {
+        if (open || tablesUnderWay != 0 || manifestsUnderWay != 0 || listUnderWay) {
             return open;
         }
         if (askedNanos != RecoveryView.NEVER) {
@@ -102,8 +105,12 @@ final class MaintenanceGate {
         if (listUnderWay) {
             actions.listVms();
         }
-        manifestUnderWay = true;
-        actions.readRegion(settings.self(), RegionKind.MANIFEST);
+        int master = Permit.epochMaster(newest.epoch());
+        boolean asksMaster = waits && master < settings.hostCount();
+        manifestsUnderWay = HostSet.of(settings.self()) | (asksMaster ? HostSet.of(master) : HostSet.EMPTY);
+        for (long rest = manifestsUnderWay; rest != 0; rest &= rest - 1) {
+            actions.readRegion(HostSet.lowest(rest), RegionKind.MANIFEST);
+        }
         hasMissedTable = false;
         tablesUnderWay = HostSet.firstHosts(settings.hostCount());
         for (int host = 0; host < settings.hostCount(); host++) {
@@ -128,7 +135,7 @@ final class MaintenanceGate {
      * new one.
      */
     private boolean hasLostManifest(RecoveryView view) {
-        if (former == null) {
+        if (former == null || isRolledBack) {
             return true;
         }
         KnownManifest found = new KnownManifest(former);
@@ -156,10 +163,14 @@ final class MaintenanceGate {
                 .collect(Collectors.toSet()));
     }
 
-    /** @param manifest this host's manifest, or null if it is unreadable */
-    void onManifest(Manifest manifest) {
-        manifestUnderWay = false;
-        former = manifest;
+    /** @param manifest null if it is unreadable */
+    void onManifest(int host, Manifest manifest) {
+        if (host == settings.self()) {
+            former = manifest;
+        } else if (HostSet.contains(manifestsUnderWay, host)) {
+            isRolledBack = manifest != null && HostSet.contains(manifest.rolledBack(), settings.self());
+        }
+        manifestsUnderWay = HostSet.without(manifestsUnderWay, host);
     }
 
     /** @param table null if it is unreadable */

@@ -150,7 +150,7 @@ public final class TableRecovery implements VmRecovery {
     public void onManifest(int host, long beganNanos, RegionStatus status, Manifest manifest) {
         touched = true;
         if (!gate.isOpen()) {
-            gate.onManifest(manifest);
+            gate.onManifest(host, manifest);
         } else if (host != settings.self()) {
             rules.hit(regionCache.onManifest(host, beganNanos, status, manifest));
         } else if (start.isTaken()) {
