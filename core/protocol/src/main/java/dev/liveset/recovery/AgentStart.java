@@ -30,6 +30,9 @@ final class AgentStart {
                     + " so no epoch is known that it has not used. It waits until another host is master;"
                     + " check the disk, and that this host's key file still has the key with which it last ran.";
 
+    private static final String TABLE_LOST = "This host's pool table on the statefile is unreadable, so the copy that"
+            + " the host remembers replaces it. Check with 'liveset status' that the latest commands still hold.";
+
     private final RecoverySettings settings;
     private final OwnManifest own;
     private final RegionCache regionCache;
@@ -330,6 +333,9 @@ final class AgentStart {
             own.promise(promised);
             if (Permit.epochMaster(promised) != settings.self()) {
                 masterTable.outlived();
+            } else if (tableMissing && settings.highWater().table().epoch() == promised) {
+                RestoreWatch.rewrite(settings.highWater().table(), masterTable); // No master can act without it.
+                actions.tell(new PoolNews.StatefileRestored(TABLE_LOST));
             }
         } else if (tableMissing) {
             masterTable.writeInitial();

@@ -100,7 +100,10 @@ class RandomSchedulesTest {
         "3, 25103357, a host that died with its first table unannounced takes the lock again",
         "5, 25302055, a host joins just after an unarmed incarnation was removed",
         "2, 16027628, a move fails because the VM has left the pool and the destination is lost",
-        "2, 25600756, the source of a move reboots and the destination is lost after the arrival"
+        "2, 25600756, the source of a move reboots and the destination is lost after the arrival",
+        "5, 25802439, an agent is replaced at the end of a round while another still waits for the lost host",
+        "5, 25801991, late writes replace the manifest of a host in maintenance",
+        "4, 25802650, the last master's table is still signed with a key that was dropped"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
