@@ -57,7 +57,9 @@ public final class CommandsKept extends Checker {
 
     /** Returns an acknowledged command that a restored statefile has undone without a warning so far, or null. */
     String lostInSilence() {
-        return warned || isRestored && HostSet.isSubset(witnesses, forgetful) ? null : lostInSilence;
+        boolean canWarn = pool.hosts().stream()
+                .anyMatch(host -> HostSet.contains(witnesses & ~forgetful, host.index()) && !host.isOff());
+        return warned || isRestored && !canWarn ? null : lostInSilence;
     }
 
     @Override
