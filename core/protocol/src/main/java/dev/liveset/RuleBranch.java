@@ -34,7 +34,8 @@ public enum RuleBranch {
     START_FORMED_WITHOUT_MISSING,
     START_JOINED,
     START_LIVESET_UNDER_RULE_2,
-    START_TAKEN_AT_LAST,
+    /** Without xhad, a host normally enters as soon as the members count it, long before the join timeout. */
+    START_TAKEN_AT_LAST(false),
     START_TAKEN_BY_LOWEST,
 
     // Joining: the members' side, the three join rules, and hosts that wrongly count themselves as members.
