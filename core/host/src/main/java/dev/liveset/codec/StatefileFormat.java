@@ -236,7 +236,7 @@ public final class StatefileFormat {
         try (StatefileStore store = new StatefileStore(new PoolCodec(pool, 0, keys), 0, vdi)) {
             StatefileSnapshot snapshot = new StatefileSnapshot(pool.hostCount());
             store.read(snapshot, 0);
-            return snapshot.isIntactApartFromGlobal();
+            return snapshot.isOwnApartFromGlobal();
         }
     }
 

@@ -113,7 +113,7 @@ final class EventIntake implements Event.Taker {
             }
         } else if (snapshot.globalStatus != SectionStatus.UNREADABLE) {
             reason = RuleBranch.GLOBAL_SECTION_DAMAGED;
-            if (lifecycle.is(AgentState.READING) && snapshot.isIntactApartFromGlobal()) {
+            if (lifecycle.is(AgentState.READING) && snapshot.isOwnApartFromGlobal()) {
                 global.onDamagedAtStart();
             } else {
                 global.onDamaged(quorum.online(), quorum.master());

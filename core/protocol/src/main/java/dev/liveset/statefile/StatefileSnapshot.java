@@ -63,18 +63,12 @@ public final class StatefileSnapshot {
     }
 
     /**
-     * Whether the disk is this pool's complete statefile, whatever its global section says. The room for VMs is known
+     * Whether the disk is this pool's statefile, whatever its global section says. The room for VMs is known
      * only from an extension area with this pool's generation and key, and a format writes the host sections after
      * that area.
      */
-    public boolean isIntactApartFromGlobal() {
-        boolean isWritten = false;
-        boolean isFormatted = true;
-        for (int host = 0; host < section.length; host++) {
-            isWritten |= status[host] == SectionStatus.VALID;
-            isFormatted &= status[host].usable();
-        }
-        return maxVms != 0 && (isWritten || isFormatted);
+    public boolean isOwnApartFromGlobal() {
+        return maxVms != 0 && Arrays.stream(status, 0, section.length).anyMatch(SectionStatus::usable);
     }
 
     /**
