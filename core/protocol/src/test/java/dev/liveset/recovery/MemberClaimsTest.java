@@ -77,12 +77,14 @@ class MemberClaimsTest {
     }
 
     @Test
-    void shouldForgetAnArrivalThatWasAborted() {
+    void shouldRecordAnArrivalOnlyOnceTheVmRuns() {
         RecoveryFixture fixture = destination();
         sees(fixture, VmState.ARRIVING);
-        assertTrue(claim(fixture).arrived());
+        assertFalse(claim(fixture).arrived());
         sees(fixture, VmState.GONE);
         assertFalse(claim(fixture).arrived());
+        sees(fixture, VmState.RUNNING);
+        assertTrue(claim(fixture).arrived());
     }
 
     @Test
