@@ -253,15 +253,13 @@ final class AssignmentFacts {
         return finder;
     }
 
-    /** Whether a shutdown went to the host that found the VM, and the VM's previous host has not released it yet. */
-    boolean isClaimedUnderReplacedPermit(VmRecord record, RecoveryView view) {
+    /** Whether a member other than the VM's assigned host may be running it, as during another tool's move. */
+    boolean isClaimedElsewhere(VmRecord record, RecoveryView view) {
         long others = HostSet.without(
                 claims.claimers(record.vm()), record.assignment().host());
         for (long rest = others; rest != 0; rest &= rest - 1) {
             Claim claim = claim(HostSet.lowest(rest), record.vm(), view);
-            if (claim != null
-                    && claim.state() != ClaimState.INCOMING
-                    && claim.permit().epoch() > 0) {
+            if (claim != null && claim.state() != ClaimState.INCOMING) {
                 return true;
             }
         }

@@ -235,7 +235,7 @@ final class TableEditor {
         } else if (record.move() == null
                 && !record.gone()
                 && HostSet.contains(view.liveset, record.assignment().host())
-                && !assignmentFacts.isClaimedUnderReplacedPermit(record, view)) {
+                && !assignmentFacts.isClaimedElsewhere(record, view)) {
             stops.release(record, view); // The VM starts once its stop has completed.
         } else {
             return "VM " + record.name()
