@@ -66,10 +66,11 @@ final class OwnHistory {
         if (isHidden && manifest.incarnation() < first) {
             // Its section was torn, or replaced by a late write, possibly one from its own start.
             long hidden = manifest.incarnation();
-            End end = manifest.armed() && !isArmingRecord ? End.ARMED : End.UNARMED;
+            long itsBoot = BootRecord.key(manifest.bootIdHigh(), manifest.bootIdLow());
+            boolean isReset = manifest.armed() && !isArmingRecord && (boot == 0 || itsBoot != boot);
+            End end = isReset ? End.ARMED : End.UNARMED;
             ledger.add(new BootRecord(last.key, hidden, hidden, end, false));
             oldestKnown = hidden;
-            long itsBoot = BootRecord.key(manifest.bootIdHigh(), manifest.bootIdLow());
             isUnbroken = follow(hidden, hidden, itsBoot, manifest.machine(), true);
         }
         if (!hasReadSection && oldestKnown > 1) {
