@@ -60,7 +60,7 @@ final class MigrationWatch {
                 ? assignmentFacts.claim(source, record.vm(), view)
                 : assignmentFacts.lastClaim(source, record.vm(), view);
         if (claim == null || claim.migration() == Claim.Migration.NONE) {
-            if (!isMember) {
+            if (!isMember || claim == null && hasStopped(record)) {
                 markIfGoneFromAnotherHost(record, view, actions);
             }
             return;
@@ -72,6 +72,11 @@ final class MigrationWatch {
         } else if (!isMember && isCurrent && !isSeenOnMember(record, view)) {
             markMigrated(record, source, actions);
         }
+    }
+
+    private boolean hasStopped(VmRecord record) {
+        Answer answer = assignmentFacts.answer(record.vm(), record.assignment());
+        return answer != null && answer.kind() == Answer.Kind.STOPPED;
     }
 
     private void markMigrated(VmRecord record, int host, RecoveryActions actions) {
@@ -127,8 +132,8 @@ final class MigrationWatch {
     }
 
     /**
-     * Another tool may have moved the VM to a second host and onward from there, and both hosts may have been lost
-     * since.
+     * Another tool may have moved the VM to a second host and onward from there, and that host may have been lost
+     * before the master adopted the VM.
      */
     private void markIfGoneFromAnotherHost(VmRecord record, RecoveryView view, RecoveryActions actions) {
         for (long rest = view.countedHosts() & ~view.liveset; rest != 0; rest &= rest - 1) {

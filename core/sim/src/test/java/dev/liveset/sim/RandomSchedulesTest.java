@@ -103,7 +103,10 @@ class RandomSchedulesTest {
         "2, 25600756, the source of a move reboots and the destination is lost after the arrival",
         "5, 25802439, an agent is replaced at the end of a round while another still waits for the lost host",
         "5, 25801991, late writes replace the manifest of a host in maintenance",
-        "4, 25802650, the last master's table is still signed with a key that was dropped"
+        "4, 25802650, the last master's table is still signed with a key that was dropped",
+        "5, 26005607, a VM is stopped and started while two hosts have found it",
+        "5, 25909443, a VM leaves the pool from a host that has found it, while the pool is off",
+        "3, 26006289, a restore makes an earlier run in the same boot look armed"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
