@@ -12,19 +12,25 @@ import dev.liveset.sim.world.SimPool;
  */
 final class LostManifests extends Checker {
 
-    /** The last manifest of each host that the disk acknowledged. */
-    private final Manifest[] acknowledged;
+    /** The newest manifest of each host that has reached the disk. */
+    private final Manifest[] newest;
 
     LostManifests(SimPool pool) {
         super(pool);
-        acknowledged = new Manifest[pool.hosts().size()];
+        newest = new Manifest[pool.hosts().size()];
     }
 
     @Override
     public void onLanded(SimHost host, Effect effect) {
-        if (effect instanceof Effect.WriteManifest write) {
-            acknowledged[host.index()] = write.manifest();
+        Manifest last = newest[host.index()];
+        if (effect instanceof Effect.WriteManifest write && (last == null || isBefore(last, write.manifest()))) {
+            newest[host.index()] = write.manifest();
         }
+    }
+
+    @Override
+    public void onLandedLate(SimHost host, Effect effect) {
+        onLanded(host, effect);
     }
 
     /** Whether the pool has asked an operator to confirm that such a host is off, and is still waiting (E4). */
@@ -40,11 +46,12 @@ final class LostManifests extends Checker {
     }
 
     private boolean isLost(int host) {
-        Manifest last = acknowledged[host];
         Manifest shown = pool.diskView().manifest(host);
-        return last != null
-                && shown != null
-                && (shown.incarnation() < last.incarnation()
-                        || shown.incarnation() == last.incarnation() && shown.sequence() < last.sequence());
+        return newest[host] != null && shown != null && isBefore(shown, newest[host]);
+    }
+
+    private static boolean isBefore(Manifest one, Manifest other) {
+        return one.incarnation() < other.incarnation()
+                || one.incarnation() == other.incarnation() && one.sequence() < other.sequence();
     }
 }
