@@ -15,6 +15,7 @@ import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
@@ -231,12 +232,12 @@ public final class StatefileFormat {
         }
     }
 
-    /** A starting host repairs the global section of a disk that is provably its pool's. */
+    /** A starting host repairs the global section of a disk that its pool has provably used. */
     private static boolean canBeRepaired(StatefileVdi vdi, PoolConfig pool, PoolKeys keys) throws IOException {
         try (StatefileStore store = new StatefileStore(new PoolCodec(pool, 0, keys), 0, vdi)) {
             StatefileSnapshot snapshot = new StatefileSnapshot(pool.hostCount());
             store.read(snapshot, 0);
-            return snapshot.isOwnApartFromGlobal();
+            return snapshot.maxVms != 0 && Arrays.asList(snapshot.status).contains(SectionStatus.VALID);
         }
     }
 

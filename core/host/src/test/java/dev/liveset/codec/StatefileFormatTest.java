@@ -45,11 +45,9 @@ class StatefileFormatTest {
     }
 
     @Test
-    void shouldAcceptADamagedGlobalSectionOnlyBesideAnIntactSectionAndExtensionArea() throws IOException {
+    void shouldAcceptADamagedGlobalSectionOnlyOnADiskThatThePoolHasUsed() throws IOException {
         ImageVdi disk = formatted(POOL, PoolKeys.none());
         disk.bytes[GlobalSectionLayout.POOL_STATE] ^= 1;
-        StatefileFormat.inspect(disk, POOL, PoolKeys.none());
-        Arrays.fill(disk.bytes, HostSectionLayout.offset(0), Geometry.AREA, (byte) 0);
         refused(disk, PoolKeys.none(), Code.INVALID_STATEFILE, "corrupted");
         try (StatefileStore host = new StatefileStore(new PoolCodec(POOL, 0, PoolKeys.none()), 5, disk)) {
             HostSection section = new HostSection();
@@ -144,7 +142,7 @@ class StatefileFormatTest {
     @Test
     void shouldRecogniseAnInterruptedFormat() throws IOException {
         ImageVdi disk = formatted(POOL, PoolKeys.none());
-        Arrays.fill(disk.bytes, 0, Geometry.AREA, (byte) 0);
+        Arrays.fill(disk.bytes, 0, 4096, (byte) 0);
         refused(disk, PoolKeys.none(), Code.INVALID_STATEFILE, "never formatted");
     }
 

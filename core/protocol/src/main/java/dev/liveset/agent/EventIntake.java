@@ -9,6 +9,7 @@ import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.VmRecovery;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
+import java.util.Arrays;
 
 /** Routes each event to the part of the agent that handles it. */
 final class EventIntake implements Event.Taker {
@@ -113,12 +114,20 @@ final class EventIntake implements Event.Taker {
             }
         } else if (snapshot.globalStatus != SectionStatus.UNREADABLE) {
             reason = RuleBranch.GLOBAL_SECTION_DAMAGED;
-            if (lifecycle.is(AgentState.READING) && snapshot.isOwnApartFromGlobal()) {
+            if (lifecycle.is(AgentState.READING) && isOwnDiskApartFromGlobal(snapshot)) {
                 global.onDamagedAtStart();
             } else {
                 global.onDamaged(quorum.online(), quorum.master());
             }
         }
+    }
+
+    /**
+     * The room for VMs is known only from an extension area with this pool's generation and key. A written section
+     * rules out an interrupted format.
+     */
+    private boolean isOwnDiskApartFromGlobal(StatefileSnapshot snapshot) {
+        return snapshot.maxVms != 0 && Arrays.asList(snapshot.status).contains(SectionStatus.VALID);
     }
 
     @Override

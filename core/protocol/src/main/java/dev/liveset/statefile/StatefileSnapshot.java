@@ -63,15 +63,6 @@ public final class StatefileSnapshot {
     }
 
     /**
-     * Whether the disk is this pool's statefile, whatever its global section says. The room for VMs is known
-     * only from an extension area with this pool's generation and key, and a format writes the host sections after
-     * that area.
-     */
-    public boolean isOwnApartFromGlobal() {
-        return maxVms != 0 && Arrays.stream(status, 0, section.length).anyMatch(SectionStatus::usable);
-    }
-
-    /**
      * Returns the highest incarnation of a host that its own section or any host's history mentions, or 0.
      *
      * @param key see {@link BootRecord#key}

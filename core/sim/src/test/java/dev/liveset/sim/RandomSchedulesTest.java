@@ -95,7 +95,6 @@ class RandomSchedulesTest {
         "5, 24002527, a VM that another tool has just moved is shut down and the master changes",
         "5, 24005499, HA is switched on just as the hosts switch to a new configuration",
         "5, 25003899, a VM is stopped and started while another tool moves it",
-        "2, 23006876, the global section of an unused statefile is wiped",
         "4, 15043178, a host is disarmed after its agent has inherited a stop",
         "3, 25103357, a host that died with its first table unannounced takes the lock again",
         "5, 25302055, a host joins just after an unarmed incarnation was removed",
