@@ -68,13 +68,14 @@ final class FaultHandler {
     /**
      * Starts a new round, because this incarnation's previous agent was in a round whose state is now lost.
      *
-     * @param wasLastRendezvous whether that round must end first. Other members may still be waiting for a silent host,
-     *     and would not come to a new round in time
+     * @param wasLastRendezvous whether to finish that round instead. Other members may still be waiting for a silent
+     *     host, and would not come to a new round in time
      */
     void beginAgain(boolean wasLastRendezvous) {
-        called = true;
         if (wasLastRendezvous) {
             enterFirst(Rendezvous.FIFTH);
+        } else {
+            called = true;
         }
     }
 
