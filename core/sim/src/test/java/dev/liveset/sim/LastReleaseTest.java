@@ -34,9 +34,23 @@ class LastReleaseTest {
             SimAction installed = SimAction.of(0, Verb.LAST_RELEASE).on(old);
             actions.add(0, installed.lasting(drawn.endOfFaultsNanos()));
             RunReport report = new ScheduleRunner(drawn.withActions(actions), true).run();
-            assertNull(report.violation(), () -> String.join("\n", report.story()));
+            if (!awaitsConfirmation(report, old)) {
+                assertNull(report.violation(), () -> String.join("\n", report.story()));
+            }
             coverage.addAll(report.coverage());
         }
         assertTrue(coverage.count("agents that went on") > SEEDS / 2, () -> "" + coverage.count("agents that went on"));
+    }
+
+    /**
+     * The last release records no machine id. If its manifest is wiped too, the upgraded host must wait for an operator
+     * (PROTOCOL.md, <i>A newer boot ends the wait</i>), and the simulated one does not know this case.
+     */
+    private static boolean awaitsConfirmation(RunReport report, int old) {
+        String name = "h" + (old + 1);
+        String story = String.join("\n", report.story());
+        return String.valueOf(report.violation()).matches("Convergence .*: " + name + " is not at rest .*")
+                && story.contains("# wipe-manifest " + name)
+                && story.contains("on the master: 'liveset confirm-dead " + name + "'");
     }
 }
