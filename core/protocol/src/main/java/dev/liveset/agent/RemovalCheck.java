@@ -39,11 +39,13 @@ final class RemovalCheck {
                         .noneMatch(word -> word.host() == host && word.incarnation() >= last.incarnation);
     }
 
-    /** This agent may have read no table yet, because the master is waiting for the same host. */
+    /**
+     * This agent may have read no table yet, because the master is waiting for the same host. A VM that was shut down
+     * counts too, because the host may have been lost before it could stop it.
+     */
     private static boolean mayRunVms(int host, PoolTable table) {
         return table.epoch() == 0
-                || table.vms().stream()
-                        .anyMatch(vm -> vm.desiredRunning() && (isOn(host, vm.assignment()) || isOn(host, vm.move())));
+                || table.vms().stream().anyMatch(vm -> isOn(host, vm.assignment()) || isOn(host, vm.move()));
     }
 
     private static boolean isOn(int host, Permit permit) {

@@ -105,7 +105,8 @@ class RandomSchedulesTest {
         "4, 25802650, the last master's table is still signed with a key that was dropped",
         "5, 26005607, a VM is stopped and started while two hosts have found it",
         "5, 25909443, a VM leaves the pool from a host that has found it, while the pool is off",
-        "3, 26006289, a restore makes an earlier run in the same boot look armed"
+        "3, 26006289, a restore makes an earlier run in the same boot look armed",
+        "3, 25501149, a VM is shut down on an unarmed host that hangs, which is then removed"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
