@@ -80,8 +80,15 @@ public final class SimKeys {
             int number = stage;
             pool.log().add(-1, () -> "step " + number + " of the key change begins");
         } else if (next != null && pool.hosts().stream().allMatch(host -> !host.isUp() || host.agentRuns())) {
-            next.restartAgent(RESTART_NANOS);
+            restart(next);
         }
         pool.queue().after(LOOK_NANOS, this::proceed);
+    }
+
+    /** Runs {@code liveset host restart}, which the running agent may refuse. */
+    private static void restart(SimHost host) {
+        if (host.process().host().status().restartRefusal().isEmpty()) {
+            host.restartAgent(RESTART_NANOS);
+        }
     }
 }

@@ -2,15 +2,12 @@ package dev.liveset.daemon.commands;
 
 import dev.liveset.ConfigDigest;
 import dev.liveset.HostSet;
-import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
-import dev.liveset.VmId;
 import dev.liveset.agent.Command;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Backoff;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.recovery.ClaimState;
 import dev.liveset.runtime.LivesetHost;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -113,28 +110,10 @@ public final class Handover {
         }
     }
 
-    private String trouble(PoolStatus status, boolean hasOtherHost) {
-        if (!status.online()) {
-            return "This host is still joining the pool. Try again when 'liveset status' shows it online.";
-        } else if (!status.statefileAccess() || status.sr2() || status.phase() != Phase.STARTED) {
-            return "The pool is handling a fault, or the statefile is unavailable. Try again when"
-                    + " 'liveset status' shows no problems.";
-        } else if (hasOtherHost && (status.master() < 0 || status.master() == status.host())) {
-            return "No other host has taken over as master. Check the pool: liveset status";
-        }
-        return status.claims().stream()
-                .filter(claim -> claim.state() != ClaimState.RUNNING)
-                .findFirst()
-                .map(claim -> "VM " + name(status, claim.vm())
-                        + " is starting, stopping or migrating on this host. Try again when it has finished.")
-                .orElse(null);
-    }
-
-    private static String name(PoolStatus status, VmId vm) {
-        return status.table().vms().stream()
-                .filter(record -> record.vm().equals(vm))
-                .map(record -> PlainText.of(record.name()))
-                .findFirst()
-                .orElse(vm.toString());
+    private static String trouble(PoolStatus status, boolean hasOtherHost) {
+        boolean lacksMaster = hasOtherHost && (status.master() < 0 || status.master() == status.host());
+        return status.restartRefusal()
+                .map(PlainText::of)
+                .orElse(lacksMaster ? "No other host has taken over as master. Check the pool: liveset status" : null);
     }
 }
