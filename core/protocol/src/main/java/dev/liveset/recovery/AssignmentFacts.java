@@ -158,7 +158,11 @@ final class AssignmentFacts {
 
     /** Returns the member that claims the VM, other than as the destination of a move, or -1 if there is none. */
     int claimer(VmId vm, RecoveryView view) {
-        for (long rest = claims.claimers(vm); rest != 0; rest &= rest - 1) {
+        return claimer(vm, claims.claimers(vm), view);
+    }
+
+    private int claimer(VmId vm, long among, RecoveryView view) {
+        for (long rest = among; rest != 0; rest &= rest - 1) {
             Claim claim = claim(HostSet.lowest(rest), vm, view);
             if (claim != null && claim.state() != ClaimState.INCOMING) {
                 return HostSet.lowest(rest);
@@ -257,13 +261,7 @@ final class AssignmentFacts {
     boolean isClaimedElsewhere(VmRecord record, RecoveryView view) {
         long others = HostSet.without(
                 claims.claimers(record.vm()), record.assignment().host());
-        for (long rest = others; rest != 0; rest &= rest - 1) {
-            Claim claim = claim(HostSet.lowest(rest), record.vm(), view);
-            if (claim != null && claim.state() != ClaimState.INCOMING) {
-                return true;
-            }
-        }
-        return false;
+        return claimer(record.vm(), others, view) >= 0;
     }
 
     /** Returns the member that still runs the VM because its move failed, or -1 if there is none. */
