@@ -154,14 +154,19 @@ final class AgentStart {
         if (!isNewest()) {
             return RuleBranch.E8_STALE_MANIFEST_READ_AGAIN;
         }
-        if (!previousMachine.isOver(former.manifest(), formerIsLost, view, actions) || refusal != null) {
+        boolean mayTake = previousMachine.isOver(former.manifest(), formerIsLost, view, actions);
+        if (refusal != null) {
             return null;
         }
         // When an incarnation is resumed, RunningList finds unclaimed VMs as usual, and they are handled then.
-        if (settings.goesOn() || strangers.areHarmless(unclaimed(), view, actions)) {
-            return take(view, actions);
+        if (!settings.goesOn() && !strangers.areHarmless(unclaimed(), view, actions)) {
+            return strangers.areBeingStopped() ? RuleBranch.SECOND_COPY_STOPPED_AT_START : null;
         }
-        return strangers.areBeingStopped() ? RuleBranch.SECOND_COPY_STOPPED_AT_START : null;
+        if (!mayTake) {
+            strangers.lookAgain(); // The wait may last until an operator comes, and the master restarts VMs meanwhile.
+            return null;
+        }
+        return take(view, actions);
     }
 
     private void askIfDue(RecoveryView view, RecoveryActions actions) {
@@ -477,7 +482,7 @@ final class AgentStart {
             taken.called = state != ClaimState.INCOMING;
             taken.held = state == ClaimState.RUNNING;
             taken.inherited = true;
-            taken.migrationIsNews = !listFailed && !migrated.contains(claim.vm());
+            taken.migrationIsNews = mayHaveRun(claim) || !listFailed && !migrated.contains(claim.vm());
             taken.arrived = taken.isFound()
                     ? claim.arrived() || !last.knowsAttributes()
                     : state == ClaimState.INCOMING && claim.arrived();

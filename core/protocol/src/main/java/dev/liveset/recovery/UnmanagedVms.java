@@ -95,6 +95,11 @@ final class UnmanagedVms {
         return table == null ? PoolTable.EMPTY : table;
     }
 
+    /** Makes the next check read the other hosts' manifests again. */
+    void lookAgain() {
+        sinceNanos = 0;
+    }
+
     boolean areBeingStopped() {
         return !stops.isEmpty();
     }
