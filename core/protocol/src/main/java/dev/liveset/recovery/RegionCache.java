@@ -95,6 +95,11 @@ final class RegionCache {
         }
     }
 
+    /** Returns the first incarnation that this agent has seen in the host's section, or 0. */
+    long firstIncarnation(int host) {
+        return firstIncarnation[host];
+    }
+
     /** Whether the host's section is older than one seen before, or names an older manifest than the newest known. */
     boolean isSectionBehind(int host, RecoveryView view) {
         return HostSet.contains(view.rolledBack, host)

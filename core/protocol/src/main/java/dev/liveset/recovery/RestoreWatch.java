@@ -46,7 +46,7 @@ final class RestoreWatch {
         if (kept == null || !new KnownManifest(found).isBefore(kept.incarnation(), kept.sequence())) {
             return found;
         }
-        if (found.incarnation() == 0) {
+        if (found.incarnation() == 0 && !showsEarlierUse()) {
             mark.clear(); // An operator who formats the statefile wants an empty pool.
             news = EMPTY;
             return found;
@@ -56,6 +56,17 @@ final class RestoreWatch {
                 ? kept.incarnation() == settings.incarnation()
                 : kept.incarnation() < settings.incarnation();
         return isFormer ? kept : found;
+    }
+
+    /** A disk that was formatted again shows only incarnations that have started since. */
+    private boolean showsEarlierUse() {
+        for (int host = 0; host < settings.hostCount(); host++) {
+            long shown = regionCache.firstIncarnation(host);
+            if (shown != 0 && shown <= mark.incarnation(host)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Writes the table that this host last followed to its master region, if it is newer than all stored tables. */

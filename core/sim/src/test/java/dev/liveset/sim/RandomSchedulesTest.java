@@ -106,7 +106,10 @@ class RandomSchedulesTest {
         "5, 26005607, a VM is stopped and started while two hosts have found it",
         "5, 25909443, a VM leaves the pool from a host that has found it, while the pool is off",
         "3, 26006289, a restore makes an earlier run in the same boot look armed",
-        "3, 25501149, a VM is shut down on an unarmed host that hangs, which is then removed"
+        "3, 25501149, a VM is shut down on an unarmed host that hangs, which is then removed",
+        "3, 26205541, a VM leaves the pool just before a move that hangs until the agent restarts",
+        "2, 26112944, a restore goes back to before a host's first start",
+        "4, 14048358, a hypervisor starts a VM while its agent waits for the previous machine"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
