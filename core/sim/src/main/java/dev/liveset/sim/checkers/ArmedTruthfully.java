@@ -26,6 +26,9 @@ final class ArmedTruthfully extends Checker {
     private final boolean[] armed;
     /** The incarnation under which the current process has written manifests; 0 before its first write. */
     private final long[] writer;
+    /** The sequence number of the current process's first manifest. A previous one may have had the same incarnation. */
+    private final long[] firstSequence;
+
     /**
      * Whether the current process has ever written that the watchdog is running. If not, it runs only VMs that an
      * earlier process started while HA was off, and no other host starts those.
@@ -42,6 +45,7 @@ final class ArmedTruthfully extends Checker {
         super(pool);
         armed = new boolean[pool.hosts().size()];
         writer = new long[pool.hosts().size()];
+        firstSequence = new long[pool.hosts().size()];
         toldArmed = new boolean[pool.hosts().size()];
         pool.hosts().forEach(host -> startedHere.add(new HashSet<>()));
     }
@@ -53,8 +57,11 @@ final class ArmedTruthfully extends Checker {
                 && !write.table().haOff()) {
             restsUntilNanos = pool.queue().now() + pool.config().timings().statefileTimeoutNanos();
         }
-        // Ignore a delayed write from an earlier process. Other hosts recognize it by its incarnation.
-        if (effect instanceof Effect.WriteManifest write && write.manifest().incarnation() == writer[host.index()]) {
+        // Ignore a delayed write from an earlier process. Other hosts recognize it by its incarnation or sequence
+        // number.
+        if (effect instanceof Effect.WriteManifest write
+                && write.manifest().incarnation() == writer[host.index()]
+                && write.manifest().sequence() >= firstSequence[host.index()]) {
             armed[host.index()] = write.manifest().armed();
             if (armed[host.index()] && !host.watchdog().armed() && host.agentRuns()) {
                 violated(host.name() + " says on the disk that its watchdog runs, which it does not");
@@ -96,6 +103,9 @@ final class ArmedTruthfully extends Checker {
     @Override
     public void onEffect(SimHost host, Effect effect) {
         if (effect instanceof Effect.WriteManifest write) {
+            if (writer[host.index()] == 0) {
+                firstSequence[host.index()] = write.manifest().sequence();
+            }
             writer[host.index()] = write.manifest().incarnation();
             toldArmed[host.index()] |= write.manifest().armed();
         }

@@ -33,6 +33,12 @@ public final class CommandsKept extends Checker {
     /** Hosts whose master region was last overwritten by a write that they had abandoned. */
     private long overwritten;
 
+    /** Hosts that have lost their state directory, or died while it was unwritable, since they last wrote a table. */
+    private long withoutCopy;
+
+    /** Hosts that have followed a master whose table lacks an acknowledged command. */
+    private long followers;
+
     private boolean isRestored;
     private String lostInSilence;
 
@@ -48,6 +54,7 @@ public final class CommandsKept extends Checker {
             witnesses = HostSet.EMPTY;
         } else if (action.verb() == Verb.REINSTALL) {
             witnesses = HostSet.without(witnesses, action.host());
+            withoutCopy = HostSet.with(withoutCopy, action.host());
         } else if (action.verb() == Verb.FILL_LOCAL_DISK || action.verb() == Verb.FAIL_LOCAL_DISK) {
             forgetful = HostSet.with(forgetful, action.host());
         }
@@ -58,8 +65,14 @@ public final class CommandsKept extends Checker {
     /** Returns an acknowledged command that a restored statefile has undone without a warning so far, or null. */
     String lostInSilence() {
         boolean canWarn = pool.hosts().stream()
-                .anyMatch(host -> HostSet.contains(witnesses & ~forgetful, host.index()) && !host.isOff());
+                .filter(host -> !host.isOff() || HostSet.contains(followers, host.index()))
+                .anyMatch(host -> HostSet.contains(witnesses & ~forgetful, host.index()));
         return warned || isRestored && !canWarn ? null : lostInSilence;
+    }
+
+    @Override
+    public void onHostDied(SimHost host, String cause) {
+        withoutCopy |= forgetful & HostSet.of(host.index());
     }
 
     @Override
@@ -73,6 +86,12 @@ public final class CommandsKept extends Checker {
     public void onLanded(SimHost host, Effect effect) {
         if (effect instanceof Effect.WriteTable) {
             overwritten = HostSet.without(overwritten, host.index());
+            withoutCopy = HostSet.without(withoutCopy, host.index());
+        }
+        if (effect instanceof Effect.WriteManifest write
+                && lostInSilence != null
+                && write.manifest().promisedEpoch() == pool.changes().table().epoch()) {
+            followers = HostSet.with(followers, host.index());
         }
         if (effect instanceof Effect.WriteManifest write && write.manifest().promisedEpoch() > 0 && !isRestored) {
             witnesses = HostSet.with(witnesses, host.index());
@@ -108,7 +127,8 @@ public final class CommandsKept extends Checker {
     private boolean isAnyTableDestroyed() {
         for (SimHost host : pool.hosts()) {
             int index = host.index();
-            boolean isLostForGood = !host.isOnline() && HostSet.contains(overwritten, index);
+            boolean isLostForGood =
+                    HostSet.contains(overwritten, index) && (!host.isOnline() || HostSet.contains(withoutCopy, index));
             if (isLostForGood
                     || pool.bitRot().hasSpoilt(index) && pool.diskView().hasLostTable(index)) {
                 return true;

@@ -7,6 +7,8 @@ import dev.liveset.PoolState;
 import dev.liveset.sim.world.PublishedState;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
+import dev.liveset.statefile.SectionStatus;
+import dev.liveset.statefile.StatefileSnapshot;
 
 /**
  * Checks whether a pool has settled, given the hosts that it has at that moment. Every host that should be running must
@@ -65,6 +67,19 @@ public final class Convergence {
         boolean isOnline = pool.hosts().stream().anyMatch(SimHost::isOnline);
         // The first start of a pool needs all of its hosts.
         return isOnline || pool.diskView().poolState() != PoolState.INIT;
+    }
+
+    /** Whether the statefile was damaged before any host used it. It holds nothing, and must be formatted again. */
+    public boolean isUnformatted() {
+        if (pool.changes().table().epoch() > 0 || pool.hosts().stream().anyMatch(SimHost::isOnline)) {
+            return false;
+        }
+        StatefileSnapshot disk = pool.diskView().read();
+        return !disk.globalStatus.usable()
+                && pool.hosts().stream()
+                        .map(SimHost::index)
+                        .noneMatch(host -> HostSet.contains(pool.editions().hosts(), host)
+                                && disk.status[host] == SectionStatus.VALID);
     }
 
     /** Returns whether the pool needs a majority, but at most half of its hosts should be running. */

@@ -1,5 +1,6 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.sim.world.Checker;
@@ -15,6 +16,9 @@ final class LostManifests extends Checker {
     /** The newest manifest of each host that has reached the disk. */
     private final Manifest[] newest;
 
+    /** The hosts whose last write of a manifest to reach the disk was an outdated one. */
+    private long overwritten;
+
     LostManifests(SimPool pool) {
         super(pool);
         newest = new Manifest[pool.hosts().size()];
@@ -22,9 +26,11 @@ final class LostManifests extends Checker {
 
     @Override
     public void onLanded(SimHost host, Effect effect) {
-        Manifest last = newest[host.index()];
-        if (effect instanceof Effect.WriteManifest write && (last == null || isBefore(last, write.manifest()))) {
-            newest[host.index()] = write.manifest();
+        int index = host.index();
+        if (effect instanceof Effect.WriteManifest write) {
+            boolean isOutdated = newest[index] != null && isBefore(write.manifest(), newest[index]);
+            newest[index] = isOutdated ? newest[index] : write.manifest();
+            overwritten = isOutdated ? HostSet.with(overwritten, index) : HostSet.without(overwritten, index);
         }
     }
 
@@ -47,7 +53,7 @@ final class LostManifests extends Checker {
 
     private boolean isLost(int host) {
         Manifest shown = pool.diskView().manifest(host);
-        return newest[host] != null && shown != null && isBefore(shown, newest[host]);
+        return HostSet.contains(overwritten, host) && shown != null && isBefore(shown, newest[host]);
     }
 
     private static boolean isBefore(Manifest one, Manifest other) {

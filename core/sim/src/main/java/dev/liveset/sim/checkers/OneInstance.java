@@ -21,7 +21,7 @@ final class OneInstance extends Checker {
      */
     @Override
     public void onVmStarted(VmInstance instance) {
-        if (pool.otherHands().runsOutside(instance.vm())) {
+        if (pool.departures().runsOutside(instance.vm())) {
             violated("VM " + pool.log().vmName(instance.vm()) + " runs outside the pool and on "
                     + pool.host(instance.host()).name());
         }

@@ -37,11 +37,10 @@ public final class VmsRun {
         for (VmRecord vm : table.vms()) {
             int copies = 0;
             for (SimHost host : pool.hosts()) {
-                // A VM that the hypervisor started by itself is left alone if it was shut down, or if its machine is no
-                // longer in the pool.
-                boolean isRemoved = !HostSet.contains(pool.editions().hosts(), host.index());
+                // A VM that the hypervisor started by itself is left alone if it was shut down, or if no agent looks
+                // after its machine.
                 boolean unasked =
-                        (!mayRun(vm) || isRemoved) && host.hypervisor().startedByItself(vm.vm());
+                        (!mayRun(vm) || isUnmanaged(host)) && host.hypervisor().startedByItself(vm.vm());
                 copies += host.hypervisor().runs(vm.vm()) && !unasked ? 1 : 0;
             }
             if (copies > (mayRun(vm) ? 1 : 0)) {
@@ -56,6 +55,12 @@ public final class VmsRun {
             }
         }
         return outside.missing();
+    }
+
+    /** Whether the machine was removed from the pool, or an operator ended its agent before that had taken over. */
+    private boolean isUnmanaged(SimHost host) {
+        return !HostSet.contains(pool.editions().hosts(), host.index())
+                || !host.isMeantToRun() && host.durableManifest() == null;
     }
 
     /** Describes what is wrong with a running VM that the pool should have put right. */
@@ -122,7 +127,7 @@ public final class VmsRun {
         return mayRun(vm)
                 && (isProtected || isOwed)
                 && hasPlace
-                && !pool.otherHands().runsOutside(vm.vm())
+                && !pool.departures().runsOutside(vm.vm())
                 && !lostManifests.holdUpStarts();
     }
 }

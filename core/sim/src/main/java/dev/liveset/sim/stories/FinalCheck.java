@@ -81,6 +81,10 @@ public final class FinalCheck {
                 pool.tally().count("pools left with too few hosts");
                 return -1;
             }
+            if (hosts.isUnformatted()) {
+                pool.claims().claimNothing("the statefile was destroyed before its first use");
+                return -1;
+            }
             if (changes && pool.editions().isDone()) {
                 // No host joins during a change, so whatever waited for the change gets extra time.
                 changes = false;

@@ -169,7 +169,7 @@ final class Interventions {
     private void startWhatIsGone() {
         for (VmRecord vm : pool.changes().table().vms()) {
             boolean hasVanished = vm.desiredRunning() && pool.reports().isMissing(vm.vm()) && isAnyOutUnarmed();
-            boolean isNowhere = !pool.otherHands().runsOutside(vm.vm())
+            boolean isNowhere = !pool.departures().runsOutside(vm.vm())
                     && pool.hosts().stream().noneMatch(host -> host.hypervisor().runs(vm.vm()));
             if ((vm.gone() || hasVanished) && isNowhere && pool.operator().isDone() && started.add(vm.vm())) {
                 pool.tally().count("VMs started by people after they had gone");

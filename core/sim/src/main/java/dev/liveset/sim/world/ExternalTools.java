@@ -7,8 +7,8 @@ import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.VmState;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -19,15 +19,15 @@ public final class ExternalTools {
     private static final long SECOND = 1_000_000_000L;
 
     private final SimPool pool;
-    /** VMs that these tools have ever moved, or may have moved as far as the pool can know. */
+    /** VMs that these tools have ever moved. */
     private final Set<VmId> moved = new HashSet<>();
-    /** VMs that run on a machine outside the pool. */
-    private final Set<VmId> outside = new HashSet<>();
-    /** The outside VMs whose departure is known only to the hypervisor of the mapped host. */
-    private final Map<VmId, SimHost> unrecorded = new HashMap<>();
+    /** The pool's own moves that are recorded as complete by neither of their hosts. */
+    private final Map<VmId, Move> unconfirmed = new HashMap<>();
 
-    /** The pool's own moves whose arrival on the mapped host is not on the statefile yet. */
-    private final Map<VmId, SimHost> unconfirmed = new HashMap<>();
+    /** VMs that have not been started since the destination of such a move died. */
+    private final Set<VmId> untraced = new HashSet<>();
+
+    private record Move(SimHost from, SimHost to) {}
 
     private boolean movesLive;
 
@@ -93,59 +93,50 @@ public final class ExternalTools {
         if (from != null && isQuiet && from.hypervisor().isFree(vm)) {
             from.hypervisor().end(vm, VmState.MIGRATED);
             moved.add(vm);
-            outside.add(vm);
-            unrecorded.put(vm, from);
+            pool.departures().add(vm, from);
             pool.tally().count("VM moved out of the pool");
             pool.log().add(from.index(), () -> "VM " + pool.log().vmName(vm) + " runs on outside the pool");
         }
     }
 
-    public boolean runsOutside(VmId vm) {
-        return outside.contains(vm);
-    }
-
+    /** Whether one of these tools has moved the VM, or may have done so as far as the pool can know. */
     public boolean mayHaveMoved(VmId vm) {
-        return moved.contains(vm);
-    }
-
-    void stopOutside(VmId vm) {
-        outside.remove(vm);
-        unrecorded.remove(vm);
+        return moved.contains(vm) || untraced.contains(vm);
     }
 
     void manifestShown(SimHost host, Manifest manifest) {
-        for (Claim claim : manifest.claims()) {
-            if (claim.migration() != Claim.Migration.NONE) {
-                unrecorded.remove(claim.vm(), host);
-            }
-            if (claim.state() != ClaimState.INCOMING || claim.arrived()) {
-                unconfirmed.remove(claim.vm(), host);
-            }
-        }
+        unconfirmed.entrySet().removeIf(move -> confirms(host, manifest, move.getKey(), move.getValue()));
+    }
+
+    /** The destination confirms a move by recording the arrival, and the source by releasing its claim. */
+    private static boolean confirms(SimHost host, Manifest manifest, VmId vm, Move move) {
+        Optional<Claim> claim =
+                manifest.claims().stream().filter(each -> each.vm().equals(vm)).findFirst();
+        return claim.isEmpty()
+                ? host == move.from()
+                : host == move.to()
+                        && (claim.get().state() != ClaimState.INCOMING
+                                || claim.get().arrived());
     }
 
     /** Completes a move by the pool. */
     void moveForPool(VmId vm, SimHost from, SimHost to) {
         handOver(vm, from, to);
-        unconfirmed.put(vm, to);
+        unconfirmed.put(vm, new Move(from, to));
     }
 
-    /**
-     * Treats a VM as stopped if its source could not record its departure, which no pool can know. A VM whose
-     * destination could not record its arrival may just as well have been migrated by another tool (RECOVERY.md).
-     */
+    void vmStarted(VmId vm) {
+        untraced.remove(vm);
+    }
+
+    /** A VM whose destination could not record its arrival looks as if another tool had migrated it (RECOVERY.md). */
     void hostDies(SimHost host) {
-        unconfirmed.forEach((vm, destination) -> {
-            if (destination == host) {
-                moved.add(vm);
+        unconfirmed.forEach((vm, move) -> {
+            if (move.to() == host) {
+                untraced.add(vm);
             }
         });
-        unconfirmed.values().removeIf(destination -> destination == host);
-        for (VmId vm : List.copyOf(unrecorded.keySet())) {
-            if (unrecorded.get(vm) == host) {
-                stopOutside(vm);
-            }
-        }
+        unconfirmed.values().removeIf(move -> move.to() == host);
     }
 
     private void handOver(VmId vm, SimHost from, SimHost to) {

@@ -52,7 +52,11 @@ public final class Reports {
         return asked;
     }
 
-    /** Whether any report has asked for the confirmation that this host is off. */
+    void hostBoots(int host) {
+        everToConfirm = HostSet.without(everToConfirm, host);
+    }
+
+    /** Whether any report since this host's last boot has asked for the confirmation that it is off. */
     public boolean hasAskedToConfirm(int host) {
         return HostSet.contains(everToConfirm, host);
     }

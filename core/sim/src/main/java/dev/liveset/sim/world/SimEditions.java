@@ -274,11 +274,14 @@ public final class SimEditions {
     /** The storage takes a snapshot of the disk that the pool reads. */
     public void snapshotStatefile() {
         pool.statefileSwap().snapshot(newest.edition().statefile(), pool.config());
+        pool.departures().snapshotTaken();
     }
 
     /** Restores the disk from its snapshot, unless the pool has since moved to another disk. */
     public void restoreStatefile() {
-        pool.statefileSwap().restore(newest.edition().statefile());
+        if (pool.statefileSwap().restore(newest.edition().statefile())) {
+            pool.departures().snapshotRestored();
+        }
     }
 
     /** Fails the pool's disk for this duration, during which the operator replaces it. */

@@ -301,6 +301,7 @@ public final class SimHost {
     /** Reinstalls the machine. It boots without its state directory, and with a clock that is behind. */
     public void reinstall() {
         files.wipe();
+        pool.departures().stopUntraceable();
         boots.loseAnHour();
         die("reset");
     }
@@ -486,6 +487,7 @@ public final class SimHost {
         clock.die();
         watchdog.disarm();
         pool.otherHands().hostDies(this);
+        pool.departures().hostDies(this);
         hypervisor.die();
         manifest = null;
         pool.changes().hostDied(this, cause);
@@ -512,6 +514,7 @@ public final class SimHost {
         disarmState.boot();
         boots.boot(random);
         files.boot();
+        pool.reports().hostBoots(index);
         persists = false;
         clock.boot();
         pool.log().add(index, () -> "booted");

@@ -66,7 +66,7 @@ public final class SimOperator {
             return;
         }
         if (command instanceof PoolCommand.StartVm start) {
-            pool.otherHands().stopOutside(start.vm()); // A start asserts that the VM is not running elsewhere.
+            pool.departures().stop(start.vm()); // A start asserts that the VM is not running elsewhere.
         }
         CommandLedger.Entry entry = ledger.given(host.process(), command, words(command));
         host.command(new Command.ForPool(command), result -> {

@@ -37,6 +37,7 @@ public final class SimPool implements AutoCloseable {
     private final SimOperator operator = new SimOperator(this);
     private final Reports reports = new Reports(this);
     private final ExternalTools otherHands = new ExternalTools(this);
+    private final Departures departures = new Departures(this);
     private final SimGuests guests = new SimGuests(this);
     private final MasterKiller masterHunt = new MasterKiller(this);
     private final List<SimHost> hosts = new ArrayList<>();
@@ -156,6 +157,10 @@ public final class SimPool implements AutoCloseable {
 
     public SimPower power() {
         return power;
+    }
+
+    public Departures departures() {
+        return departures;
     }
 
     public ExternalTools otherHands() {

@@ -265,6 +265,7 @@ public final class SimStatefile {
                 host.manifestShown(written.manifest());
                 if (!isOnMirror(write)) {
                     host.pool().otherHands().manifestShown(host, written.manifest());
+                    host.pool().departures().manifestShown(host, written.manifest());
                 }
             }
         }

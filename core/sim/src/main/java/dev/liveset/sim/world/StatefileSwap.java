@@ -44,12 +44,14 @@ public final class StatefileSwap {
         }
     }
 
-    /** Restores the given disk from the last snapshot, if that was taken of this disk. */
-    void restore(StatefilePlace place) {
-        if (place.equals(snapshotPlace)) {
-            disk.land(begin(place), snapshot, snapshot.length);
-            wasRestored = true;
+    /** Restores the given disk from the last snapshot, if that was taken of this disk. Returns whether it was. */
+    boolean restore(StatefilePlace place) {
+        if (!place.equals(snapshotPlace)) {
+            return false;
         }
+        disk.land(begin(place), snapshot, snapshot.length);
+        wasRestored = true;
+        return true;
     }
 
     public boolean wasRestored() {

@@ -139,6 +139,7 @@ public final class WorldChanges {
     /** Called when a VM has started and is in its hypervisor's list. */
     void vmStarted(VmInstance instance) {
         tally.countStart(instance.vm());
+        pool.otherHands().vmStarted(instance.vm());
         log.add(instance.host(), () -> "VM " + log.vmName(instance.vm()) + " runs");
         for (Checker checker : pool.checkers()) {
             checker.onVmStarted(instance);
