@@ -79,6 +79,7 @@ public final class Sightings {
     private long shownUnusable;
     private final long[] shownIncarnation = new long[HostSet.MAX_HOSTS];
     private final long[] shownSequence = new long[HostSet.MAX_HOSTS];
+    private final long[] olderWriteNanos = never();
     private final int[] fingerprint = new int[HostSet.MAX_HOSTS];
     private final long[] incarnation = new long[HostSet.MAX_HOSTS];
     /** When each host's newest incarnation was first seen on either channel. The previous one had ended by then. */
@@ -247,6 +248,7 @@ public final class Sightings {
                 // The content is ignored, but this write arrived after the last read and may have replaced an unread
                 // one.
                 signNanos[host] = nowNanos;
+                olderWriteNanos[host] = nowNanos;
             }
             observedNanos[host] = Math.max(observedNanos[host], beganNanos);
             return false;
@@ -316,6 +318,11 @@ public final class Sightings {
         shownIncarnation[host] = section.incarnation;
         shownSequence[host] = section.longSequence;
         return !same;
+    }
+
+    /** Whether an earlier incarnation than the newest one seen has written the host's section since the given time. */
+    boolean hasEarlierWriterSince(int host, long nanos) {
+        return shownIncarnation[host] < incarnation[host] && olderWriteNanos[host] - nanos > 0;
     }
 
     /** Records a section's request for the master lock and its grants. */

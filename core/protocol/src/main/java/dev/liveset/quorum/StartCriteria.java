@@ -310,11 +310,27 @@ final class StartCriteria {
                     ? null
                     : fail(RuleBranch.START_FAILED_SMALLER_PARTITION, Code.CANNOT_JOIN_EXISTING_LIVESET);
         }
+        if (isAnyWritingAsEarlierIncarnation()) {
+            return fail(RuleBranch.START_FAILED_FORMING, Code.BOOTJOIN_TIMEOUT);
+        }
         if (!missing.haveExpired() || !silence.mayFormWithout(absent) || !word.mayForm(present)) {
             return null;
         }
         enterLiveset(present);
         return RuleBranch.START_FORMED_WITHOUT_MISSING;
+    }
+
+    /**
+     * A host that was reinstalled after a restore of the statefile may get a lower incarnation than one that this agent
+     * has seen. This agent would wait for it forever, but the next one accepts it.
+     */
+    private boolean isAnyWritingAsEarlierIncarnation() {
+        for (long rest = HostSet.without(state.counted, state.self); rest != 0; rest &= rest - 1) {
+            if (seen.hasEarlierWriterSince(HostSet.lowest(rest), beganNanos + limit(sampled))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

@@ -109,7 +109,8 @@ class RandomSchedulesTest {
         "3, 25501149, a VM is shut down on an unarmed host that hangs, which is then removed",
         "3, 26205541, a VM leaves the pool just before a move that hangs until the agent restarts",
         "2, 26112944, a restore goes back to before a host's first start",
-        "4, 14048358, a hypervisor starts a VM while its agent waits for the previous machine"
+        "4, 14048358, a hypervisor starts a VM while its agent waits for the previous machine",
+        "5, 26200307, a host is reinstalled just before a restore while the pool is starting"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
