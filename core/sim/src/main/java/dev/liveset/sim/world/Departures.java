@@ -21,6 +21,7 @@ public final class Departures {
         /** Whether the source's hypervisor still reports the migration. It forgets at a reboot. */
         private boolean isReported = true;
 
+        private boolean wasRecorded;
         private boolean isOnStatefile;
         private boolean isInSnapshot;
 
@@ -49,7 +50,10 @@ public final class Departures {
     }
 
     void manifestShown(SimHost host, Manifest manifest) {
-        outside.forEach((vm, departure) -> departure.isOnStatefile |= departure.source == host && notes(manifest, vm));
+        outside.forEach((vm, departure) -> {
+            departure.isOnStatefile |= departure.source == host && notes(manifest, vm);
+            departure.wasRecorded |= departure.isOnStatefile;
+        });
     }
 
     void snapshotTaken() {
@@ -67,10 +71,13 @@ public final class Departures {
     }
 
     void stopUntraceable() {
-        outside.entrySet()
-                .removeIf(entry -> !entry.getValue().isReported
-                        && !entry.getValue().isOnStatefile
-                        && pool.hosts().stream().noneMatch(host -> remembers(host, entry.getKey())));
+        outside.entrySet().removeIf(entry -> !isTraceable(entry.getKey(), entry.getValue()));
+    }
+
+    private boolean isTraceable(VmId vm, Departure departure) {
+        return departure.isReported
+                || departure.isOnStatefile
+                || departure.wasRecorded && pool.hosts().stream().anyMatch(host -> remembers(host, vm));
     }
 
     private static boolean remembers(SimHost host, VmId vm) {
