@@ -3,6 +3,7 @@ package dev.liveset.sim.checkers;
 import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.PoolNews;
+import dev.liveset.recovery.PoolTable;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
 import dev.liveset.sim.world.Checker;
@@ -107,8 +108,8 @@ public final class CommandsKept extends Checker {
         }
         CommandLedger ledger = pool.operator().ledger();
         String lost = storageLied ? null : ledger.lostIn(write.table());
-        if (lost == null) {
-            return;
+        if (lost == null || pool.statefileSwap().wasRestored() && !hasPromised(host, write.table())) {
+            return; // If this master ends before it acts, the next one may still remember the newer table.
         }
         if (stoodStill) {
             stoodStill =
@@ -122,6 +123,10 @@ public final class CommandsKept extends Checker {
         } else {
             violated(host.name() + " writes a pool table without the acknowledged command '" + lost + "'");
         }
+    }
+
+    private static boolean hasPromised(SimHost host, PoolTable table) {
+        return host.durableManifest() != null && host.durableManifest().promisedEpoch() >= table.epoch();
     }
 
     private boolean isAnyTableDestroyed() {
