@@ -352,13 +352,15 @@ final class ClaimLedger {
         if (isOnItsWay || mayCome && !list.hasLookedSince(claim)) {
             return;
         }
+        // The source may still be waiting to learn whether the VM arrived.
+        Answer.Kind answer = claim.arrived ? Answer.Kind.STOPPED : Answer.Kind.REFUSED;
         // A VM that is recorded as gone is found again and adopted instead.
         if (claim.isHere && (record == null || !record.gone())) {
             claim.called = true;
-            claim.answer = Answer.Kind.REFUSED;
+            claim.answer = answer;
             calls.stop(claim, VmStop.Reason.UNDO, -1, view, actions);
         } else {
-            calls.end(claim, Answer.Kind.REFUSED);
+            calls.end(claim, answer);
         }
     }
 

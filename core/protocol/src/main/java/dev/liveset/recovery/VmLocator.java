@@ -112,6 +112,9 @@ final class VmLocator {
      */
     int ofMoved(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
         int host = claim.movedTo.host();
+        if (hasRecordedArrival(claim)) {
+            return host;
+        }
         boolean isMember = HostSet.contains(view.liveset, host);
         if (isMember && view.listedNanos[host] - claim.movedNanos < 0) {
             wake.at(view.nowNanos + LOOK_AGAIN_NANOS);
@@ -119,7 +122,8 @@ final class VmLocator {
         }
         if (isMember ? !regionCache.isReadSince(host, claim.movedNanos) : !regionCache.isReadSinceLeft(host, view)) {
             regionCache.wantManifest(host, view, actions);
-            return isMember || view.nowNanos - view.leftNanos[host] < ARRIVAL_NANOS ? UNKNOWN : OUTSIDE;
+            long sinceNanos = Math.max(view.leftNanos[host], claim.movedNanos);
+            return isMember || view.nowNanos - sinceNanos < ARRIVAL_NANOS ? UNKNOWN : OUTSIDE;
         }
         KnownManifest last = regionCache.manifest(host);
         boolean hasReleased =
@@ -134,10 +138,9 @@ final class VmLocator {
     private boolean hasRecordedArrival(LocalClaim claim) {
         KnownManifest last = regionCache.anyManifest(claim.movedTo.host());
         Claim there = last == null ? null : last.claim(claim.vm);
-        return there != null
-                && there.state() == ClaimState.INCOMING
-                && there.permit().equals(claim.movedTo)
-                && there.arrived();
+        boolean isOfThisMove = there == null
+                || there.state() == ClaimState.INCOMING && there.permit().equals(claim.movedTo);
+        return last != null && isOfThisMove && last.showsArrival(claim.vm, claim.movedTo);
     }
 
     private static boolean hadNoTimeToBoot(int host, long untilNanos, RecoveryView view) {
