@@ -421,13 +421,7 @@ final class AgentStart {
             boolean ranHere = mayHaveRun(claim);
             boolean isNew = sameBoot && ranHere && migrated.contains(claim.vm());
             if ((isNoted || isNew) && !running.contains(claim.vm())) {
-                LocalClaim kept = new LocalClaim(claim.vm(), claim.permit(), ClaimState.UNKNOWN);
-                kept.called = true;
-                kept.missing = true;
-                kept.ending = VmState.MIGRATED;
-                kept.outside = claim.migration() == Claim.Migration.OUTSIDE;
-                kept.mayBePoolMove = !kept.outside;
-                own.add(kept);
+                own.add(LocalClaim.migrated(claim.vm(), claim.permit(), claim.migration() == Claim.Migration.OUTSIDE));
             }
         }
     }

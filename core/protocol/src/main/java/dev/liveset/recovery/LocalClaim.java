@@ -148,6 +148,17 @@ final class LocalClaim {
         return found;
     }
 
+    /** Creates the claim for a VM that was migrated away before this agent started. */
+    static LocalClaim migrated(VmId vm, Permit permit, boolean outside) {
+        LocalClaim migrated = new LocalClaim(vm, permit, ClaimState.UNKNOWN);
+        migrated.called = true;
+        migrated.missing = true;
+        migrated.ending = VmState.MIGRATED;
+        migrated.outside = outside;
+        migrated.mayBePoolMove = !outside;
+        return migrated;
+    }
+
     /** Whether the hypervisor reported that the VM ended on this host, and so did not move to another one. */
     boolean hasEndedHere() {
         return ending != null && ending != VmState.GONE && ending != VmState.MIGRATED;

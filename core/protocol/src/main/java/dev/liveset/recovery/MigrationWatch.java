@@ -165,6 +165,7 @@ final class MigrationWatch {
         // The source of a move claims the VM as running until its call returns, even if the VM left long ago.
         boolean mayBeMoving = claim.permit().epoch() > 0
                 && record.assignment() != null
+                && record.assignment().notOlderThan(claim.permit())
                 && assignmentFacts.current(host, view).answer(record.vm(), record.assignment()) == null;
         if (claim.state() == ClaimState.RUNNING
                 && (claim.permit().equals(record.assignment())

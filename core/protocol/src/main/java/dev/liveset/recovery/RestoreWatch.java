@@ -25,6 +25,9 @@ final class RestoreWatch {
     /** When each host's section was found to be outdated, or when the master last changed. */
     private final long[] doubtedNanos = new long[HostSet.MAX_HOSTS];
 
+    /** Whether the statefile had an older manifest of this host than the mark when this agent started. */
+    private boolean wasRolledBack;
+
     private boolean begun;
     private long doubted;
     private long unread;
@@ -52,6 +55,7 @@ final class RestoreWatch {
             return found;
         }
         news = RESTORED;
+        wasRolledBack = true;
         boolean isFormer = settings.goesOn()
                 ? kept.incarnation() == settings.incarnation()
                 : kept.incarnation() < settings.incarnation();
@@ -111,6 +115,19 @@ final class RestoreWatch {
         }
         if (view.online && view.statefileUsable) {
             checkAbsentHosts(view, actions);
+        }
+    }
+
+    /** After a restore, the master may be using a table in which the VMs that left the pool from here still run here. */
+    void reclaimGoneVms() {
+        if (!wasRolledBack) {
+            return;
+        }
+        for (VmRecord record : mark.table().vms()) {
+            Permit permit = record.assignment();
+            if (record.gone() && permit != null && permit.host() == settings.self() && own.claim(record.vm()) == null) {
+                own.add(LocalClaim.migrated(record.vm(), permit, true));
+            }
         }
     }
 

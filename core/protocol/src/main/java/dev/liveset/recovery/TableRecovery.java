@@ -136,6 +136,7 @@ public final class TableRecovery implements VmRecovery {
             rules.hit(start.advance(view, actions));
             if (!wasTaken && start.isTaken()) {
                 restores.recoverTable(gate.newestSequence(), masterTable);
+                restores.reclaimGoneVms();
             }
         }
         if (!master.awaitsPlacement()) {

@@ -110,7 +110,9 @@ class RandomSchedulesTest {
         "3, 26205541, a VM leaves the pool just before a move that hangs until the agent restarts",
         "2, 26112944, a restore goes back to before a host's first start",
         "4, 14048358, a hypervisor starts a VM while its agent waits for the previous machine",
-        "5, 26200307, a host is reinstalled just before a restore while the pool is starting"
+        "5, 26200307, a host is reinstalled just before a restore while the pool is starting",
+        "4, 26304026, the destination of a move stops the VM for a reboot before the source has heard of it",
+        "4, 26308262, the host that remembers a migration returns late after a restore"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
