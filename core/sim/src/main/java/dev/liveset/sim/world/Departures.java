@@ -11,8 +11,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The VMs that run outside the pool after a migration. Once faults have destroyed every trace of a migration, no pool
- * can know of it (RECOVERY.md, "A VM that has left the pool"), and the VM is treated as stopped.
+ * The VMs that run outside the pool after a migration. If faults have left the pool no trace of a migration
+ * (RECOVERY.md, "A VM that has left the pool"), the VM is treated as stopped.
  */
 public final class Departures {
     private static final class Departure {
@@ -22,62 +22,57 @@ public final class Departures {
         private boolean isReported = true;
 
         private boolean wasRecorded;
-        private boolean isOnStatefile;
         private boolean isInSnapshot;
+
+        /** Whether the statefile has the record, or a host that remembers it has written since the last restore. */
+        private boolean isKnown;
 
         private Departure(SimHost source) {
             this.source = source;
         }
     }
 
-    private final SimPool pool;
-    private final Map<VmId, Departure> outside = new HashMap<>();
-
-    Departures(SimPool pool) {
-        this.pool = pool;
-    }
+    private final Map<VmId, Departure> departures = new HashMap<>();
 
     public boolean runsOutside(VmId vm) {
-        return outside.containsKey(vm);
+        Departure departure = departures.get(vm);
+        return departure != null && (departure.isReported || departure.isKnown);
     }
 
     void add(VmId vm, SimHost source) {
-        outside.put(vm, new Departure(source));
+        departures.put(vm, new Departure(source));
     }
 
     void stop(VmId vm) {
-        outside.remove(vm);
+        departures.remove(vm);
     }
 
     void manifestShown(SimHost host, Manifest manifest) {
-        outside.forEach((vm, departure) -> {
-            departure.isOnStatefile |= departure.source == host && notes(manifest, vm);
-            departure.wasRecorded |= departure.isOnStatefile;
+        departures.forEach((vm, departure) -> {
+            boolean isRecord = departure.source == host && notes(manifest, vm);
+            departure.isKnown = departure.isKnown || isRecord || departure.wasRecorded && remembers(host, vm);
+            departure.wasRecorded |= isRecord;
         });
     }
 
+    /** Once the pool has begun to start a VM, it is too late for a host to remember the migration. */
+    void startBegins(VmId vm) {
+        if (!runsOutside(vm)) {
+            stop(vm);
+        }
+    }
+
     void snapshotTaken() {
-        outside.values().forEach(departure -> departure.isInSnapshot = departure.isOnStatefile);
+        departures.values().forEach(departure -> departure.isInSnapshot = departure.isKnown);
     }
 
     void snapshotRestored() {
-        outside.values().forEach(departure -> departure.isOnStatefile = departure.isInSnapshot);
-        stopUntraceable();
+        departures.values().forEach(departure -> departure.isKnown = departure.isInSnapshot);
     }
 
     void hostDies(SimHost host) {
-        outside.values().forEach(departure -> departure.isReported &= departure.source != host);
-        stopUntraceable();
-    }
-
-    void stopUntraceable() {
-        outside.entrySet().removeIf(entry -> !isTraceable(entry.getKey(), entry.getValue()));
-    }
-
-    private boolean isTraceable(VmId vm, Departure departure) {
-        return departure.isReported
-                || departure.isOnStatefile
-                || departure.wasRecorded && pool.hosts().stream().anyMatch(host -> remembers(host, vm));
+        departures.values().removeIf(departure -> departure.source == host && !departure.wasRecorded);
+        departures.values().forEach(departure -> departure.isReported &= departure.source != host);
     }
 
     private static boolean remembers(SimHost host, VmId vm) {

@@ -301,7 +301,6 @@ public final class SimHost {
     /** Reinstalls the machine. It boots without its state directory, and with a clock that is behind. */
     public void reinstall() {
         files.wipe();
-        pool.departures().stopUntraceable();
         boots.loseAnHour();
         die("reset");
     }

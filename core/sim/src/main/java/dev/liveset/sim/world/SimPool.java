@@ -37,7 +37,7 @@ public final class SimPool implements AutoCloseable {
     private final SimOperator operator = new SimOperator(this);
     private final Reports reports = new Reports(this);
     private final ExternalTools otherHands = new ExternalTools(this);
-    private final Departures departures = new Departures(this);
+    private final Departures departures = new Departures();
     private final SimGuests guests = new SimGuests(this);
     private final MasterKiller masterHunt = new MasterKiller(this);
     private final List<SimHost> hosts = new ArrayList<>();

@@ -40,6 +40,9 @@ public final class WorldChanges {
             writer = host;
             writerIncarnation = host.incarnation();
         }
+        if (effect instanceof Effect.StartVm start) {
+            pool.departures().startBegins(start.vm().vm());
+        }
         if (effect instanceof Effect.WriteTable write) {
             written[host.index()] = write.table();
         }
