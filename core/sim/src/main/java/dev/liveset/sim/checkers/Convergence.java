@@ -24,6 +24,14 @@ public final class Convergence {
 
     /** Describes what has not settled yet. The result is empty if everything has. */
     public String missing() {
+        String missing = missingApartFromCommands();
+        return !missing.isEmpty() || pool.operator().isDone()
+                ? missing
+                : "the operator still waits for " + pool.operator().waitsFor();
+    }
+
+    /** Like {@link #missing}, for a pool whose master cannot accept commands. */
+    public String missingApartFromCommands() {
         if (pool.changes().isShuttingDown()) {
             return "a machine is still shutting down";
         }
@@ -42,9 +50,7 @@ public final class Convergence {
         if (master < 0) {
             return master == -1 ? "there is no master" : "several hosts hold the master lock";
         }
-        return pool.operator().isDone()
-                ? ""
-                : "the operator still waits for " + pool.operator().waitsFor();
+        return "";
     }
 
     /** Returns whether every expected host is online, and none is in fault handling or under rule 2. */

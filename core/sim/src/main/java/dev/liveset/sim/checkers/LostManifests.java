@@ -39,10 +39,10 @@ final class LostManifests extends Checker {
         onLanded(host, effect);
     }
 
-    /** Whether the pool has asked an operator to confirm that such a host is off, and is still waiting (E4). */
-    boolean holdUpStarts() {
+    /** Whether the pool has asked an operator to confirm that such a host is off, and is still waiting (E1, E4). */
+    boolean holdUpMaster() {
         return pool.hosts().stream()
-                .filter(SimHost::isOff)
+                .filter(host -> !host.isMeantToRun() && !host.agentRuns())
                 .map(SimHost::index)
                 .anyMatch(host -> pool.reports().hasAskedToConfirm(host) && !isConfirmed(host) && isLost(host));
     }

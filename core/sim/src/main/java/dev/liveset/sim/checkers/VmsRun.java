@@ -28,6 +28,11 @@ public final class VmsRun {
         lostManifests = checkers.lostManifests();
     }
 
+    /** Whether the master must wait for an operator, because late writes have replaced an absent host's manifest. */
+    public boolean isMasterHeldUp() {
+        return lostManifests.holdUpMaster();
+    }
+
     /** Describes the first VM that is in the wrong state. The result is empty if there is none. */
     public String missing() {
         if (commands.lostInSilence() != null) {
@@ -128,6 +133,6 @@ public final class VmsRun {
                 && (isProtected || isOwed)
                 && hasPlace
                 && !pool.departures().runsOutside(vm.vm())
-                && !lostManifests.holdUpStarts();
+                && !lostManifests.holdUpMaster();
     }
 }

@@ -121,7 +121,7 @@ public final class FinalCheck {
     }
 
     private String missing(boolean complete) {
-        String missing = hosts.missing();
+        String missing = vms.isMasterHeldUp() ? hosts.missingApartFromCommands() : hosts.missing();
         if (missing.isEmpty() && complete && !pool.editions().isDone()) {
             return "not every host lives by the configuration that was wanted last";
         }
