@@ -136,7 +136,10 @@ final class OrderedStops {
         Arrays.fill(lastOnHost, NO_RANK);
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
-            if (!isHeld(record) || overdue && !record.isToRunNow() || !isUp(record, view)) {
+            if (!isHeld(record)
+                    || overdue && !record.isToRunNow()
+                    || !isUp(record, view)
+                    || isLeftAlone(record, view)) {
                 continue;
             }
             int rank = RestartPacer.rank(record);
@@ -147,6 +150,13 @@ final class OrderedStops {
             }
         }
         return last;
+    }
+
+    /** No host stops a VM that another tool has started during its hold, so no other VM may wait for it. */
+    private boolean isLeftAlone(VmRecord record, RecoveryView view) {
+        int host = record.isToRunNow() ? -1 : assignmentFacts.claimer(record.vm(), view);
+        return host >= 0
+                && assignmentFacts.claim(host, record.vm(), view).permit().epoch() == 0;
     }
 
     /** A machine that is shutting down cannot wait for the VMs of other hosts. */

@@ -112,7 +112,8 @@ class RandomSchedulesTest {
         "4, 14048358, a hypervisor starts a VM while its agent waits for the previous machine",
         "5, 26200307, a host is reinstalled just before a restore while the pool is starting",
         "4, 26304026, the destination of a move stops the VM for a reboot before the source has heard of it",
-        "4, 26308262, the host that remembers a migration returns late after a restore"
+        "4, 26308262, the host that remembers a migration returns late after a restore",
+        "4, 26700302, a hypervisor starts a VM at boot while the pool is stopping its VMs"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
