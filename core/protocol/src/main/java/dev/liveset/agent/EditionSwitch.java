@@ -7,6 +7,7 @@ import dev.liveset.quorum.EditionVote;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.util.List;
+import java.util.Objects;
 
 /** Decides when this agent ends, so that a new one can run with the configuration that was decided (EDITIONS.md). */
 final class EditionSwitch {
@@ -23,13 +24,18 @@ final class EditionSwitch {
 
     private boolean isUnderWay;
     private boolean isOnNewDisk;
-    private boolean delaysArming;
+
+    /** Whether the last read allowed this host to stay unarmed for a pending change. */
+    private boolean mayDelayArming = true;
     /** When a switch last failed. This host retries Tboot later. */
     private long failedNanos;
     /** When a read last found that the resume record did not show a stable pool. */
     private long unrestNanos;
     /** When a read last found no switch pending. */
     private long levelNanos;
+
+    /** When a read last found no vote pending either. */
+    private long idleNanos;
 
     EditionSwitch(PoolConfig running, int self, EditionVote vote, Arming arming, List<Effect> effects) {
         this.running = running;
@@ -43,6 +49,7 @@ final class EditionSwitch {
     void begin(long nowNanos) {
         failedNanos = nowNanos;
         levelNanos = nowNanos;
+        idleNanos = nowNanos;
         unrestNanos = nowNanos;
     }
 
@@ -55,7 +62,7 @@ final class EditionSwitch {
      * a host that armed now would lose its majority and be reset.
      */
     boolean delaysArming() {
-        return delaysArming;
+        return mayDelayArming && vote.pending() != null && needsMajority();
     }
 
     void onDiskReplaced(long nowNanos) {
@@ -69,7 +76,8 @@ final class EditionSwitch {
         boolean isAtRest = facts != null && isAtRest(nowNanos, facts);
         boolean isPatient = nowNanos - levelNanos < PATIENCE_NANOS;
         levelNanos = vote.isAhead() ? levelNanos : nowNanos;
-        delaysArming = vote.isAhead() && isPatient && needsMajority() && !isNeededByArmed(read, liveset);
+        idleNanos = vote.pending() == null ? nowNanos : idleNanos;
+        mayDelayArming = nowNanos - idleNanos < PATIENCE_NANOS && !isNeededByArmed(read, liveset);
         if (!isDue
                 || vote.hasFailedBefore()
                         && nowNanos - failedNanos < running.timings().bootJoinTimeoutNanos()
@@ -125,7 +133,8 @@ final class EditionSwitch {
     }
 
     private boolean needsMajority() {
-        return running.policy() == PoolConfig.Policy.MAJORITY || vote.held().policy() == PoolConfig.Policy.MAJORITY;
+        PoolConfig next = Objects.requireNonNullElse(vote.pending(), running);
+        return running.policy() == PoolConfig.Policy.MAJORITY || next.policy() == PoolConfig.Policy.MAJORITY;
     }
 
     /** The agent keeps running. {@code refusal} is null unless something that worked at the vote has failed now. */

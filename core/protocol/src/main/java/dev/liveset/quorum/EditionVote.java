@@ -174,6 +174,11 @@ public final class EditionVote {
         return running.countedHosts() & ~(next == null ? held : next).countedHosts();
     }
 
+    /** Returns the configuration that other hosts may switch to at any moment, or null if there is none. */
+    public PoolConfig pending() {
+        return number(held) > number(running) ? held : next;
+    }
+
     /** Returns the newest configuration that this host knows to be decided. */
     public PoolConfig held() {
         return held;
