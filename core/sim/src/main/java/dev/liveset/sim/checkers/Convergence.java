@@ -72,7 +72,18 @@ public final class Convergence {
         }
         boolean isOnline = pool.hosts().stream().anyMatch(SimHost::isOnline);
         // The first start of a pool needs all of its hosts.
-        return isOnline || pool.diskView().poolState() != PoolState.INIT;
+        return isOnline
+                || pool.diskView().poolState() != PoolState.INIT
+                        && pool.hosts().stream().noneMatch(this::isAwaited);
+    }
+
+    /** Whether the pool has asked for a running machine whose agent was stopped during its start, without a goodbye. */
+    private boolean isAwaited(SimHost host) {
+        return host.isUp()
+                && !host.isMeantToRun()
+                && !host.lastEnd().equals("LEFT")
+                && pool.reports().hasAskedToConfirm(host.index())
+                && (lacksMajority() || isKeptOutBy(host.index()));
     }
 
     /** Whether the statefile was damaged before any host used it. It holds nothing, and must be formatted again. */
