@@ -2,6 +2,7 @@ package dev.liveset.sim.checkers;
 
 import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
+import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.sim.faults.SimAction;
@@ -103,7 +104,8 @@ public final class CommandsKept extends Checker {
     public void onEffect(SimHost host, Effect effect) {
         warned |= effect instanceof Effect.Notify report && report.news() instanceof PoolNews.StatefileRestored;
         if (!(effect instanceof Effect.WriteTable write)
-                || write.table().epoch() != pool.changes().table().epoch()) {
+                || write.table().epoch() != pool.changes().table().epoch()
+                || host.index() != Permit.epochMaster(write.table().epoch())) {
             return;
         }
         CommandLedger ledger = pool.operator().ledger();

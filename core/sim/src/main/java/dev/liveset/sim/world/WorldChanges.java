@@ -4,6 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.PoolEvent;
+import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.sim.xhad.Xhad;
 import java.util.Locale;
@@ -55,6 +56,9 @@ public final class WorldChanges {
      * never have reached the statefile. Any host may also repair the table of its last tenure.
      */
     private boolean isNewer(SimHost host, PoolTable next) {
+        if (next.epoch() == table.epoch() && host.index() != Permit.epochMaster(next.epoch())) {
+            return false; // A starting host saves the copy that it remembers.
+        }
         if (next.epoch() >= table.epoch() && next.epoch() > 0 || next.sequence() > table.sequence()) {
             return true;
         }
