@@ -60,13 +60,16 @@ final class MigrationWatch {
                 ? assignmentFacts.claim(source, record.vm(), view)
                 : assignmentFacts.lastClaim(source, record.vm(), view);
         if (claim == null || claim.migration() == Claim.Migration.NONE) {
-            if (!isMember || claim == null && hasStopped(record)) {
+            if (!isMember || claim == null && isAnswered(record, Answer.Kind.STOPPED)) {
                 markIfGoneFromAnotherHost(record, view, actions);
             }
             return;
         }
-        // A host that is shutting down refuses the permit for a VM that it has found.
-        boolean isCurrent = claim.permit().equals(given) || claim.permit().epoch() == 0 || record.hasMoveTurned();
+        // A host refuses the permit for a VM that it has found while it shuts down, or that arrives during a hold.
+        boolean isCurrent = claim.permit().equals(given)
+                || claim.permit().epoch() == 0
+                || record.hasMoveTurned()
+                || isAnswered(record, Answer.Kind.REFUSED);
         if (isMember && isCurrent && claim.migration() == Claim.Migration.OUTSIDE) {
             table.put(record.asGone());
         } else if (!isMember && isCurrent && !isSeenOnMember(record, view)) {
@@ -74,9 +77,9 @@ final class MigrationWatch {
         }
     }
 
-    private boolean hasStopped(VmRecord record) {
+    private boolean isAnswered(VmRecord record, Answer.Kind kind) {
         Answer answer = assignmentFacts.answer(record.vm(), record.assignment());
-        return answer != null && answer.kind() == Answer.Kind.STOPPED;
+        return answer != null && answer.kind() == kind;
     }
 
     private void markMigrated(VmRecord record, int host, RecoveryActions actions) {

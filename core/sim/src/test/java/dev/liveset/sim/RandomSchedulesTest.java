@@ -114,7 +114,8 @@ class RandomSchedulesTest {
         "4, 26304026, the destination of a move stops the VM for a reboot before the source has heard of it",
         "4, 26308262, the host that remembers a migration returns late after a restore",
         "4, 26700302, a hypervisor starts a VM at boot while the pool is stopping its VMs",
-        "5, 26801019, HA is switched on while the other hosts switch to a new configuration"
+        "5, 26801019, HA is switched on while the other hosts switch to a new configuration",
+        "4, 27302698, a VM leaves the pool just after its move while the pool is being switched off"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
