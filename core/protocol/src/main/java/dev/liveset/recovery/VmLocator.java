@@ -52,7 +52,20 @@ final class VmLocator {
         }
         // The VM may have moved from host to host in the meantime, so earlier reads do not count.
         long sinceNanos = Math.max(claim.missingNanos, claim.unaskedNanos);
-        return claimer(claim, sinceNanos, !endedHere, view, actions);
+        int there = claimer(claim, sinceNanos, !endedHere, view, actions);
+        return there == NOWHERE && !endedHere ? lostHostThatPassedItOn(claim, view) : there;
+    }
+
+    /** Fencing a host does not stop a VM that another tool has moved there and then onward. */
+    private int lostHostThatPassedItOn(LocalClaim claim, RecoveryView view) {
+        for (int host = 0; host < settings.hostCount(); host++) {
+            KnownManifest last = isLostSince(host, claim.missingNanos, view) ? regionCache.anyManifest(host) : null;
+            Claim there = last == null ? null : last.claim(claim.vm);
+            if (there != null && there.permit().epoch() == 0 && there.migration() != Claim.Migration.NONE) {
+                return host;
+            }
+        }
+        return NOWHERE;
     }
 
     /**
