@@ -282,6 +282,8 @@ final class RegionCache {
             }
             manifests[host] = known;
             news++;
+            // The host may have repaired its table together with its manifest.
+            tableReads[host].counts &= !read.hasFailed;
         }
         if (known != null) {
             rolledBack = believed ? HostSet.without(rolledBack, host) : HostSet.with(rolledBack, host);

@@ -43,7 +43,10 @@ final class RegionCheck {
     }
 
     void advance(RecoveryView view, RecoveryActions actions) {
-        if (differs && own.isDurable(repairedBy)) {
+        if (differs && repairedBy == 0) {
+            // The table is repaired first, because a new master trusts it once the manifest is up to date.
+            repairedBy = tableUnderWay ? 0 : own.touch();
+        } else if (differs && own.isDurable(repairedBy)) {
             differs = false;
         }
         if (different != null) {
@@ -101,7 +104,8 @@ final class RegionCheck {
         if (!status.isValid() || !isSame(own.durable().manifest(), manifest)) {
             differs = true;
             different = "manifest";
-            repairedBy = own.touch();
+            repairedBy = 0;
+            tableAskedNanos -= RESTING_EVERY_NANOS; // A restore has rolled back the table too.
             return RuleBranch.OWN_MANIFEST_WRITTEN_AGAIN;
         }
         if (status == RegionStatus.VALID_IN_ONE_SLOT) {
