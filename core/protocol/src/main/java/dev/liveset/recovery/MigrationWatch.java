@@ -73,7 +73,7 @@ final class MigrationWatch {
         if (isMember && isCurrent && claim.migration() == Claim.Migration.OUTSIDE) {
             table.put(record.asGone());
         } else if (!isMember && isCurrent && !isSeenOnMember(record, view)) {
-            markMigrated(record, source, actions);
+            markMigrated(record, source, view, actions);
         }
     }
 
@@ -82,9 +82,13 @@ final class MigrationWatch {
         return answer != null && answer.kind() == kind;
     }
 
-    private void markMigrated(VmRecord record, int host, RecoveryActions actions) {
+    private void markMigrated(VmRecord record, int host, RecoveryView view, RecoveryActions actions) {
         table.put(record.asGone());
         actions.tell(PoolNews.Missing.migrated(record, host, settings.name(host)));
+        String held = assignmentFacts.whyHeld(record.vm(), view);
+        if (held != null) {
+            actions.warn("VM " + record.name() + " cannot be started yet: " + held + ".");
+        }
     }
 
     private void markGoneWithRemovedHost(VmRecord record, int host, RecoveryActions actions) {
@@ -107,7 +111,7 @@ final class MigrationWatch {
                 ? null
                 : assignmentFacts.lastClaim(destination, record.vm(), view);
         if (there != null && there.permit().equals(record.move()) && there.migration() != Claim.Migration.NONE) {
-            markMigrated(record, destination, actions);
+            markMigrated(record, destination, view, actions);
             return;
         }
         if (assignmentFacts.mayHaveArrived(record, view)) {
@@ -128,7 +132,7 @@ final class MigrationWatch {
                 markGoneWithRemovedHost(record.withAssignment(claim.permit()).withMove(null), host, actions);
                 return;
             } else if (claim.migration() != Claim.Migration.NONE) {
-                markMigrated(record, host, actions);
+                markMigrated(record, host, view, actions);
                 return;
             }
         }
@@ -147,7 +151,7 @@ final class MigrationWatch {
                     && claim.migration() != Claim.Migration.NONE
                     && assignmentFacts.lastPromise(host) >= record.assignment().epoch()
                     && !isSeenOnMember(record, view)) {
-                markMigrated(record, host, actions);
+                markMigrated(record, host, view, actions);
                 return;
             }
         }

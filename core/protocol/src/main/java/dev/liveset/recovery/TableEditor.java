@@ -238,9 +238,12 @@ final class TableEditor {
                 && !assignmentFacts.isClaimedElsewhere(record, view)) {
             stops.release(record, view); // The VM starts once its stop has completed.
         } else {
-            return "VM " + record.name()
-                    + " is still on its way down, or its last host is not known to have stopped it;"
-                    + " try again, or confirm that the host is off.";
+            String held = assignmentFacts.whyHeld(vm, view);
+            return held != null
+                    ? "VM " + record.name() + " cannot be started yet: " + held + "."
+                    : "VM " + record.name()
+                            + " is still on its way down, or its last host is not known to have stopped it;"
+                            + " try again, or confirm that the host is off.";
         }
         if (preferredHost >= 0) {
             restarts.prefer(vm, preferredHost, view);
