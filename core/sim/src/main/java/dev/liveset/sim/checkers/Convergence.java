@@ -46,6 +46,7 @@ public final class Convergence {
                         + HostSet.format(able, pool.hosts().size());
             }
         }
+        pool.editions().followOnlineHosts();
         int master = pool.diskView().lockHolder(able);
         if (master < 0) {
             return master == -1 ? "there is no master" : "several hosts hold the master lock";
@@ -77,7 +78,7 @@ public final class Convergence {
                         && pool.hosts().stream().noneMatch(this::isAwaited);
     }
 
-    /** Whether the pool has asked for a running machine whose agent was stopped during its start, without a goodbye. */
+    /** Whether the pool has asked for a running machine whose agent the operator stopped without a goodbye. */
     private boolean isAwaited(SimHost host) {
         return host.isUp()
                 && !host.isMeantToRun()

@@ -18,7 +18,9 @@ import dev.liveset.sim.parts.SimRandom;
 import dev.liveset.sim.parts.SimVdi;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -42,6 +44,9 @@ public final class SimEditions {
     private final List<HostConfig> owners;
     /** Until when each host starts with the configuration that it last ran. */
     private final long[] keepsNanos = new long[HostSet.MAX_HOSTS];
+
+    /** Caches which configurations are the wanted one, because the checkers ask all the time. */
+    private final Map<PoolConfig, Boolean> isWanted = new IdentityHashMap<>();
 
     private final SimRandom ids;
     private PoolConfig wanted;
@@ -186,6 +191,13 @@ public final class SimEditions {
     void followLastStart() {
         if (changes() && lastGiven != null) {
             pool.diskView().follow(lastGiven.edition().statefile().disk());
+        }
+    }
+
+    /** Makes the disk view expect the hosts that are online. Late writes may have undone the newest edition. */
+    public void followOnlineHosts() {
+        if (changes()) {
+            pool.diskView().expectHostsOf(inForce());
         }
     }
 
@@ -357,6 +369,7 @@ public final class SimEditions {
 
     private void want(PoolConfig config) {
         wanted = config;
+        isWanted.clear();
         if (!asks) {
             asks = true;
             ask();
@@ -436,6 +449,7 @@ public final class SimEditions {
     }
 
     private boolean isWanted(PoolConfig config) {
-        return PoolSteps.between(config, wanted).isEmpty();
+        return isWanted.computeIfAbsent(
+                config, unused -> PoolSteps.between(config, wanted).isEmpty());
     }
 }
