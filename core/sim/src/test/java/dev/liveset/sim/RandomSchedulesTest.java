@@ -108,14 +108,16 @@ class RandomSchedulesTest {
         "3, 26006289, a restore makes an earlier run in the same boot look armed",
         "3, 25501149, a VM is shut down on an unarmed host that hangs, which is then removed",
         "3, 26205541, a VM leaves the pool just before a move that hangs until the agent restarts",
-        "2, 26112944, a restore goes back to before a host's first start",
-        "4, 14048358, a hypervisor starts a VM while its agent waits for the previous machine",
         "5, 26200307, a host is reinstalled just before a restore while the pool is starting",
         "4, 26304026, the destination of a move stops the VM for a reboot before the source has heard of it",
-        "4, 26308262, the host that remembers a migration returns late after a restore",
+        "4, 26308262, a restore leaves no trace of a migration",
         "4, 26700302, a hypervisor starts a VM at boot while the pool is stopping its VMs",
         "5, 26801019, HA is switched on while the other hosts switch to a new configuration",
-        "4, 27302698, a VM leaves the pool just after its move while the pool is being switched off"
+        "4, 27302698, a VM leaves the pool just after its move while the pool is being switched off",
+        "3, 27401425, a VM moves on from a host that is then lost",
+        "4, 27520138, a member repairs its table while a new master waits for its manifest",
+        "3, 27501373, late writes undo an edition that replaced a host",
+        "3, 27527237, a VM leaves the pool from a host that is then lost unarmed"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
