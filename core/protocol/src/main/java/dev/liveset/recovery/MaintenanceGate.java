@@ -79,7 +79,7 @@ final class MaintenanceGate {
             return open;
         }
         if (askedNanos != RecoveryView.NEVER) {
-            boolean isNeeded = letIn || hasPoolVm || hasLostManifest(view) || mayHoldUpVms();
+            boolean isNeeded = letIn || hasPoolVm || hasLostManifest(view) || hasLostReturn() || mayHoldUpVms();
             waits = !isNeeded && newest.intent().isInMaintenance(settings.self());
             open = !waits;
         }
@@ -143,6 +143,12 @@ final class MaintenanceGate {
         int self = settings.self();
         return view.regionSequence[self] > 0 && found.isBefore(view.incarnation[self], view.regionSequence[self])
                 || kept != null && found.isBefore(kept.incarnation(), kept.sequence());
+    }
+
+    /** Whether this host remembers the end of its maintenance, which a restore has removed from the statefile. */
+    private boolean hasLostReturn() {
+        PoolTable kept = settings.highWater().table();
+        return kept.sequence() > newest.sequence() && !kept.intent().isInMaintenance(settings.self());
     }
 
     private boolean isOwn(Permit permit) {

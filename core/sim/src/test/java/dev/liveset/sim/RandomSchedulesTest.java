@@ -117,7 +117,8 @@ class RandomSchedulesTest {
         "3, 27401425, a VM moves on from a host that is then lost",
         "4, 27520138, a member repairs its table while a new master waits for its manifest",
         "3, 27501373, late writes undo an edition that replaced a host",
-        "3, 27527237, a VM leaves the pool from a host that is then lost unarmed"
+        "3, 27527237, a VM leaves the pool from a host that is then lost unarmed",
+        "3, 27538077, a restore undoes the end of the only host's maintenance"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
