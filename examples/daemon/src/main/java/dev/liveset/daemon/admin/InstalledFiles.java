@@ -19,7 +19,10 @@ public final class InstalledFiles {
                 # In an ASCII locale, Java would garble the names in its arguments.
                 [ "$(locale charmap 2>/dev/null)" != ANSI_X3.4-1968 ] || export LC_ALL=C.UTF-8
                 case $1 in
-                    simulate | whatif | timings | replay | lab) exec java -jar %1$s "$@" ;;
+                    # With the default inlining, compiling the simulator takes longer than a thousand schedules do.
+                    simulate) exec java -XX:+UseSerialGC -XX:MaxInlineLevel=5 -XX:FreqInlineSize=90 \\
+                        -XX:InlineSmallCode=700 -jar %1$s "$@" ;;
+                    whatif | timings | replay | lab) exec java -jar %1$s "$@" ;;
                 esac
                 # The other commands are short. Java ignores an outdated archive, and must not say so on standard output.
                 archive=/%2$s
