@@ -1,6 +1,8 @@
 package dev.liveset.codec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
@@ -107,6 +109,21 @@ class KeyChangeTest {
                 }
             }
         }
+    }
+
+    @Test
+    void shouldShowInADumpWhetherTheOldKeyIsStillNeeded() throws IOException {
+        everybodyHearsEverybody();
+        for (int host = 0; host < HOSTS; host++) {
+            assertFalse(isValidWithTheNewKeyAlone());
+            start(host, STEPS.get(2));
+            heard(host, host);
+        }
+        assertTrue(isValidWithTheNewKeyAlone());
+    }
+
+    private boolean isValidWithTheNewKeyAlone() throws IOException {
+        return StatefileDump.of(disk, STEPS.get(3)).parts().stream().allMatch(StatefileDump.Part::isValid);
     }
 
     @Test

@@ -32,7 +32,8 @@ public enum SectionStatus {
      * key. A pool in {@link dev.liveset.PoolConfig.Mode#STRICT} mode requires them.
      */
     UNTRUSTED("The statefile is not signed with a key that this host has; give this host the same key"
-            + " file as the pool's other hosts, or none if they have none.");
+            + " file as the pool's other hosts, or none if they have none. If you are changing the key, put the old key"
+            + " back as the second line.");
 
     private final String sentence;
 
