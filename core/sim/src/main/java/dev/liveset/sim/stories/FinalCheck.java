@@ -105,19 +105,22 @@ public final class FinalCheck {
                 case AT_REST -> {
                     return watch.sinceNanos();
                 }
-                case TOO_LATE ->
-                    pool.claims()
-                            .violated(
-                                    missing.startsWith("VM ") ? "VmsRun" : "Convergence",
-                                    missing
-                                            + (complete
-                                                    ? " so long after all hosts came back"
-                                                    : " so long after the last fault"));
+                case TOO_LATE -> reportUnsettled(missing, complete);
                 case GOES_ON -> {}
             }
             pool.runUntil(now + LOOK_NANOS);
         }
         return -1;
+    }
+
+    private void reportUnsettled(String missing, boolean complete) {
+        boolean isAboutVm = missing.startsWith("VM ");
+        if (!isAboutVm && pool.keys().isDroppedUnread()) {
+            pool.claims().claimNothing("the old key was dropped before a host could re-sign its data");
+            return;
+        }
+        String since = complete ? " so long after all hosts came back" : " so long after the last fault";
+        pool.claims().violated(isAboutVm ? "VmsRun" : "Convergence", missing + since);
     }
 
     private String missing(boolean complete) {
