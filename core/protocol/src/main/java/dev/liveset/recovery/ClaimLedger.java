@@ -534,6 +534,7 @@ final class ClaimLedger {
             claim.called = true; // The VM may be here, so only a confirmed stop ends the claim.
             claim.doubtful = true;
             list.doubt(claim);
+            claim.migrationIsNews |= claim.inherited; // The VM may have come and gone while no agent was running.
         }
     }
 
