@@ -78,7 +78,15 @@ final class RestoreWatch {
         if (mark.table().sequence() > newestSequence) {
             rewrite(mark.table(), region);
             news = RESTORED;
+        } else if (hasLostOwnTable(region)) {
+            news = RESTORED; // A later master may have continued without it.
         }
+    }
+
+    private boolean hasLostOwnTable(MasterTable region) {
+        return Permit.epochMaster(mark.table().epoch()) == settings.self()
+                && region.durable() != null
+                && region.durable().sequence() < mark.table().sequence();
     }
 
     /** Checks a new master's table. The statefile may have been restored after this agent had read the tables. */

@@ -118,7 +118,8 @@ class RandomSchedulesTest {
         "4, 27520138, a member repairs its table while a new master waits for its manifest",
         "3, 27501373, late writes undo an edition that replaced a host",
         "3, 27527237, a VM leaves the pool from a host that is then lost unarmed",
-        "3, 27538077, a restore undoes the end of the only host's maintenance"
+        "3, 27538077, a restore undoes the end of the only host's maintenance",
+        "2, 27581420, the last master returns after another has continued from a snapshot"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
