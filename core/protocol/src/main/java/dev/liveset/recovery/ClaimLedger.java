@@ -348,7 +348,9 @@ final class ClaimLedger {
             return; // If stopped before it has arrived, it would keep running on its source.
         }
         boolean mayCome = !claim.isHere && settings.movesRunningVms();
-        boolean isOnItsWay = mayCome && isStillMoved(claim, record) && !hasLeftItsSource(claim, view, actions);
+        // A member that has a gone VM is not the source of this move. The master adopts the VM once the move ends.
+        boolean isOnItsWay =
+                mayCome && isStillMoved(claim, record) && !record.gone() && !hasLeftItsSource(claim, view, actions);
         if (isOnItsWay || mayCome && !list.hasLookedSince(claim)) {
             return;
         }
