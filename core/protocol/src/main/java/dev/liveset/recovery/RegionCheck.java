@@ -105,7 +105,11 @@ final class RegionCheck {
             differs = true;
             different = "manifest";
             repairedBy = 0;
-            tableAskedNanos -= RESTING_EVERY_NANOS; // A restore has rolled back the table too.
+            if (!tableUnderWay && masterTable.durable() != null) {
+                // A restore rolls back the table too, so it is checked at once.
+                askedNanos -= EVERY_NANOS;
+                tableAskedNanos -= RESTING_EVERY_NANOS;
+            }
             return RuleBranch.OWN_MANIFEST_WRITTEN_AGAIN;
         }
         if (status == RegionStatus.VALID_IN_ONE_SLOT) {

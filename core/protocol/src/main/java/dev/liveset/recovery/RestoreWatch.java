@@ -84,9 +84,15 @@ final class RestoreWatch {
     }
 
     private boolean hasLostOwnTable(MasterTable region) {
-        return Permit.epochMaster(mark.table().epoch()) == settings.self()
-                && region.durable() != null
-                && region.durable().sequence() < mark.table().sequence();
+        PoolTable stored = region.durable();
+        // A master promises its own epoch only after it has written a table of that epoch.
+        return stored != null
+                && (isOwn(mark.table().epoch()) && stored.sequence() < mark.table().sequence()
+                        || isOwn(own.promisedEpoch()) && stored.epoch() < own.promisedEpoch());
+    }
+
+    private boolean isOwn(long epoch) {
+        return Permit.epochMaster(epoch) == settings.self();
     }
 
     /** Checks a new master's table. The statefile may have been restored after this agent had read the tables. */
