@@ -102,7 +102,10 @@ public final class ActionRunner {
             case ROT_REGION -> pool.bitRot().region(action.host());
             case ROT_GLOBAL -> pool.bitRot().global();
             case WIPE_GLOBAL -> pool.bitRot().wipeGlobal();
-            case WIPE_MANIFEST -> pool.bitRot().wipeManifest(action.host());
+            case WIPE_MANIFEST -> {
+                pool.bitRot().wipeManifest(action.host());
+                pool.departures().manifestWiped(host(action), pool.changes().table());
+            }
             case EXCLUDE_OFFLINE -> excludeOffline(host(action));
             case CHANGE_POLICY -> host(action).givenConfig().changePolicy();
             case REPLACE_STATEFILE -> pool.statefileSwap().replaceStatefile();

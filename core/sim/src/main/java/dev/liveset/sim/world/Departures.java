@@ -5,6 +5,7 @@ import dev.liveset.codec.HighWaterCodec;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.HighWaterMark;
 import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import java.io.IOException;
 import java.util.HashMap;
@@ -70,6 +71,11 @@ public final class Departures {
         departures.values().forEach(departure -> departure.isKnown = departure.isInSnapshot);
     }
 
+    /** Called when both copies of the host's manifest have been erased. */
+    public void manifestWiped(SimHost host, PoolTable newest) {
+        departures.forEach((vm, departure) -> departure.isKnown &= departure.source != host || isGone(newest, vm));
+    }
+
     void hostDies(SimHost host) {
         departures.values().removeIf(departure -> departure.source == host && !departure.wasRecorded);
         departures.values().forEach(departure -> departure.isReported &= departure.source != host);
@@ -77,8 +83,12 @@ public final class Departures {
 
     private static boolean remembers(SimHost host, VmId vm) {
         Manifest manifest = mark(host, "high-water").manifest();
-        VmRecord record = mark(host, "high-water-table").table().find(vm);
-        return manifest != null && notes(manifest, vm) || record != null && record.gone();
+        return manifest != null && notes(manifest, vm) || isGone(mark(host, "high-water-table").table(), vm);
+    }
+
+    private static boolean isGone(PoolTable table, VmId vm) {
+        VmRecord record = table.find(vm);
+        return record != null && record.gone();
     }
 
     private static HighWaterMark mark(SimHost host, String file) {
