@@ -239,6 +239,11 @@ public final class SimEditions {
         pool.queue().after(0, () -> host.restartAgent(SWITCH_NANOS));
     }
 
+    /** The next configuration is only in the memory of the host's process. */
+    void hostDies(SimHost host) {
+        next[host.index()] = null;
+    }
+
     /** Requests that this host be added to the pool. */
     public void add(int host) {
         List<HostConfig> hosts = new ArrayList<>(wanted.hosts());

@@ -487,6 +487,7 @@ public final class SimHost {
         watchdog.disarm();
         pool.otherHands().hostDies(this);
         pool.departures().hostDies(this);
+        pool.editions().hostDies(this);
         hypervisor.die();
         manifest = null;
         pool.changes().hostDied(this, cause);
