@@ -121,7 +121,8 @@ class RandomSchedulesTest {
         "3, 27538077, a restore undoes the end of the only host's maintenance",
         "2, 27581420, the last master returns after another has continued from a snapshot",
         "4, 27603918, a VM is moved by hand to a third host during a move",
-        "4, 28004202, a reinstalled master's table is rolled back by a restore"
+        "4, 28004202, a reinstalled master's table is rolled back by a restore",
+        "5, 28051983, a host is reinstalled twice while its writes land late"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());

@@ -82,7 +82,8 @@ public final class IncarnationFile {
     /** Makes the next incarnation higher than the given one, which the statefile already has for this host. */
     public void skipTo(long incarnation, UUID bootId) {
         try {
-            write(incarnation + MOST_RESUMES, bootId);
+            // An earlier reinstallation may have skipped from the same number, and its writes may still land.
+            write(incarnation + MOST_RESUMES + Math.floorMod(bootId.hashCode(), MOST_RESUMES), bootId);
         } catch (IOException e) {
             throw unusable(e);
         }
