@@ -87,7 +87,8 @@ final class RestoreWatch {
         PoolTable stored = region.durable();
         // A master promises its own epoch only after it has written a table of that epoch.
         return stored != null
-                && (isOwn(mark.table().epoch()) && stored.sequence() < mark.table().sequence()
+                && (isOwn(mark.table().epoch())
+                                && stored.sequence() < mark.table().sequence()
                         || isOwn(own.promisedEpoch()) && stored.epoch() < own.promisedEpoch());
     }
 

@@ -8,7 +8,7 @@ import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 
 /**
- * Finds hosts whose last manifest was replaced by late writes. The lost manifest may have said that the watchdog was
+ * Finds hosts whose last manifest was replaced by late writes or a restore. The lost manifest may have said that the watchdog was
  * disarmed, so the host's silence no longer proves that its VMs have stopped.
  */
 final class LostManifests extends Checker {
@@ -53,7 +53,9 @@ final class LostManifests extends Checker {
 
     private boolean isLost(int host) {
         Manifest shown = pool.diskView().manifest(host);
-        return HostSet.contains(overwritten, host) && shown != null && isBefore(shown, newest[host]);
+        boolean mayBeLost =
+                HostSet.contains(overwritten, host) || pool.statefileSwap().wasRestored();
+        return mayBeLost && shown != null && newest[host] != null && isBefore(shown, newest[host]);
     }
 
     private static boolean isBefore(Manifest one, Manifest other) {

@@ -28,7 +28,7 @@ public final class VmsRun {
         lostManifests = checkers.lostManifests();
     }
 
-    /** Whether the master must wait for an operator, because late writes have replaced an absent host's manifest. */
+    /** Whether the master must wait for an operator, because an absent host's last manifest was lost. */
     public boolean isMasterHeldUp() {
         return lostManifests.holdUpMaster();
     }

@@ -83,7 +83,8 @@ public final class Departures {
 
     private static boolean remembers(SimHost host, VmId vm) {
         Manifest manifest = mark(host, "high-water").manifest();
-        return manifest != null && notes(manifest, vm) || isGone(mark(host, "high-water-table").table(), vm);
+        return manifest != null && notes(manifest, vm)
+                || isGone(mark(host, "high-water-table").table(), vm);
     }
 
     private static boolean isGone(PoolTable table, VmId vm) {
