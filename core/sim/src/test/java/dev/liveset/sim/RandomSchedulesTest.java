@@ -122,7 +122,8 @@ class RandomSchedulesTest {
         "2, 27581420, the last master returns after another has continued from a snapshot",
         "4, 27603918, a VM is moved by hand to a third host during a move",
         "4, 28004202, a reinstalled master's table is rolled back by a restore",
-        "5, 28051983, a host is reinstalled twice while its writes land late"
+        "5, 28051983, a host is reinstalled twice while its writes land late",
+        "2, 29008472, the only host is reinstalled after its lost disk has come back"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());

@@ -15,6 +15,12 @@ import java.util.function.Consumer;
  * host's {@link DiskSwitch} and {@link DiskProposal}, and afterwards watches for the return of the lost disk.
  */
 final class DiskReplacement {
+    /**
+     * How often an agent checks for the lost disk even if no host is out. A member that is reinstalled forgets the
+     * replacement, but a disk that is gone for good should not be polled forever.
+     */
+    private static final int FIRST_LOOKS = 512;
+
     private final PoolConfig running;
     private final int self;
     private final DiskSwitch member;
@@ -32,6 +38,7 @@ final class DiskReplacement {
     private final AtomicBoolean mayLook = new AtomicBoolean(true);
 
     private long lookNanos;
+    private long looks;
 
     DiskReplacement(
             PoolConfig running,
@@ -83,10 +90,12 @@ final class DiskReplacement {
             proposal.onRead();
         }
         PoolWord note = member.formerNote();
-        boolean isNeeded = note != null && note.before() != null && (running.countedHosts() & ~liveset) != 0;
+        boolean isAnyHostOut = (running.countedHosts() & ~liveset) != 0;
+        boolean isNeeded = note != null && note.before() != null && (isAnyHostOut || looks < FIRST_LOOKS);
         if (isNeeded && context.nowNanos() - lookNanos >= 0 && mayLook.compareAndSet(true, false)) {
             // Check several times per Tboot, which is how long a host that starts on the lost disk waits.
             lookNanos = context.nowNanos() + running.timings().bootJoinTimeoutNanos() / 8;
+            looks++;
             embedder.accept(() -> mayLook.set(!disks.signpostLost(note.before(), note.held())));
         }
     }
