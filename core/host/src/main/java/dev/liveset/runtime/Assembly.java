@@ -107,6 +107,8 @@ final class Assembly {
     /** Null in a pool without a witness. */
     private final WitnessMonitor witness;
 
+    private volatile boolean hasActed;
+
     /** Throws {@link LivesetException} if the host is not allowed to start. */
     Assembly(
             HostSpec spec,
@@ -250,7 +252,7 @@ final class Assembly {
         kept.close();
         highWater.close();
         // Release the directory only after the last call has returned, so that the next agent sees its effects.
-        calls.close(files::close);
+        calls.close(this::releaseFiles);
         futures.released(); // Close these before the parts that a hung local disk could block.
         health.close();
         probes.close();
@@ -262,6 +264,20 @@ final class Assembly {
         verdicts.close();
         codec.close();
         log.close();
+    }
+
+    private void releaseFiles() {
+        if (!hasActed) {
+            incarnations.forgetBoot();
+        }
+        files.close();
+    }
+
+    /** Whether the effect is one with which an agent begins to take part in the pool. */
+    private static boolean isAct(Effect effect) {
+        return effect instanceof Effect.WriteManifest
+                || effect instanceof Effect.WriteSection
+                || effect instanceof Effect.ArmWatchdog;
     }
 
     private StartOrResume succeed() {
@@ -469,6 +485,9 @@ final class Assembly {
             modules.poll(nowNanos);
             machine.resumeNotes().note(event);
             List<Effect> effects = agent.step(nowNanos, event);
+            for (int i = 0; i < effects.size() && !hasActed; i++) {
+                hasActed = isAct(effects.get(i));
+            }
             highWater.storeIfChanged();
             fates.update(config.fates().fates(), config.fates().validUntilNanos());
             if (scheduler != null) {

@@ -24,6 +24,9 @@ public final class IncarnationFile {
 
     private final HostFiles files;
 
+    /** The boot id that this agent has replaced, or null if it was not the first of its boot. */
+    private UUID formerBoot;
+
     public IncarnationFile(HostFiles files) {
         this.files = files;
     }
@@ -53,7 +56,9 @@ public final class IncarnationFile {
             long last = stored.length == 0 ? 0 : incarnation(stored[0]);
             long incarnation = Math.max(last + 1, wallClockMillis);
             write(incarnation, bootId);
-            return new Start(incarnation, stored.length == 2 && !stored[1].equals(bootId.toString()), last);
+            boolean firstOfBoot = stored.length == 2 && !stored[1].equals(bootId.toString());
+            formerBoot = firstOfBoot ? UUID.fromString(stored[1]) : null;
+            return new Start(incarnation, firstOfBoot, last);
         } catch (IOException e) {
             throw unusable(e);
         }
@@ -77,6 +82,20 @@ public final class IncarnationFile {
             // A full disk must not cause a reset. The wall clock gives the next incarnation a higher number.
         }
         return new Start(incarnation, false, 0, process);
+    }
+
+    /**
+     * Lets the next agent count as the first of this boot. Call this only if the agent has ended without doing anything.
+     */
+    public void forgetBoot() {
+        try {
+            String[] stored = formerBoot == null ? new String[0] : stored();
+            if (stored.length > 0) {
+                write(incarnation(stored[0]), formerBoot);
+            }
+        } catch (IOException | LivesetException e) {
+            // At worst, the next agent asks for a reboot that it would not have needed.
+        }
     }
 
     /** Makes the next incarnation higher than the given one, which the statefile already has for this host. */
