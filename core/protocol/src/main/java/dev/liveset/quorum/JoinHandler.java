@@ -141,10 +141,18 @@ final class JoinHandler {
         }
         boolean onStatefile = HostSet.contains(state.sfdomain & ~seen.unwritten, host) || state.sr2;
         boolean mayAck = !inRound && allHeard(nowNanos) && !HostSet.contains(state.unwelcome, host);
-        if (mayAck && onStatefile && mayEnterNow()) {
+        if (mayAck && onStatefile && isStillAsking(nowNanos, host) && mayEnterNow()) {
             return state.sr2 ? RuleBranch.JOIN_ACKED_UNDER_RULE_2 : RuleBranch.JOIN_ACKED;
         }
         return inRound ? RuleBranch.JOIN_ACK_WAITS_FOR_ROUND : null;
+    }
+
+    /**
+     * A host may have given up while it waited for a round. Admitting it would cause another round, during which the
+     * next host gives up, and so on.
+     */
+    private boolean isStillAsking(long nowNanos, int host) {
+        return nowNanos - seen.heardNanos[host] <= 2 * state.timings.heartbeatIntervalNanos();
     }
 
     /**

@@ -123,7 +123,8 @@ class RandomSchedulesTest {
         "4, 27603918, a VM is moved by hand to a third host during a move",
         "4, 28004202, a reinstalled master's table is rolled back by a restore",
         "5, 28051983, a host is reinstalled twice while its writes land late",
-        "2, 29008472, the only host is reinstalled after its lost disk has come back"
+        "2, 29008472, the only host is reinstalled after its lost disk has come back",
+        "5, 29205311, two hosts keep giving up just before they are admitted"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
