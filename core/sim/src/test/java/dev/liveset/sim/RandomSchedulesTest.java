@@ -124,7 +124,8 @@ class RandomSchedulesTest {
         "4, 28004202, a reinstalled master's table is rolled back by a restore",
         "5, 28051983, a host is reinstalled twice while its writes land late",
         "2, 29008472, the only host is reinstalled after its lost disk has come back",
-        "5, 29205311, two hosts keep giving up just before they are admitted"
+        "5, 29205311, two hosts keep giving up just before they are admitted",
+        "2, 29316336, a write that the storage held back replaces the only table"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());

@@ -41,6 +41,9 @@ public final class CommandsKept extends Checker {
     /** Hosts that have followed a master whose table lacks an acknowledged command. */
     private long followers;
 
+    /** The highest epoch among the tables that each host has written. */
+    private final long[] newestEpoch = new long[HostSet.MAX_HOSTS];
+
     private boolean isRestored;
     private String lostInSilence;
 
@@ -86,7 +89,10 @@ public final class CommandsKept extends Checker {
 
     @Override
     public void onLanded(SimHost host, Effect effect) {
-        if (effect instanceof Effect.WriteTable) {
+        if (effect instanceof Effect.WriteTable write && isOfEarlierTerm(host, write.table())) {
+            onLandedLate(host, effect); // The storage has held back the write of an agent that has since died.
+        } else if (effect instanceof Effect.WriteTable write) {
+            newestEpoch[host.index()] = write.table().epoch();
             overwritten = HostSet.without(overwritten, host.index());
             withoutCopy = HostSet.without(withoutCopy, host.index());
         }
@@ -125,6 +131,12 @@ public final class CommandsKept extends Checker {
         } else {
             violated(host.name() + " writes a pool table without the acknowledged command '" + lost + "'");
         }
+    }
+
+    private boolean isOfEarlierTerm(SimHost host, PoolTable table) {
+        return table.epoch() > 0
+                && Permit.epochMaster(table.epoch()) == host.index()
+                && table.epoch() < newestEpoch[host.index()];
     }
 
     private static boolean hasPromised(SimHost host, PoolTable table) {
