@@ -357,11 +357,12 @@ final class AgentStart {
         // HA may have been switched on in the meantime, so only a pool table may disarm a running watchdog.
         own.noteHa(last.haOff() && !settings.goesOn());
         taken = true;
-        keepMigrations(formerIsLost && remembered != null ? remembered : last, sameBoot);
+        Manifest bestKnown = formerIsLost && remembered != null ? remembered : last;
+        keepMigrations(bestKnown, sameBoot);
         if (sameBoot) {
             takeOver(last, view);
         } else {
-            answerArrivals(last);
+            answerArrivals(bestKnown);
         }
         for (VmId vm : running) {
             if (own.claim(vm) == null) {
