@@ -166,6 +166,8 @@ final class ClaimLedger {
         }
         if (wish == Wish.STOP) {
             stop(claim, record, view, actions);
+        } else if (wish == Wish.REFUSE_MOVE) {
+            refuseMove(claim, record);
         } else if (wish == Wish.RESCUE) {
             rescue(claim, record, view, actions);
         } else if (wish == Wish.DROP) {
@@ -382,6 +384,7 @@ final class ClaimLedger {
     private enum Wish {
         RUN,
         MOVE,
+        REFUSE_MOVE,
         RESCUE,
         STOP,
         DROP,
@@ -432,10 +435,13 @@ final class ClaimLedger {
         }
         if (turned && movesLive(claim, record) && (!claim.missing || claim.movedTo != null) && claim.held) {
             int to = record.assignment().host();
-            // A newer incarnation of that host has no claim, so the master would not know that the VM runs there.
-            boolean isThere = HostSet.contains(view.liveset, to)
-                    && view.incarnation[to] == record.assignment().incarnation();
-            boolean isOn = claim.movedTo != null || isThere;
+            // A newer incarnation of that host may have no claim, so the master would not know that the VM runs there.
+            boolean isMember = HostSet.contains(view.liveset, to);
+            long ordered = record.assignment().incarnation();
+            if (claim.movedTo == null && isMember && view.incarnation[to] > ordered) {
+                return Wish.REFUSE_MOVE;
+            }
+            boolean isOn = claim.movedTo != null || isMember && view.incarnation[to] == ordered;
             return isOn && !record.assignment().equals(claim.refusedMove) ? Wish.MOVE : Wish.STAY;
         }
         return Wish.STOP;
@@ -459,11 +465,15 @@ final class ClaimLedger {
     /** Stops a VM for a host that has its disk, unless a last attempt shows that the disk is back here too. */
     private void rescue(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
         if (claim.diskError == VmSight.DiskError.NONE) {
-            claim.refusedMove = record.move();
-            own.answer(claim.vm, record.move(), Answer.Kind.REFUSED);
+            refuseMove(claim, record);
         } else if (monitor.staysPaused(claim, record, view, actions)) {
             stop(claim, record, view, actions);
         }
+    }
+
+    private void refuseMove(LocalClaim claim, VmRecord record) {
+        claim.refusedMove = record.move();
+        own.answer(claim.vm, record.move(), Answer.Kind.REFUSED);
     }
 
     /**

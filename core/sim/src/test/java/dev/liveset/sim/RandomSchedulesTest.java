@@ -126,7 +126,8 @@ class RandomSchedulesTest {
         "2, 29008472, the only host is reinstalled after its lost disk has come back",
         "5, 29205311, two hosts keep giving up just before they are admitted",
         "2, 29316336, a write that the storage held back replaces the only table",
-        "3, 29316597, a manifest is erased after a VM has arrived"
+        "3, 29316597, a manifest is erased after a VM has arrived",
+        "4, 29400946, the destination of a move starts a new incarnation while HA is off"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
