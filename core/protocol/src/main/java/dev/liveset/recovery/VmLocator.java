@@ -151,8 +151,10 @@ final class VmLocator {
     private boolean hasRecordedArrival(LocalClaim claim) {
         KnownManifest last = regionCache.anyManifest(claim.movedTo.host());
         Claim there = last == null ? null : last.claim(claim.vm);
+        // An agent that restarts after the arrival claims the VM as running, still under the permit of the move.
         boolean isOfThisMove = there == null
-                || there.state() == ClaimState.INCOMING && there.permit().equals(claim.movedTo);
+                || (there.state() == ClaimState.INCOMING || there.state() == ClaimState.RUNNING)
+                        && there.permit().equals(claim.movedTo);
         return last != null && isOfThisMove && last.showsArrival(claim.vm, claim.movedTo);
     }
 

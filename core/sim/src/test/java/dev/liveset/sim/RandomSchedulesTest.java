@@ -127,7 +127,8 @@ class RandomSchedulesTest {
         "5, 29205311, two hosts keep giving up just before they are admitted",
         "2, 29316336, a write that the storage held back replaces the only table",
         "3, 29316597, a manifest is erased after a VM has arrived",
-        "4, 29400946, the destination of a move starts a new incarnation while HA is off"
+        "4, 29400946, the destination of a move starts a new incarnation while HA is off",
+        "2, 29503112, both agents restart after a live migration and the destination dies"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
