@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -46,7 +45,7 @@ public final class SimEditions {
     private final long[] keepsNanos = new long[HostSet.MAX_HOSTS];
 
     /** Caches which configurations are the wanted one, because the checkers ask all the time. */
-    private final Map<PoolConfig, Boolean> isWanted = new IdentityHashMap<>();
+    private final IdentityHashMap<PoolConfig, Boolean> isWanted = new IdentityHashMap<>();
 
     private final SimRandom ids;
     private PoolConfig wanted;
