@@ -2,6 +2,7 @@ package dev.liveset.runtime.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -77,14 +78,24 @@ class IncarnationFileTest {
 
     @Test
     void shouldGoOnAboveALaterStartThatTheHeartbeatDiskKnows() {
-        try (StateDirectory files = StateDirectory.open(directory)) {
+        assertTrue(afterReinstallation(BOOT) > 19_000);
+    }
+
+    @Test
+    void shouldChooseDifferentIncarnationsAfterTwoReinstallations() {
+        assertNotEquals(afterReinstallation(BOOT), afterReinstallation(NEXT_BOOT));
+    }
+
+    /** Returns the first incarnation in an empty directory, if the statefile has incarnation 9,000. */
+    private long afterReinstallation(UUID boot) {
+        Path empty = directory.resolve(boot.toString());
+        try (StateDirectory files = StateDirectory.open(empty)) {
             IncarnationFile file = new IncarnationFile(files);
-            file.next(500, BOOT);
-            file.skipTo(9_000, BOOT);
+            file.next(500, boot);
+            file.skipTo(9_000, boot);
         }
-        try (StateDirectory files = StateDirectory.open(directory)) {
-            IncarnationFile file = new IncarnationFile(files);
-            assertEquals(19_001, file.next(600, BOOT).incarnation());
+        try (StateDirectory files = StateDirectory.open(empty)) {
+            return new IncarnationFile(files).next(600, boot).incarnation();
         }
     }
 
