@@ -79,7 +79,7 @@ final class MaintenanceGate {
             return open;
         }
         if (askedNanos != RecoveryView.NEVER) {
-            boolean isNeeded = letIn || hasPoolVm || hasLostManifest(view) || hasLostReturn() || mayHoldUpVms();
+            boolean isNeeded = letIn || hasPoolVm || hasLostManifest(view) || remembersHostOn() || mayHoldUpVms();
             waits = !isNeeded && newest.intent().isInMaintenance(settings.self());
             open = !waits;
         }
@@ -146,7 +146,7 @@ final class MaintenanceGate {
     }
 
     /** Whether this host remembers the end of its maintenance, which a restore has removed from the statefile. */
-    private boolean hasLostReturn() {
+    private boolean remembersHostOn() {
         PoolTable kept = settings.highWater().table();
         return kept.sequence() > newest.sequence() && !kept.intent().isInMaintenance(settings.self());
     }

@@ -8,8 +8,8 @@ import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 
 /**
- * Finds hosts whose last manifest was replaced by late writes or a restore. The lost manifest may have said that the watchdog was
- * disarmed, so the host's silence no longer proves that its VMs have stopped.
+ * Finds hosts whose last manifest was replaced by late writes or a restore. The lost manifest may have said that the
+ * watchdog was disarmed, so the host's silence no longer proves that its VMs have stopped.
  */
 final class LostManifests extends Checker {
 
