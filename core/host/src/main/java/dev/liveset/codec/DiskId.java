@@ -111,6 +111,11 @@ final class DiskId {
         memory.putLong(offset + Long.BYTES, low);
     }
 
+    void putBinary(CheckedMemory memory, int page, int field) {
+        memory.putLong(page, field, high);
+        memory.putLong(page, field + Long.BYTES, low);
+    }
+
     boolean matchesBinary(CheckedMemory memory, int offset) {
         return memory.getLong(offset) == high && memory.getLong(offset + Long.BYTES) == low;
     }

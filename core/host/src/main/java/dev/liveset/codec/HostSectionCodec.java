@@ -39,6 +39,7 @@ import dev.liveset.statefile.SectionStatus;
 /** Encodes, validates and decodes a host section. See {@link HostSectionLayout} for the layout. */
 final class HostSectionCodec {
     private static final long BOTH_SIGNATURES = (long) SIGNATURE_INVERTED_VALUE << Integer.SIZE | SIGNATURE_VALUE;
+    private static final int QUARTER = HostSet.MAX_HOSTS / 4;
 
     private final PoolIds ids;
     private final Trailer trailer;
@@ -75,6 +76,7 @@ final class HostSectionCodec {
     /** Writes xhad's part with its checksum. */
     void encodeFields(int host, HostSection from, CheckedMemory memory, int at) {
         from.keepAges();
+        memory.putInt(at, CHECKSUM, checksum(host, from));
         memory.putInts(at + SINCE_HEARTBEAT, from.sinceHeartbeatMillis);
         memory.putInts(at + SINCE_STATEFILE, from.sinceStatefileMillis);
         encodeFrame(memory, at);
@@ -92,7 +94,6 @@ final class HostSectionCodec {
         memory.putLong(at, LOCK_GRANT, from.lockGrant);
         memory.putInt(at, PHASE, from.phase);
         memory.putInt(at, WEIGHT, from.weight);
-        memory.putInt(at, CHECKSUM, checksum(host, from));
     }
 
     /** Adding up the fields is faster than reading the words back. */
@@ -111,12 +112,16 @@ final class HostSectionCodec {
     private static int sumOfAges(HostSection section) {
         int[] heartbeat = section.sinceHeartbeatMillis;
         int[] statefile = section.sinceStatefileMillis;
-        int half = HostSet.MAX_HOSTS / 2;
         int sum = 0;
-        for (int i = 0; i < half; i++) {
-            sum += (heartbeat[i] + heartbeat[half + i]) + (statefile[i] + statefile[half + i]);
+        for (int i = 0; i < QUARTER; i++) {
+            sum += sumOfQuarters(heartbeat, i) + sumOfQuarters(statefile, i);
         }
         return sum;
+    }
+
+    /** HotSpot 17 folds its vector into one sum in every iteration, so few long iterations are faster. */
+    private static int sumOfQuarters(int[] ages, int i) {
+        return (ages[i] + ages[QUARTER + i]) + (ages[2 * QUARTER + i] + ages[3 * QUARTER + i]);
     }
 
     /** Returns the sum of the two words. */
@@ -173,9 +178,9 @@ final class HostSectionCodec {
 
     /** Returns whether Liveset wrote the section for this host, and it is intact. */
     boolean isPlainlyValid(int host, CheckedMemory memory, int at) {
-        return trailer.check(memory, at, TRAILER, TrailerLayout.HOST_MAGIC) == Trailer.Found.VALID
-                && isFramed(memory, at)
-                && isSane(host, memory, at);
+        return isFramed(memory, at)
+                && isSane(host, memory, at)
+                && trailer.check(memory, at, TRAILER, TrailerLayout.HOST_MAGIC) == Trailer.Found.VALID;
     }
 
     /** Validates xhad's part: VALID, NEVER_WRITTEN or CORRUPT. */

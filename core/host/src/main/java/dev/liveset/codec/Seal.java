@@ -18,6 +18,9 @@ final class Seal {
         FORGED
     }
 
+    /** The CRC32C of any bytes that end with their own CRC32C. Checking for it saves reading and comparing that field. */
+    private static final int RESIDUE = 0x48674bc7;
+
     private final HmacSha256[] codes;
     private final byte[] found = new byte[HmacSha256.BYTES];
 
@@ -53,10 +56,17 @@ final class Seal {
         if (codes.length > 0 && isAuthentic(memory, begin, crcOffset + Integer.BYTES, tail, tailLength)) {
             return Verdict.AUTHENTIC;
         }
-        if (memory.getInt(crcOffset) != crc(memory, begin, crcOffset, tail, tailLength)) {
+        if (!isIntact(memory, begin, crcOffset, tail, tailLength)) {
             return Verdict.CORRUPT;
         }
         return codes.length == 0 ? Verdict.AUTHENTIC : Verdict.FORGED;
+    }
+
+    private static boolean isIntact(CheckedMemory memory, int begin, int crcOffset, int tail, int tailLength) {
+        if (tailLength == 0) {
+            return memory.crcOf(begin, crcOffset + Integer.BYTES - begin).crc() == RESIDUE;
+        }
+        return memory.getInt(crcOffset) == crc(memory, begin, crcOffset, tail, tailLength);
     }
 
     private boolean isAuthentic(CheckedMemory memory, int begin, int hmacOffset, int tail, int tailLength) {

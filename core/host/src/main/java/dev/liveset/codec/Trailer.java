@@ -32,7 +32,7 @@ final class Trailer {
         memory.putLong(record, at + TrailerLayout.REGION_SEQUENCE, 0);
         memory.putInt(record, at + TrailerLayout.POLICY, 0);
         memory.putInt(record, at + TrailerLayout.WATCHDOG_TIMEOUT, 0);
-        ids.generation.putBinary(memory, record + at + TrailerLayout.GENERATION);
+        ids.generation.putBinary(memory, record, at + TrailerLayout.GENERATION);
         memory.putInt(record, at + TrailerLayout.ZERO, 0);
     }
 
@@ -50,16 +50,18 @@ final class Trailer {
         if (memory.getInt(record, at + TrailerLayout.MAGIC) != magic) {
             return Found.MISSING;
         }
+        // Reading the fields before the seal lets them share one bounds check.
+        int version = memory.getInt(record, at + TrailerLayout.VERSION);
+        Found fields = checkFields(memory, record, at);
         Seal.Verdict sealed =
                 seal.check(memory, record, record + at + TrailerLayout.CRC, record + at + TrailerLayout.BYTES, 0);
-        int version = memory.getInt(record, at + TrailerLayout.VERSION);
         if (sealed == Seal.Verdict.CORRUPT || version < TrailerLayout.VERSION_VALUE) {
             return Found.CORRUPT;
         }
         if (version > TrailerLayout.VERSION_VALUE) {
             return Found.WRONG_VERSION;
         }
-        return sealed == Seal.Verdict.FORGED ? Found.FORGED : checkFields(memory, record, at);
+        return sealed == Seal.Verdict.FORGED ? Found.FORGED : fields;
     }
 
     private Found checkFields(CheckedMemory memory, int record, int at) {
