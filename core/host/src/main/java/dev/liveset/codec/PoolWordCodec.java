@@ -5,6 +5,8 @@ import dev.liveset.PoolConfig;
 import dev.liveset.statefile.PoolWord;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.DataFormatException;
@@ -45,6 +47,7 @@ final class PoolWordCodec {
     private static final String BEFORE = "before\n";
     private static final Pattern REFUSED = Pattern.compile("refused\t([0-9]{1,18})\t(.*)", Pattern.DOTALL);
     private static final int MOST_REASON_CHARS = 500;
+    private static final int MOST_CONFIGS = 4;
 
     private final Seal seal;
     /** The last content and the configurations decoded from it. The hosts of a pool mostly write the same content. */
@@ -54,6 +57,8 @@ final class PoolWordCodec {
     private PoolConfig next;
     private PoolWord.Refusal refusal;
     private PoolConfig before;
+    /** The recent configurations by their text. During a change, the records differ but have these in common. */
+    private final Map<String, PoolConfig> configs = new HashMap<>();
 
     PoolWordCodec(Seal seal) {
         this.seal = seal;
@@ -80,6 +85,21 @@ final class PoolWordCodec {
         seal.put(memory, at, at + CRC, at + CONTENT, content.length);
     }
 
+    /** Throws {@link LivesetException} if a record that proposes this change does not fit in a section. */
+    static void requireRoom(PoolConfig held, PoolConfig next) {
+        String text = PoolConfigText.of(held) + AND_NEXT + PoolConfigText.of(next);
+        // Deflating adds a few bytes at worst, so a short text needs no trial.
+        if (text.getBytes(StandardCharsets.UTF_8).length > MOST_BYTES / 2 && deflate(text) == null) {
+            throw tooLong();
+        }
+    }
+
+    private static LivesetException tooLong() {
+        return new LivesetException(
+                LivesetException.Code.INVALID_CONFIG,
+                "The names and addresses of the hosts are too long for the statefile; shorten the names.");
+    }
+
     /** Returns the record's deflated content. Throws {@link LivesetException} if it does not fit in a section. */
     static byte[] content(PoolWord word) {
         String held = PoolConfigText.of(word.held());
@@ -89,9 +109,7 @@ final class PoolWordCodec {
             content = deflate(held); // The refusal's reason and the previous configuration are optional, so drop them.
         }
         if (content == null) {
-            throw new LivesetException(
-                    LivesetException.Code.INVALID_CONFIG,
-                    "The names and addresses of the hosts are too long for the statefile; shorten the names.");
+            throw tooLong();
         }
         return content;
     }
@@ -137,19 +155,26 @@ final class PoolWordCodec {
         if (!Arrays.equals(content, lastContent)) {
             String text = inflate(content);
             int end = text.indexOf(AND_NEXT);
-            held = PoolConfigText.read(end < 0 ? text : text.substring(0, end));
+            held = config(end < 0 ? text : text.substring(0, end));
             String rest = end < 0 ? "" : text.substring(end + AND_NEXT.length());
-            next = PoolConfigText.read(rest);
-            before = rest.startsWith(BEFORE) ? PoolConfigText.read(rest.substring(BEFORE.length())) : null;
             Matcher refused = REFUSED.matcher(rest);
             refusal =
                     refused.matches() ? new PoolWord.Refusal(Long.parseLong(refused.group(1)), refused.group(2)) : null;
+            before = rest.startsWith(BEFORE) ? config(rest.substring(BEFORE.length())) : null;
+            next = rest.isEmpty() || refusal != null || before != null ? null : config(rest);
             lastContent = content;
         }
         return held == null
                 ? null
                 : new PoolWord(
                         memory.getLong(at + RUNNING), held, next, memory.getLong(at + PROPOSAL), refusal, before);
+    }
+
+    private PoolConfig config(String text) {
+        if (configs.size() > MOST_CONFIGS) {
+            configs.clear();
+        }
+        return configs.computeIfAbsent(text, PoolConfigText::read);
     }
 
     private static String inflate(byte[] content) {

@@ -95,7 +95,7 @@ public final class StatefileStore implements AutoCloseable {
     /** Returns the reason why this configuration change cannot be stored in a section, or null if it can. */
     public static String refusal(PoolConfig held, PoolConfig next) {
         try {
-            byte[] unused = PoolWordCodec.content(new PoolWord(0, held, next, 0));
+            PoolWordCodec.requireRoom(held, next);
             return null;
         } catch (LivesetException e) {
             return e.getMessage();

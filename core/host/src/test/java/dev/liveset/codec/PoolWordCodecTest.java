@@ -155,5 +155,6 @@ class PoolWordCodecTest {
                 PoolConfig.Mode.STRICT);
 
         assertThrows(LivesetException.class, () -> PoolWordCodec.content(new PoolWord(0, pool, null, 0)));
+        assertThrows(LivesetException.class, () -> PoolWordCodec.requireRoom(pool, pool));
     }
 }
