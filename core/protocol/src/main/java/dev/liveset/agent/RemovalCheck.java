@@ -8,6 +8,8 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Keeps a host in the pool while VMs may still be running on it. No watchdog resets a host that was lost while unarmed,
@@ -20,9 +22,10 @@ final class RemovalCheck {
     static String refusal(PoolConfig running, PoolConfig next, PoolTable table, StatefileSnapshot read) {
         for (long rest = running.countedHosts() & ~next.countedHosts(); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            if (isUnfenced(host, table, read) && mayRunVms(host, table)) {
+            String doubt = doubt(host, table, read);
+            if (doubt != null) {
                 String name = running.host(host).name();
-                return "Host " + name + " was last seen without an armed watchdog, so VMs may still run there."
+                return "Host " + name + doubt + ", so VMs may still run there."
                         + " Make sure that the host is off, confirm that with "
                         + ShellWords.cited("confirm-dead", name) + ", and then remove it.";
             }
@@ -30,25 +33,29 @@ final class RemovalCheck {
         return null;
     }
 
-    private static boolean isUnfenced(int host, PoolTable table, StatefileSnapshot read) {
+    private static String doubt(int host, PoolTable table, StatefileSnapshot read) {
         HostSection last = read.section[host];
-        return read.status[host] == SectionStatus.VALID
-                && last.watchdogTimeoutMillis == 0
-                && !last.excluded
-                && table.confirmedDead().stream()
-                        .noneMatch(word -> word.host() == host && word.incarnation() >= last.incarnation);
+        if (read.status[host] != SectionStatus.VALID
+                || last.excluded
+                || table.confirmedDead().stream()
+                        .anyMatch(word -> word.host() == host && word.incarnation() >= last.incarnation)) {
+            return null;
+        }
+        if (last.watchdogTimeoutMillis == 0) {
+            // This agent may have read no table yet, because the master is waiting for the same host.
+            boolean mayRunVms = table.epoch() == 0 || hasPermit(table, permit -> permit.host() == host);
+            return mayRunVms ? " was last seen without an armed watchdog" : null;
+        }
+        // An agent that has taken over its predecessor's VMs disarms the watchdog again if it cannot join.
+        return hasPermit(table, permit -> permit.host() == host && permit.incarnation() < last.incarnation)
+                ? " has started again"
+                : null;
     }
 
-    /**
-     * This agent may have read no table yet, because the master is waiting for the same host. A VM that was shut down
-     * counts too, because the host may have been lost before it could stop it.
-     */
-    private static boolean mayRunVms(int host, PoolTable table) {
-        return table.epoch() == 0
-                || table.vms().stream().anyMatch(vm -> isOn(host, vm.assignment()) || isOn(host, vm.move()));
-    }
-
-    private static boolean isOn(int host, Permit permit) {
-        return permit != null && permit.host() == host;
+    /** A VM that was shut down counts too, because the host may have been lost before it could stop it. */
+    private static boolean hasPermit(PoolTable table, Predicate<Permit> test) {
+        return table.vms().stream()
+                .flatMap(vm -> Stream.of(vm.assignment(), vm.move()))
+                .anyMatch(permit -> permit != null && test.test(permit));
     }
 }
