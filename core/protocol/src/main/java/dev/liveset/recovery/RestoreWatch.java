@@ -80,6 +80,9 @@ final class RestoreWatch {
             news = RESTORED;
         } else if (hasLostOwnTable(region)) {
             news = RESTORED; // A later master may have continued without it.
+            if (region.durable().epoch() == mark.table().epoch()) {
+                rewrite(mark.table(), region); // Members that have promised this epoch would follow the old table.
+            }
         }
     }
 
