@@ -128,7 +128,10 @@ class RandomSchedulesTest {
         "2, 29316336, a write that the storage held back replaces the only table",
         "3, 29316597, a manifest is erased after a VM has arrived",
         "4, 29400946, the destination of a move starts a new incarnation while HA is off",
-        "2, 29503112, both agents restart after a live migration and the destination dies"
+        "2, 29503112, both agents restart after a live migration and the destination dies",
+        "4, 29601714, a host with a VM starts again while its removal waits",
+        "4, 28055570, a member follows the rolled-back table of the lock holder",
+        "2, 28079848, one failed write replaces another that recorded a migration"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());

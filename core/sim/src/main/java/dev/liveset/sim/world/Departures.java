@@ -23,6 +23,7 @@ public final class Departures {
         private boolean isReported = true;
 
         private boolean wasRecorded;
+        private boolean isDurable;
         private boolean isInSnapshot;
 
         /** Whether the statefile has the record, or a host that remembers it has written since the last restore. */
@@ -54,6 +55,17 @@ public final class Departures {
             departure.isKnown = departure.isKnown || isRecord || departure.wasRecorded && remembers(host, vm);
             departure.wasRecorded |= isRecord;
         });
+    }
+
+    /** Called when the host has learned that a manifest is durable. */
+    void manifestAcknowledged(SimHost host, Manifest manifest) {
+        departures.forEach((vm, departure) -> departure.isDurable |= departure.source == host && notes(manifest, vm));
+    }
+
+    /** A write that was reported as failed can replace a record that was reported as failed too. */
+    void manifestLandedLate(SimHost host, Manifest manifest) {
+        departures.forEach((vm, departure) ->
+                departure.isKnown &= departure.source != host || departure.isDurable || notes(manifest, vm));
     }
 
     /** Once the pool has begun to start a VM, it is too late for a host to remember the migration. */

@@ -256,6 +256,9 @@ public final class SimStatefile {
             if (effect != null) {
                 host.pool().changes().landed(host, effect);
             }
+            if (effect instanceof Effect.WriteManifest written) {
+                host.pool().departures().manifestAcknowledged(host, written.manifest());
+            }
         }
 
         /** One slot is enough to make the write readable. */
@@ -313,6 +316,9 @@ public final class SimStatefile {
                                     () -> "given up " + (alive ? "" : "by a former life ") + "and yet on the disk"
                                             + (torn ? " in part: " : ": ") + words());
                     host.pool().checkers().forEach(checker -> checker.onLandedLate(host, effect));
+                    if (effect instanceof Effect.WriteManifest written) {
+                        host.pool().departures().manifestLandedLate(host, written.manifest());
+                    }
                     if (!torn) {
                         write.land(disk);
                         shown(write);
