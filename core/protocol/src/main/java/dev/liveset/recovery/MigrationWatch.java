@@ -65,16 +65,28 @@ final class MigrationWatch {
             }
             return;
         }
-        // A host refuses the permit for a VM that it has found while it shuts down, or that arrives during a hold.
-        boolean isCurrent = claim.permit().equals(given)
-                || claim.permit().epoch() == 0
-                || record.hasMoveTurned()
-                || isAnswered(record, Answer.Kind.REFUSED);
-        if (isMember && isCurrent && claim.migration() == Claim.Migration.OUTSIDE) {
+        if (!isOfCurrentRun(claim, record)) {
+            return;
+        }
+        if (isMember && claim.migration() == Claim.Migration.OUTSIDE) {
             table.put(record.asGone());
-        } else if (!isMember && isCurrent && !isSeenOnMember(record, view)) {
+        } else if (!isMember && !isSeenOnMember(record, view)) {
             markMigrated(record, source, view, actions);
         }
+    }
+
+    /** A claim may also record a migration that the operator has overruled since, by starting the VM again. */
+    private boolean isOfCurrentRun(Claim claim, VmRecord record) {
+        Permit given = record.assignment();
+        // The destination of a move may be lost before it has taken up the permit that ends the move.
+        boolean isRenewed = claim.migration() == Claim.Migration.UNRESOLVED
+                && claim.permit().incarnation() == given.incarnation();
+        return claim.permit().equals(given)
+                || isRenewed
+                || claim.permit().epoch() == 0
+                || record.hasMoveTurned()
+                // A host refuses the permit for a VM that it finds while it shuts down, or that arrives during a hold.
+                || isAnswered(record, Answer.Kind.REFUSED);
     }
 
     private boolean isAnswered(VmRecord record, Answer.Kind kind) {

@@ -131,7 +131,8 @@ class RandomSchedulesTest {
         "2, 29503112, both agents restart after a live migration and the destination dies",
         "4, 29601714, a host with a VM starts again while its removal waits",
         "4, 28055570, a member follows the rolled-back table of the lock holder",
-        "2, 28079848, one failed write replaces another that recorded a migration"
+        "2, 28079848, one failed write replaces another that recorded a migration",
+        "2, 29712832, a VM leaves a destination that has not taken up its new permit"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
