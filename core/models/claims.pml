@@ -31,7 +31,7 @@ Permit permit[PERMITS];
 typedef Manifest { SMALL incarnation, promise, claim, answer; bool armed, incoming, leaving };
 typedef Table { SMALL epoch, assignment, move };
 
-/* ---- Rules of host h (PermitCheck, ClaimLedger, OwnManifest, AgentStart) ---- */
+/* ---- Rules of host h (PermitCheck, PermitIntake, ClaimLedger, OwnManifest, AgentStart) ---- */
 
 Manifest own[N], durable[N];         /* the manifest in memory, and on the disk */
 Table followed[N];

@@ -216,6 +216,8 @@ class ArchitectureTest {
             "MasterLock",
             "TableRecovery",
             "ClaimLedger",
+            "PermitIntake",
+            "DepartedVms",
             "AssignmentFacts",
             "MoveDriver",
             "SurvivalRules",
