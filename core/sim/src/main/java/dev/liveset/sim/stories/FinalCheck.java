@@ -115,7 +115,7 @@ public final class FinalCheck {
 
     private void reportUnsettled(String missing, boolean complete) {
         boolean isAboutVm = missing.startsWith("VM ");
-        if (!isAboutVm && pool.keys().isDroppedUnread()) {
+        if (!isAboutVm && pool.keys().isDroppedUnread() && pool.reports().hasAskedForOldKey()) {
             pool.claims().claimNothing("the old key was dropped before a host could re-sign its data");
             return;
         }
