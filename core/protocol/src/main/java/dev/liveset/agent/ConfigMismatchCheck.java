@@ -152,6 +152,9 @@ final class ConfigMismatchCheck {
                 ? ", or another version of the pool's configuration. If the pool has just changed, start this host"
                         + " again; otherwise give every host the same list."
                 : "; give every host the same.";
-        return "Host " + pool.host(host).name() + " runs with " + what + " than this host" + advice;
+        String who = HostSet.contains(pool.countedHosts(), host)
+                ? "Host " + pool.host(host).name()
+                : "The host in slot " + host + ", which is vacant in this host's configuration,";
+        return who + " runs with " + what + " than this host" + advice;
     }
 }

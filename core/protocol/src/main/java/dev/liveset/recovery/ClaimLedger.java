@@ -285,10 +285,10 @@ final class ClaimLedger {
         }
         if (turned && movesLive(claim, record) && (!claim.missing || claim.movedTo != null) && claim.held) {
             int to = record.assignment().host();
-            // A newer incarnation of that host may have no claim, so the master would not know that the VM runs there.
+            // Another incarnation of that host may have no claim, so the master would not know that the VM runs there.
             boolean isMember = HostSet.contains(view.liveset, to);
             long ordered = record.assignment().incarnation();
-            if (claim.movedTo == null && isMember && view.incarnation[to] > ordered) {
+            if (claim.movedTo == null && isMember && view.incarnation[to] != 0 && view.incarnation[to] != ordered) {
                 return Wish.REFUSE_MOVE;
             }
             boolean isOn = claim.movedTo != null || isMember && view.incarnation[to] == ordered;
