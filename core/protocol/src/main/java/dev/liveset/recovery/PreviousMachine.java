@@ -30,12 +30,12 @@ final class PreviousMachine {
         if (isSame(last, isLost, view) || isConfirmedHere || !isLost && hasLeft(last)) {
             return true;
         }
-        boolean begins = waitsSinceNanos == RecoveryView.NEVER;
-        waitsSinceNanos = begins ? view.nowNanos : waitsSinceNanos;
-        if (last.armed() && !isLost) {
+        waitsSinceNanos = waitsSinceNanos == RecoveryView.NEVER ? view.nowNanos : waitsSinceNanos;
+        if (last.armed() && !isLost && !isRolledBackForOthers(view)) {
             long watchdogNanos =
                     Math.max(view.timings.watchdogTimeoutNanos(), last.watchdogTimeoutMillis() * 1_000_000L);
-            return view.nowNanos - waitsSinceNanos >= watchdogNanos + view.timings.marginNanos(watchdogNanos);
+            return areOthersRead(view, actions)
+                    && view.nowNanos - waitsSinceNanos >= watchdogNanos + view.timings.marginNanos(watchdogNanos);
         }
         long incarnation = Math.max(last.incarnation(), view.incarnation[settings.self()]);
         for (int host = 0; host < view.hostCount; host++) {
@@ -44,16 +44,39 @@ final class PreviousMachine {
                 return true;
             }
         }
-        needsPerson = true;
         for (long rest = HostSet.without(HostSet.firstHosts(view.hostCount), settings.self());
                 rest != 0;
                 rest &= rest - 1) {
             regionCache.wantTable(HostSet.lowest(rest), view, actions);
         }
-        if (begins) {
+        if (!needsPerson) {
+            needsPerson = true;
             actions.warn(askForConfirmation());
         }
         return false;
+    }
+
+    /** Whether another host has seen a newer manifest of this one, which may have said <i>not armed</i>. */
+    private boolean isRolledBackForOthers(RecoveryView view) {
+        for (long rest = HostSet.without(view.writing, settings.self()); rest != 0; rest &= rest - 1) {
+            KnownManifest other = regionCache.anyManifest(HostSet.lowest(rest));
+            if (other != null && HostSet.contains(other.manifest().rolledBack(), settings.self())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean areOthersRead(RecoveryView view, RecoveryActions actions) {
+        boolean areRead = true;
+        for (long rest = HostSet.without(view.writing, settings.self()); rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if (!regionCache.isManifestAnswered(host, waitsSinceNanos)) {
+                regionCache.wantManifest(host, view, actions);
+                areRead = false;
+            }
+        }
+        return areRead;
     }
 
     /** Returns what an operator must do before this host can start, or an empty string if nothing is needed. */

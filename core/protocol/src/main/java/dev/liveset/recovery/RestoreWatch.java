@@ -131,8 +131,9 @@ final class RestoreWatch {
             notedSequence = own.durableSequence();
             mark.note(own.durable().manifest());
         }
-        if (view.online && view.statefileUsable) {
-            checkAbsentHosts(view, actions);
+        if (view.statefileUsable) {
+            // A starting host checks too, because a host that starts on another machine relies on the result (E8).
+            checkAbsentHosts(view.countedHosts() & ~(view.online ? view.liveset : view.writing), view, actions);
         }
     }
 
@@ -163,13 +164,13 @@ final class RestoreWatch {
     }
 
     /** An outdated section is only a hint, because its host may have died before writing the next one. */
-    private void checkAbsentHosts(RecoveryView view, RecoveryActions actions) {
+    private void checkAbsentHosts(long absent, RecoveryView view, RecoveryActions actions) {
         long before = view.lockHolder == lockHolder ? doubted : 0;
         lockHolder = view.lockHolder;
         doubted = 0;
         unread = 0;
         long rolledBack = 0;
-        for (long rest = view.countedHosts() & ~view.liveset; rest != 0; rest &= rest - 1) {
+        for (long rest = HostSet.without(absent, settings.self()); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             if (!regionCache.isSectionBehind(host, view)) {
                 continue;
