@@ -246,6 +246,9 @@ final class RunningList {
             }
             if (claim.callId == 0 && lists > claim.listFloor) {
                 see(claim, runs);
+            } else if (runs && !claim.migrationIsNews && claim.state == ClaimState.UNKNOWN) {
+                claim.migrationIsNews = true; // Its start has not returned, but the VM can already be migrated.
+                own.touch();
             }
         }
         if (claimed < running.size()) {
