@@ -60,7 +60,7 @@ final class MigrationWatch {
                 ? assignmentFacts.claim(source, record.vm(), view)
                 : assignmentFacts.lastClaim(source, record.vm(), view);
         if (claim == null || claim.migration() == Claim.Migration.NONE) {
-            if (!isMember || claim == null && isAnswered(record, Answer.Kind.STOPPED)) {
+            if (!isMember || claim == null && assignmentFacts.answer(record.vm(), given) != null) {
                 markIfGoneFromAnotherHost(record, view, actions);
             }
             return;
@@ -86,12 +86,12 @@ final class MigrationWatch {
                 || claim.permit().epoch() == 0
                 || record.hasMoveTurned()
                 // A host refuses the permit for a VM that it finds while it shuts down, or that arrives during a hold.
-                || isAnswered(record, Answer.Kind.REFUSED);
+                || isRefused(record);
     }
 
-    private boolean isAnswered(VmRecord record, Answer.Kind kind) {
+    private boolean isRefused(VmRecord record) {
         Answer answer = assignmentFacts.answer(record.vm(), record.assignment());
-        return answer != null && answer.kind() == kind;
+        return answer != null && answer.kind() == Answer.Kind.REFUSED;
     }
 
     private void markMigrated(VmRecord record, int host, RecoveryView view, RecoveryActions actions) {

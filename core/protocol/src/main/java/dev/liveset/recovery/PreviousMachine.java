@@ -113,13 +113,15 @@ final class PreviousMachine {
 
     /**
      * Whether the host provably last ran on this machine. A machine id that does not come from the hardware avoids the
-     * confirmation, but not the wait for a watchdog. If the manifest has no machine id, the section decides.
+     * confirmation, but not the wait for a watchdog. The section decides if the manifest has no machine id, or a later
+     * agent's manifest is lost.
      */
     private boolean isSame(Manifest last, boolean isLost, RecoveryView view) {
         if (settings.goesOn() || !isLost && last.sameBoot(settings.bootIdHigh(), settings.bootIdLow())) {
             return true;
         }
-        if (last.machine() == 0 || settings.machine() == 0) {
+        boolean isOfEarlierAgent = isLost && last.incarnation() < view.incarnation[settings.self()];
+        if (last.machine() == 0 || settings.machine() == 0 || isOfEarlierAgent) {
             return !view.hardwareUnknown && !view.onOtherMachine;
         }
         return last.machine() == settings.machine() && !(view.hardwareUnknown && last.armed());

@@ -107,6 +107,7 @@ final class RestoreWatch {
         }
         if (isOwnNewer || mark.table().sequence() > ofMaster.sequence()) {
             news = RESTORED;
+            claimGoneVms();
         }
     }
 
@@ -117,7 +118,7 @@ final class RestoreWatch {
     }
 
     /** Runs one pass. Called only after the previous manifest has been dealt with. */
-    void advance(RecoveryView view, RecoveryActions actions) {
+    void advance(RecoveryView view, MasterTable region, RecoveryActions actions) {
         for (int host = 0; host < view.hostCount; host++) {
             if (host != settings.self()) {
                 if (!begun) {
@@ -131,17 +132,24 @@ final class RestoreWatch {
             notedSequence = own.durableSequence();
             mark.note(own.durable().manifest());
         }
-        if (view.statefileUsable) {
-            // A starting host checks too, because a host that starts on another machine relies on the result (E8).
-            checkAbsentHosts(view.countedHosts() & ~(view.online ? view.liveset : view.writing), view, actions);
+        // A starting host checks too, because a host that starts on another machine relies on the result (E8).
+        long absent = view.countedHosts() & ~(view.online ? view.liveset : view.writing);
+        if (view.statefileUsable && own.noteRolledBack(findRolledBack(absent, view, actions))) {
+            news = RESTORED;
+            if (region.durable() != null && region.durable().epoch() > 0) {
+                region.writeAgain(); // A new master trusts this host's table once it has read the new manifest.
+            }
         }
     }
 
     /** After a restore, the master may be using a table in which the VMs that left the pool from here still run here. */
     void reclaimGoneVms() {
-        if (!wasRolledBack) {
-            return;
+        if (wasRolledBack) {
+            claimGoneVms();
         }
+    }
+
+    private void claimGoneVms() {
         for (VmRecord record : mark.table().vms()) {
             Permit permit = record.assignment();
             if (record.gone() && permit != null && permit.host() == settings.self() && own.claim(record.vm()) == null) {
@@ -164,7 +172,7 @@ final class RestoreWatch {
     }
 
     /** An outdated section is only a hint, because its host may have died before writing the next one. */
-    private void checkAbsentHosts(long absent, RecoveryView view, RecoveryActions actions) {
+    private long findRolledBack(long absent, RecoveryView view, RecoveryActions actions) {
         long before = view.lockHolder == lockHolder ? doubted : 0;
         lockHolder = view.lockHolder;
         doubted = 0;
@@ -191,8 +199,6 @@ final class RestoreWatch {
             }
             rolledBack |= regionCache.isRolledBack(host) ? HostSet.of(host) : 0;
         }
-        if (own.noteRolledBack(rolledBack)) {
-            news = RESTORED;
-        }
+        return rolledBack;
     }
 }

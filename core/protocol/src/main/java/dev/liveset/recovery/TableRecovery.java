@@ -115,7 +115,7 @@ public final class TableRecovery implements VmRecovery {
         wake.clear();
         own.limitTo(view.room(settings));
         if (start.isTaken()) {
-            restores.advance(view, actions);
+            restores.advance(view, masterTable, actions);
         }
         restores.report(actions);
         if (start.isDone()) {

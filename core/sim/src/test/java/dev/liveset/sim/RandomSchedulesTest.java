@@ -140,7 +140,7 @@ class RandomSchedulesTest {
         assertNull(withAllOptions(hosts).run(seed).violation());
     }
 
-    private static Simulation withAllOptions(int hosts) {
+    static Simulation withAllOptions(int hosts) {
         return new Simulation(SimPools.fast(hosts), SimSettings.rough())
                 .withOtherHands()
                 .withStrangeHosts()

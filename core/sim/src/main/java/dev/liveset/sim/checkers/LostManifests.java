@@ -8,7 +8,7 @@ import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 
 /**
- * Finds hosts whose last manifest was replaced by late writes or a restore. The lost manifest may have said that the
+ * Finds hosts whose last manifest was destroyed, or replaced by late writes or a restore. It may have said that the
  * watchdog was disarmed, so the host's silence no longer proves that its VMs have stopped.
  */
 final class LostManifests extends Checker {
@@ -55,7 +55,9 @@ final class LostManifests extends Checker {
         Manifest shown = pool.diskView().manifest(host);
         boolean mayBeLost =
                 HostSet.contains(overwritten, host) || pool.statefileSwap().wasRestored();
-        return mayBeLost && shown != null && newest[host] != null && isBefore(shown, newest[host]);
+        return shown == null
+                ? pool.bitRot().hasSpoilt(host) && pool.host(host).isUp() // Otherwise the operator confirms it.
+                : mayBeLost && newest[host] != null && isBefore(shown, newest[host]);
     }
 
     private static boolean isBefore(Manifest one, Manifest other) {
