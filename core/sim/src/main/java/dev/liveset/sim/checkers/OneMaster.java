@@ -7,7 +7,10 @@ import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Safety rule 2: at most one host acts as master. A host acts as master from its first table write until it dies,
@@ -20,6 +23,8 @@ final class OneMaster extends Checker {
     private final long[] highestSequence = new long[HostSet.MAX_HOSTS];
     /** The hosts that have written each table. A host that writes one again only repairs its region. */
     private final Map<PoolTable, Long> writers = new HashMap<>(Map.of(PoolTable.EMPTY, -1L));
+    /** The epoch and sequence number of every table so far. */
+    private final Set<List<Long>> numbers = new HashSet<>();
     /** Hosts that were replaced as master while they had no watchdog. Arming it later does not make them master again. */
     private long replacedUnguarded;
 
@@ -63,6 +68,9 @@ final class OneMaster extends Checker {
         writers.put(table, HostSet.with(before, host.index()));
         boolean goesBack = table.sequence() < highestSequence[host.index()];
         highestSequence[host.index()] = Math.max(highestSequence[host.index()], table.sequence());
+        if (!numbers.add(List.of(table.epoch(), table.sequence())) && !host.isOnline()) {
+            return false; // The copy differs if the restore has undone the addition of a host.
+        }
         boolean mayCopy = !host.isOnline() || pool.statefileSwap().wasRestored() || goesBack;
         return !HostSet.contains(before, host.index()) && !(mayCopy && before != HostSet.EMPTY);
     }
