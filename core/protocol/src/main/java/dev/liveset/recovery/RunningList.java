@@ -246,8 +246,8 @@ final class RunningList {
             }
             if (claim.callId == 0 && lists > claim.listFloor) {
                 see(claim, runs);
-            } else if (runs && !claim.migrationIsNews && claim.state == ClaimState.UNKNOWN) {
-                claim.migrationIsNews = true; // Its start has not returned, but the VM can already be migrated.
+            } else if (!claim.migrationIsNews && showsRun(claim, runs)) {
+                claim.migrationIsNews = true;
                 own.touch();
             }
         }
@@ -260,6 +260,14 @@ final class RunningList {
         if (!ended.isEmpty()) {
             ended.values().removeIf(floor -> floor < lists);
         }
+    }
+
+    /**
+     * A listing that is too early to say where the VM is may still be the only one that shows a run. The VM may have
+     * come and gone, or be running although its start has not returned.
+     */
+    private boolean showsRun(LocalClaim claim, boolean runs) {
+        return shortRuns.contains(claim.vm) || runs && claim.state == ClaimState.UNKNOWN;
     }
 
     /** Marks the VM as missing until a new listing shows it. It may have moved on to another host. */
