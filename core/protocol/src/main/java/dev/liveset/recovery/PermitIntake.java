@@ -114,6 +114,8 @@ final class PermitIntake {
         }
         if (!accepts(given, answer, mayClaim) || !wanted && claim.state == ClaimState.INCOMING) {
             own.answer(claim.vm, given, Answer.Kind.REFUSED);
+            // As in arrive, the VM may have come and gone while no agent was running.
+            claim.arrived |= claim.state == ClaimState.INCOMING && claim.inherited && list.reportsMigration(claim.vm);
             return null;
         }
         claim.permit = given;
