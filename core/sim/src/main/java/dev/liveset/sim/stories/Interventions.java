@@ -147,14 +147,15 @@ final class Interventions {
      * Confirms that a clone's original is off. A machine without a hardware id may also wait for this, because it
      * cannot prove that it is not a clone. The confirmation is given on the master, so that VMs can start elsewhere,
      * and on the machine itself. A machine that has written a manifest does not need it, nor does one that has joined
-     * since it was cloned.
+     * since it was cloned, unless a restore has brought back the original's manifest.
      */
     private void confirmCopied(SimHost host) {
         if (!host.isUp() || host.isOnline() || host.durableManifest() != null) {
             return;
         }
-        if (host.membership().isNewClone()
-                || !host.hasMachineId() && pool.reports().takeRequestToConfirm(host.index())) {
+        boolean isInDoubt = !host.hasMachineId()
+                || !host.hanging().isEmpty() && pool.statefileSwap().wasRestored();
+        if (host.membership().isNewClone() || isInDoubt && pool.reports().takeRequestToConfirm(host.index())) {
             Command confirm = new Command.ForPool(new PoolCommand.ConfirmHostDead(host.index()));
             pool.operator().giveToAny(confirm);
             pool.operator().giveTo(host.index(), confirm);
