@@ -382,19 +382,27 @@ final class AgentStart {
 
     /**
      * Whether a running host follows a master other than this host. If so, the pool has continued without this host's
-     * lost table, and that master's epoch replaces the lost promise.
+     * lost table, and that master's epoch replaces the lost promise. No epoch is needed if this host has announced no
+     * region and no other host has ever followed a master. Such a pool cannot form without this host.
      */
     private boolean findsEpochOfAnother(RecoveryView view, RecoveryActions actions) {
+        long withoutPromise = HostSet.EMPTY;
         for (long rest = HostSet.without(view.writing, settings.self()); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             long epoch = regionCache.manifest(host) == null
-                    ? 0
+                    ? -1
                     : regionCache.manifest(host).manifest().promisedEpoch();
             if (epoch > 0 && Permit.epochMaster(epoch) != settings.self()) {
                 ownEpoch = epoch;
                 return true;
             }
+            withoutPromise = epoch == 0 ? HostSet.with(withoutPromise, host) : withoutPromise;
             regionCache.wantManifest(host, view, actions);
+        }
+        if (withoutPromise != HostSet.EMPTY
+                && HostSet.with(withoutPromise, settings.self()) == view.countedHosts()
+                && view.regionSequence[settings.self()] == 0) {
+            return true;
         }
         if (!awaitsEpoch) {
             awaitsEpoch = true;

@@ -134,7 +134,8 @@ class RandomSchedulesTest {
         "2, 28079848, one failed write replaces another that recorded a migration",
         "2, 29712832, a VM leaves a destination that has not taken up its new permit",
         "2, 29726848, a reinstalled clone finds an armed manifest after a restore",
-        "4, 29733478, a VM is migrated away while its start has not returned"
+        "4, 29733478, a VM is migrated away while its start has not returned",
+        "2, 29748264, a late write adds a host to a statefile that was restored to blank"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
