@@ -161,10 +161,12 @@ final class RestartPlanner {
             return record;
         }
         Answer answer = assignmentFacts.answer(record.vm(), record.assignment());
-        if (answer == null) {
+        // A VM that is held down is not restarted when its host is lost, so nothing else would find it.
+        if (answer == null
+                && (record.isToRunNow() || !assignmentFacts.isEnded(record.vm(), record.assignment(), view))) {
             return record;
         }
-        if (answer.kind() == Answer.Kind.HALTED) {
+        if (answer != null && answer.kind() == Answer.Kind.HALTED) {
             table.put(record.withDesired(false));
         } else {
             int claimer = assignmentFacts.claimer(record.vm(), view);
