@@ -136,7 +136,8 @@ class RandomSchedulesTest {
         "2, 29726848, a reinstalled clone finds an armed manifest after a restore",
         "4, 29733478, a VM is migrated away while its start has not returned",
         "2, 29748264, a late write adds a host to a statefile that was restored to blank",
-        "4, 29772946, a VM moves by hand at pool off and its source is lost"
+        "4, 29772946, a VM moves by hand at pool off and its source is lost",
+        "2, 29802192, a failed agent releases its files after the next one has started"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());

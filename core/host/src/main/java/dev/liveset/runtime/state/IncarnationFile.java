@@ -26,6 +26,8 @@ public final class IncarnationFile {
 
     /** The boot id that this agent has replaced, or null if it was not the first of its boot. */
     private UUID formerBoot;
+    /** The last number that this agent has stored. */
+    private volatile long written;
 
     public IncarnationFile(HostFiles files) {
         this.files = files;
@@ -90,8 +92,8 @@ public final class IncarnationFile {
     public void forgetBoot() {
         try {
             String[] stored = formerBoot == null ? new String[0] : stored();
-            if (stored.length > 0) {
-                write(incarnation(stored[0]), formerBoot);
+            if (stored.length > 0 && incarnation(stored[0]) == written) { // Otherwise a later agent has started.
+                write(written, formerBoot);
             }
         } catch (IOException | LivesetException e) {
             // At worst, the next agent asks for a reboot that it would not have needed.
@@ -110,6 +112,7 @@ public final class IncarnationFile {
 
     private void write(long incarnation, UUID bootId) throws IOException {
         files.replace(FILE, (incarnation + "\n" + bootId + "\n").getBytes(StandardCharsets.US_ASCII));
+        written = incarnation;
     }
 
     /** Returns the stored incarnation, followed by the boot id if that is valid. Empty if there is no file. */
