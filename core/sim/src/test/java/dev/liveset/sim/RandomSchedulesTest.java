@@ -137,7 +137,8 @@ class RandomSchedulesTest {
         "4, 29733478, a VM is migrated away while its start has not returned",
         "2, 29748264, a late write adds a host to a statefile that was restored to blank",
         "4, 29772946, a VM moves by hand at pool off and its source is lost",
-        "2, 29802192, a failed agent releases its files after the next one has started"
+        "2, 29802192, a failed agent releases its files after the next one has started",
+        "3, 29814205, a rebooted host claims a VM that it had listed as foreign"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Checks two rules. E3: when a VM starts, the host's manifest on disk claims it under the same permit. E2: a host that
@@ -51,7 +52,8 @@ final class ClaimBeforeStart extends Checker {
 
     private void judgeNewClaims(SimHost host, Manifest former, Manifest next) {
         for (Claim claim : next.claims()) {
-            boolean isNew = former.claims().stream()
+            // A foreign domain becomes a claim once the host has read a table that lists it.
+            boolean isNew = Stream.concat(former.claims().stream(), former.foreign().stream())
                     .noneMatch(
                             old -> old.vm().equals(claim.vm()) && old.permit().equals(claim.permit()));
             boolean found = claim.permit().epoch() == 0
