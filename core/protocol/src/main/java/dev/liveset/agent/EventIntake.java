@@ -10,6 +10,7 @@ import dev.liveset.recovery.VmRecovery;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.util.Arrays;
+import java.util.List;
 
 /** Routes each event to the part of the agent that handles it. */
 final class EventIntake implements Event.Taker {
@@ -123,11 +124,13 @@ final class EventIntake implements Event.Taker {
     }
 
     /**
-     * The room for VMs is known only from an extension area with this pool's generation and key. A written section
-     * rules out an interrupted format.
+     * The room for VMs is known only from an extension area with this pool's generation and key. A written section,
+     * even a torn one, rules out an interrupted format.
      */
     private boolean isOwnDiskApartFromGlobal(StatefileSnapshot snapshot) {
-        return snapshot.maxVms != 0 && Arrays.asList(snapshot.status).contains(SectionStatus.VALID);
+        List<SectionStatus> sections = Arrays.asList(snapshot.status);
+        return snapshot.maxVms != 0
+                && (sections.contains(SectionStatus.VALID) || sections.contains(SectionStatus.CORRUPT));
     }
 
     @Override

@@ -138,7 +138,8 @@ class RandomSchedulesTest {
         "2, 29748264, a late write adds a host to a statefile that was restored to blank",
         "4, 29772946, a VM moves by hand at pool off and its source is lost",
         "2, 29802192, a failed agent releases its files after the next one has started",
-        "3, 29814205, a rebooted host claims a VM that it had listed as foreign"
+        "3, 29814205, a rebooted host claims a VM that it had listed as foreign",
+        "2, 29819108, the global section is damaged and the only host's section is torn"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
