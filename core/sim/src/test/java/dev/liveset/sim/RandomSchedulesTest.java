@@ -139,7 +139,9 @@ class RandomSchedulesTest {
         "4, 29772946, a VM moves by hand at pool off and its source is lost",
         "2, 29802192, a failed agent releases its files after the next one has started",
         "3, 29814205, a rebooted host claims a VM that it had listed as foreign",
-        "2, 29819108, the global section is damaged and the only host's section is torn"
+        "2, 29819108, the global section is damaged and the only host's section is torn",
+        "3, 29845753, a starting host asks for two confirmations in turn",
+        "2, 29847680, the master dies before it stores the end of a maintenance"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());

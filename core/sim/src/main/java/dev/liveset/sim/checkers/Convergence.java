@@ -117,7 +117,7 @@ public final class Convergence {
     private long meantToRun() {
         long hosts = 0;
         for (SimHost host : pool.hosts()) {
-            boolean isOut = !host.isOnline() && pool.changes().table().intent().isInMaintenance(host.index());
+            boolean isOut = !host.isOnline() && pool.changes().isInMaintenance(host);
             hosts |= host.isMeantToRun() && !isOut ? HostSet.of(host.index()) : 0;
         }
         return hosts & pool.editions().hosts();

@@ -28,12 +28,16 @@ public final class RecoveryTimes {
      * restarting VMs after failures.
      */
     public static long boundNanos(PoolConfig config, Conditions settings) {
-        Timings timings = config.timings();
         return 3 * failoverNanos(config)
                 + settings.bootDelay().toNanos()
-                + 2
-                        * (Math.max(timings.bootJoinTimeoutNanos(), timings.enableJoinTimeoutNanos())
-                                + settings.retryDelay().toNanos())
+                + 2 * joinAttemptNanos(config, settings)
                 + 6 * settings.callDeadline().toNanos();
+    }
+
+    /** Returns the longest time from one attempt to join until the next. */
+    public static long joinAttemptNanos(PoolConfig config, Conditions settings) {
+        Timings timings = config.timings();
+        return Math.max(timings.bootJoinTimeoutNanos(), timings.enableJoinTimeoutNanos())
+                + settings.retryDelay().toNanos();
     }
 }

@@ -29,6 +29,7 @@ public final class FinalCheck {
     private final VmsRun vms;
     private final Interventions interventions;
     private final long boundNanos;
+    private final long joinAttemptNanos;
     private int probes;
 
     public FinalCheck(Schedule schedule, SimPool pool, Checkers checkers) {
@@ -38,6 +39,7 @@ public final class FinalCheck {
         interventions = new Interventions(schedule, pool, checkers.blastRadius(), hosts);
         boundNanos = RecoveryTimes.boundNanos(schedule.pool(), schedule.settings())
                 + (schedule.hasGuestFaults() ? GuestFaults.SETTLE_NANOS : 0);
+        joinAttemptNanos = RecoveryTimes.joinAttemptNanos(schedule.pool(), schedule.settings());
     }
 
     /** Returns how long after the last fault the pool first settled, or -1 unless it settled both times. */
@@ -55,7 +57,7 @@ public final class FinalCheck {
         pool.tally().count("pools judged while hosts were missing");
         for (SimHost host : pool.hosts()) {
             host.powerOn();
-            if (pool.changes().table().intent().isInMaintenance(host.index())) {
+            if (pool.changes().isInMaintenance(host)) {
                 pool.operator().giveAside(PoolCommand.hostOn(host.index()), Long.MAX_VALUE);
             }
         }
@@ -76,7 +78,10 @@ public final class FinalCheck {
         boolean isKillPending = pool.masterHunt().goesOn();
         while (pool.claims().violation() == null && pool.claims().claimsNothing() == null) {
             long now = pool.queue().now();
+            int confirmed = interventions.confirmedHosts();
             interventions.look();
+            // A starting host asks for a confirmation only when its attempt has failed. The bound has no room for that.
+            watch.extend((interventions.confirmedHosts() - confirmed) * joinAttemptNanos);
             if (!complete && !hosts.hasEnoughHosts()) {
                 pool.tally().count("pools left with too few hosts");
                 return -1;

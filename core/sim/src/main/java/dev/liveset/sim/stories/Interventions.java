@@ -32,6 +32,7 @@ final class Interventions {
     private final LostTables lostTables;
     private final Set<VmId> started = new HashSet<>();
 
+    private final Set<Integer> confirmed = new HashSet<>();
     /** The hosts whose local disk has failed or been erased. */
     private final Set<Integer> forgetful;
 
@@ -44,6 +45,11 @@ final class Interventions {
         this.radius = radius;
         this.convergence = convergence;
         lostTables = new LostTables(pool, radius);
+    }
+
+    /** Returns how many different hosts the operator has confirmed off at the pool's request. */
+    int confirmedHosts() {
+        return confirmed.size();
     }
 
     void look() {
@@ -139,6 +145,7 @@ final class Interventions {
                 || convergence.isKeptOutBy(index)
                 || convergence.lacksMajority()) {
             pool.tally().count("hosts confirmed off because the pool asked");
+            confirmed.add(index);
             pool.operator().giveAside(new PoolCommand.ConfirmHostDead(index), PATIENCE_NANOS);
         }
     }

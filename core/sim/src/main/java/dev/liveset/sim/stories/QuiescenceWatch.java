@@ -14,11 +14,15 @@ final class QuiescenceWatch {
         TOO_LATE
     }
 
-    private final long limitNanos;
+    private long limitNanos;
     private long sinceNanos = -1;
 
     QuiescenceWatch(long limitNanos) {
         this.limitNanos = limitNanos;
+    }
+
+    void extend(long nanos) {
+        limitNanos += nanos;
     }
 
     /** Checks the pool. A pool that settled before the limit gets extra time to show that it stays settled. */

@@ -15,6 +15,9 @@ public final class WorldChanges {
     private final SimLog log;
     private final RunTally tally;
     private PoolTable table = PoolTable.EMPTY;
+    /** The newest table that has reached the disk. */
+    private PoolTable stored = PoolTable.EMPTY;
+
     private SimHost writer;
     private long writerIncarnation;
     /** The table that each host wrote last. */
@@ -62,10 +65,25 @@ public final class WorldChanges {
         if (next.epoch() >= table.epoch() && next.epoch() > 0 || next.sequence() > table.sequence()) {
             return true;
         }
-        boolean isWriterGone = writer == null || !writer.isUp() || writer.incarnation() != writerIncarnation;
         PoolTable last = written[host.index()];
         boolean isRepair = last != null && next.epoch() == last.epoch() && next.sequence() <= last.sequence();
-        return isWriterGone && next.epoch() > 0 && !isRepair && host.process().master() == host.index();
+        return isWriterGone() && next.epoch() > 0 && !isRepair && host.process().master() == host.index();
+    }
+
+    /**
+     * Whether the host is in maintenance. A master may have died before it could store, let alone acknowledge, the end
+     * of that maintenance.
+     */
+    public boolean isInMaintenance(SimHost host) {
+        return table.intent().isInMaintenance(host.index())
+                || host.waitsInMaintenance()
+                        && isWriterGone()
+                        && stored.sequence() < table.sequence()
+                        && stored.intent().isInMaintenance(host.index());
+    }
+
+    private boolean isWriterGone() {
+        return writer == null || !writer.isUp() || writer.incarnation() != writerIncarnation;
     }
 
     /** The pool table that the newest master wrote last. */
@@ -135,6 +153,9 @@ public final class WorldChanges {
 
     /** Called when a write of this host has landed on the disk in full. */
     void landed(SimHost host, Effect effect) {
+        if (effect instanceof Effect.WriteTable write && write.table().sequence() > stored.sequence()) {
+            stored = write.table();
+        }
         for (Checker checker : pool.checkers()) {
             checker.onLanded(host, effect);
         }
