@@ -38,6 +38,22 @@ class IncarnationFileTest {
     }
 
     @Test
+    void shouldForgetABootOnlyUntilTheNextAgentHasStarted() {
+        try (StateDirectory files = StateDirectory.open(directory)) {
+            assertFalse(new IncarnationFile(files).next(1, BOOT).firstOfBoot());
+            IncarnationFile failed = new IncarnationFile(files);
+            assertTrue(failed.next(2, NEXT_BOOT).firstOfBoot());
+            failed.forgetBoot();
+            IncarnationFile next = new IncarnationFile(files);
+            assertTrue(next.next(3, NEXT_BOOT).firstOfBoot());
+
+            failed.forgetBoot();
+
+            assertTrue(next.isLast(3, NEXT_BOOT));
+        }
+    }
+
+    @Test
     void shouldRefuseASecondAgentInTheSameDirectory() throws IOException {
         try (StateDirectory files = StateDirectory.open(directory)) {
             IncarnationFile file = new IncarnationFile(files);
