@@ -34,8 +34,10 @@ final class PreviousMachine {
         if (last.armed() && !isLost && !isRolledBackForOthers(view)) {
             long watchdogNanos =
                     Math.max(view.timings.watchdogTimeoutNanos(), last.watchdogTimeoutMillis() * 1_000_000L);
-            return areOthersRead(view, actions)
-                    && view.nowNanos - waitsSinceNanos >= watchdogNanos + view.timings.marginNanos(watchdogNanos);
+            if (!areOthersRead(view, actions)) {
+                return false;
+            }
+            return view.nowNanos - waitsSinceNanos >= watchdogNanos + view.timings.marginNanos(watchdogNanos);
         }
         long incarnation = Math.max(last.incarnation(), view.incarnation[settings.self()]);
         for (int host = 0; host < view.hostCount; host++) {

@@ -52,8 +52,9 @@ final class ClaimBeforeStart extends Checker {
 
     private void judgeNewClaims(SimHost host, Manifest former, Manifest next) {
         for (Claim claim : next.claims()) {
-            // A foreign domain becomes a claim once the host has read a table that lists it.
-            boolean isNew = Stream.concat(former.claims().stream(), former.foreign().stream())
+            // The record of a migration is listed as foreign until the host has read a table with that VM.
+            Stream<Claim> records = former.foreign().stream().filter(old -> old.migration() != Claim.Migration.NONE);
+            boolean isNew = Stream.concat(former.claims().stream(), records)
                     .noneMatch(
                             old -> old.vm().equals(claim.vm()) && old.permit().equals(claim.permit()));
             boolean found = claim.permit().epoch() == 0
