@@ -63,9 +63,9 @@ public final class Departures {
     }
 
     /** A write that was reported as failed can replace a record that was reported as failed too. */
-    void manifestLandedLate(SimHost host, Manifest manifest) {
-        departures.forEach((vm, departure) ->
-                departure.isKnown &= departure.source != host || departure.isDurable || notes(manifest, vm));
+    void manifestLandedLate(SimHost host, Manifest manifest, PoolTable newest) {
+        departures.forEach((vm, departure) -> departure.isKnown &=
+                departure.source != host || departure.isDurable || notes(manifest, vm) || isGone(newest, vm));
     }
 
     /** Once the pool has begun to start a VM, it is too late for a host to remember the migration. */

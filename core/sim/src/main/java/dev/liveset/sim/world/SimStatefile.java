@@ -317,7 +317,12 @@ public final class SimStatefile {
                                             + (torn ? " in part: " : ": ") + words());
                     host.pool().checkers().forEach(checker -> checker.onLandedLate(host, effect));
                     if (effect instanceof Effect.WriteManifest written) {
-                        host.pool().departures().manifestLandedLate(host, written.manifest());
+                        host.pool()
+                                .departures()
+                                .manifestLandedLate(
+                                        host,
+                                        written.manifest(),
+                                        host.pool().changes().table());
                     }
                     if (!torn) {
                         write.land(disk);
