@@ -324,7 +324,7 @@ final class AgentStart {
             if (ownEpoch > 0 && Permit.epochMaster(ownEpoch) == settings.self()) {
                 RestoreWatch.rewrite(settings.highWater().table(), masterTable);
             }
-        } else if (formerIsLost && tableMissing && !findsEpochOfAnother(view, actions)) {
+        } else if (formerIsLost && tableMissing && !mayStartWithoutRegions(view, actions)) {
             return null;
         }
         boolean sameBoot = last.incarnation() > 0 && last.sameBoot(settings.bootIdHigh(), settings.bootIdLow());
@@ -381,11 +381,11 @@ final class AgentStart {
     }
 
     /**
-     * Whether a running host follows a master other than this host. If so, the pool has continued without this host's
-     * lost table, and that master's epoch replaces the lost promise. No epoch is needed if this host has announced no
-     * region and no other host has ever followed a master. Such a pool cannot form without this host.
+     * Whether this host may start although its manifest and table are lost. It may if a running host follows another
+     * master, whose epoch then replaces the lost promise. It also may if the pool has never had a master: this host has
+     * announced no region, and all other hosts are running and have promised nothing.
      */
-    private boolean findsEpochOfAnother(RecoveryView view, RecoveryActions actions) {
+    private boolean mayStartWithoutRegions(RecoveryView view, RecoveryActions actions) {
         long withoutPromise = HostSet.EMPTY;
         for (long rest = HostSet.without(view.writing, settings.self()); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
