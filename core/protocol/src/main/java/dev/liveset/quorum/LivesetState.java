@@ -255,7 +255,8 @@ final class LivesetState {
                 : 0;
     }
 
-    private long haveLeft(long hosts) {
+    /** Returns those of the given hosts whose sections record a clean leave. */
+    long haveLeft(long hosts) {
         long left = 0;
         for (long rest = hosts & seen.excluded; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);

@@ -441,7 +441,8 @@ final class StartCriteria {
         Arrays.fill(state.goneNanos, lastNanos);
         state.current = liveset;
         // A member may still admit these hosts before it hears that this host has joined and must agree too.
-        state.mayHaveEntered = seen.everShown() & ~liveset;
+        // A host that has left and fallen silent must start again first, like one that was never seen.
+        state.mayHaveEntered = seen.everShown() & ~liveset & ~state.haveLeft(~state.hbdomain & ~state.sfdomain);
         for (long rest = HostSet.without(liveset, state.self); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             state.admit(host, lastNanos);

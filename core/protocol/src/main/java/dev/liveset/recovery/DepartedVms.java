@@ -88,12 +88,14 @@ final class DepartedVms {
         return letBe(claim, record, there, view, actions);
     }
 
-    /** Whether an operator has started the VM again, or another host has adopted it, while this host was down. */
+    /**
+     * Whether an operator has started the VM again, or another host has adopted it or completed its move, while this
+     * host was down.
+     */
     private boolean isSuperseded(LocalClaim claim, VmRecord record) {
         Permit given = record.assignment();
-        return !claim.isFound()
-                && !record.hasMoveTurned()
-                && (given == null || given.host() != settings.self() && given.notOlderThan(claim.permit));
+        boolean isElsewhere = given == null || given.host() != settings.self() && given.notOlderThan(claim.permit);
+        return !claim.isFound() && isElsewhere && (!record.hasMoveTurned() || locator.hasRunUnder(given, claim));
     }
 
     private RuleBranch markOutside(LocalClaim claim, VmRecord record, RecoveryActions actions) {

@@ -32,6 +32,8 @@ final class MaintenanceGate {
     private long manifestsUnderWay;
     /** Whether the master has seen a newer manifest of this host than the one on the statefile. */
     private boolean isRolledBack;
+    /** Whether the writer of the newest table has started again since, and is not in a liveset with a master yet. */
+    private boolean hasMasterRestarted;
 
     private boolean listUnderWay;
     /** Whether the local hypervisor has a VM that the pool runs. Only a starting agent can stop such a second copy. */
@@ -79,7 +81,12 @@ final class MaintenanceGate {
             return open;
         }
         if (askedNanos != RecoveryView.NEVER) {
-            boolean isNeeded = letIn || hasPoolVm || hasLostManifest(view) || remembersHostOn() || mayHoldUpVms();
+            boolean isNeeded = letIn
+                    || hasPoolVm
+                    || hasLostManifest(view)
+                    || remembersHostOn()
+                    || mayHoldUpVms()
+                    || waits && mayHoldUpForming(view);
             waits = !isNeeded && newest.intent().isInMaintenance(settings.self());
             open = !waits;
         }
@@ -131,6 +138,16 @@ final class MaintenanceGate {
     }
 
     /**
+     * Whether other hosts are starting without a master, and the previous agent did not leave cleanly. They may be
+     * unable to prove that it has ended, so this agent forms the liveset with them and then leaves.
+     */
+    private boolean mayHoldUpForming(RecoveryView view) {
+        long others = HostSet.without(view.writing, settings.self());
+        boolean hasMaster = HostSet.contains(others, Permit.epochMaster(newest.epoch())) && !hasMasterRestarted;
+        return others != HostSet.EMPTY && !hasMaster && (former.armed() || former.mayClaim());
+    }
+
+    /**
      * Whether this host's last manifest is missing from the statefile. No master assigns a VM until this host writes a
      * new one.
      */
@@ -175,6 +192,7 @@ final class MaintenanceGate {
             former = manifest;
         } else if (HostSet.contains(manifestsUnderWay, host)) {
             isRolledBack = manifest != null && HostSet.contains(manifest.rolledBack(), settings.self());
+            hasMasterRestarted = manifest != null && !manifest.followed();
         }
         manifestsUnderWay = HostSet.without(manifestsUnderWay, host);
     }

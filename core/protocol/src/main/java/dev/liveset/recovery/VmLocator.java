@@ -102,6 +102,15 @@ final class VmLocator {
         return OUTSIDE;
     }
 
+    /** Whether the VM has run under this permit of a move. The destination answers for the VM from then on. */
+    boolean hasRunUnder(Permit move, LocalClaim claim) {
+        KnownManifest last = regionCache.anyManifest(move.host());
+        Claim there = last == null ? null : last.claim(claim.vm);
+        return there != null
+                && there.state() == ClaimState.RUNNING
+                && there.permit().equals(move);
+    }
+
     /**
      * Whether the destination is certain to claim the moved VM if the VM is running there. A later incarnation of the
      * destination may have received the VM, and knows that only once it has listed its VMs (E6).

@@ -214,18 +214,27 @@ public final class SimEditions {
             return null;
         }
         long living = 0;
+        PoolConfig written = first;
         for (SimHost other : pool.hosts()) {
             Edition edition = other.config().edition();
             boolean isThere = edition.statefile().disk().equals(name)
                     || edition.mirror() != null && edition.mirror().disk().equals(name);
             // A starting host has not written yet, or has written a section that does not count.
             boolean writes = HostSet.contains(other.published().liveset, other.index());
-            living |= isThere && writes ? HostSet.of(other.index()) : 0;
+            if (isThere && writes) {
+                living = HostSet.with(living, other.index());
+                written = edition.number() > written.edition().number() ? other.config() : written;
+            }
         }
         SimVdi vdi = new SimVdi(pool.disk());
         vdi.begin(-1);
         try {
-            return PoolEditions.read(vdi.open(name), first, PoolKeys.none()).newest(living);
+            PoolEditions editions = PoolEditions.read(vdi.open(name), first, PoolKeys.none());
+            PoolConfig found = editions.newest(living);
+            // If the sections differ, a Member reads them again after the running hosts have replaced any late write.
+            boolean isLate = !editions.areSame()
+                    && written.edition().number() > found.edition().number();
+            return isLate ? written : found;
         } catch (IOException e) {
             throw new IllegalStateException("a simulated disk that works cannot fail", e);
         }
