@@ -85,7 +85,7 @@ class DiskReplacementTest {
     }
 
     private static boolean hasLeft(ChangeFixture.Member member) {
-        return member.afterReboot().edition().statefile().disk().equals("new");
+        return NewDiskFile.VOTE.read(member.files, member.running) != null;
     }
 
     private void assertRefusedAndBackOnTheOldDisk(CompletableFuture<CommandResult> answer, String words) {
@@ -98,6 +98,7 @@ class DiskReplacementTest {
         for (ChangeFixture.Member member : fixture.members) {
             assertTrue(member.readable);
             assertFalse(hasLeft(member));
+            assertEquals(pool.edition(), member.afterReboot().edition());
         }
     }
 
@@ -130,7 +131,7 @@ class DiskReplacementTest {
         byte[] before = old.bytes.clone();
         fixture.awaitHandOver();
         assertArrayEquals(before, old.bytes);
-        assertThrows(LivesetException.class, () -> NewDiskFile.requireCurrent(fixture.h(2).files, pool));
+        assertThrows(LivesetException.class, () -> NewDiskFile.requireCurrent(fixture.h(2).files, pool, true));
 
         fixture.members.forEach(member -> member.start(member.handedOver));
         fixture.run(3);
@@ -171,7 +172,7 @@ class DiskReplacementTest {
     }
 
     @Test
-    void shouldKeepAnAgentThatIsRestartedBeforeTheDecisionOffTheNewDisk() {
+    void shouldKeepAnAgentThatIsRestartedAfterItsVoteOffBothDisksUntilTheCancellation() {
         CompletableFuture<CommandResult> answer = loseAndAsk();
         fixture.h(3).threads = task -> {
             task.run();
@@ -179,11 +180,47 @@ class DiskReplacementTest {
         };
         fixture.runUntil(() -> hasLeft(fixture.h(2)));
         fixture.h(2).start(fixture.h(2).afterReboot());
+        old.fails = false;
 
         fixture.runUntil(() -> {
-            assertFalse(fixture.h(2).readable);
+            assertFalse(fixture.h(2).readable && !answer.isDone());
             return answer.isDone();
         });
+        assertRefusedAndBackOnTheOldDisk(answer, "h3");
+    }
+
+    @Test
+    void shouldSwitchAnAgentThatIsRestartedBetweenItsVoteAndTheDecision() {
+        CompletableFuture<CommandResult> answer = loseAndAsk();
+        fixture.runUntil(() -> hasLeft(fixture.h(2)));
+        fixture.h(2).start(fixture.h(2).afterReboot());
+
+        assertEquals(CommandResult.OK, fixture.await(answer));
+        fixture.awaitHandOver();
+        assertEquals(place, fixture.h(2).handedOver.edition().statefile());
+    }
+
+    @Test
+    void shouldReturnToTheOldDiskIfTheProposerIsRestartedBeforeItsDecision() {
+        CompletableFuture<CommandResult> unused = loseAndAsk();
+        fixture.runUntil(() -> hasLeft(fixture.h(2)));
+        fixture.h(1).start(fixture.h(1).afterReboot());
+        old.fails = false;
+
+        fixture.runUntil(() -> fixture.members.stream().allMatch(member -> member.readable && !hasLeft(member)));
+        fixture.members.forEach(
+                member -> assertEquals(pool.edition(), member.afterReboot().edition()));
+    }
+
+    @Test
+    void shouldFindTheNewDiskFromItsVoteIfItCannotRecordTheDecision() {
+        CompletableFuture<CommandResult> answer = loseAndAsk();
+        fixture.runUntil(() -> hasLeft(fixture.h(2)));
+        fixture.h(2).files.fill(1);
+
+        assertEquals(CommandResult.OK, fixture.await(answer));
+        assertTrue(hasLeft(fixture.h(2)));
+        assertEquals(place, fixture.h(2).afterReboot().edition().statefile());
     }
 
     @Test

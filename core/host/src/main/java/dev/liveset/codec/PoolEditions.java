@@ -2,6 +2,7 @@ package dev.liveset.codec;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.PoolState;
 import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -52,7 +53,9 @@ public final class PoolEditions {
                 int trailer = section + HostSectionLayout.TRAILER;
                 long incarnation = memory.getLong(trailer + TrailerLayout.INCARNATION);
                 PoolWord word = codec.decode(memory, section);
-                boolean ours = word != null && word.held().generation().equals(given.generation());
+                boolean ours = word != null
+                        && word.held().generation().equals(given.generation())
+                        && (word.proposal() >= 0 || isInUse(vdi, memory));
                 found.words[host] = ours ? word : null;
                 found.incarnations[host] = incarnation;
                 found.members |= memory.getLong(section + HostSectionLayout.CURRENT_LIVESET) & HostSet.of(host);
@@ -61,6 +64,13 @@ public final class PoolEditions {
             }
         }
         return found;
+    }
+
+    /** The votes for a disk that replaces a lost one count only when the proposer has activated that disk. */
+    @SuppressWarnings("EnumOrdinal") // The ordinals are the numbers on disk.
+    private static boolean isInUse(StatefileVdi vdi, CheckedMemory memory) throws IOException {
+        vdi.read(0, memory.buffer(0, SECTION));
+        return memory.getInt(GlobalSectionLayout.POOL_STATE) == PoolState.ACTIVE.ordinal();
     }
 
     /**

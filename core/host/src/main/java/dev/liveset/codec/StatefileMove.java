@@ -116,7 +116,14 @@ public final class StatefileMove {
      * @throws IOException if the disk cannot be accessed or is not a statefile of this pool
      */
     public static boolean signpostLost(StatefileVdi lost, PoolConfig moved, PoolKeys keys) throws IOException {
-        int unused = maxVms(lost, moved, keys);
+        try (CheckedMemory page = CheckedMemory.allocate(SECTION);
+                PoolCodec codec = new PoolCodec(moved, 0, keys)) {
+            lost.read(0, page.buffer(0, SECTION));
+            // The pool may have changed its key since it lost the disk.
+            if (codec.global.decode(page, 0, new GlobalSection()) != SectionStatus.UNTRUSTED) {
+                int unused = maxVms(lost, moved, keys);
+            }
+        }
         // The old name may lead to the replacement by now, where the hosts' sections have this edition.
         return newestOn(lost, moved.withEdition(Edition.FIRST), keys)
                         >= moved.edition().number()

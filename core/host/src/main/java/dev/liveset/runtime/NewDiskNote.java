@@ -32,7 +32,7 @@ public final class NewDiskNote {
      * @throws LivesetException if the state directory's record of the replacement is damaged or unreadable
      */
     public static PoolConfig follow(PoolConfig known, Path stateDirectory, Function<String, PoolConfig> newestOn) {
-        return follow(known, NewDiskFile.read(stateDirectory, known), newestOn);
+        return followFiles(known, file -> file.read(stateDirectory, known), newestOn);
     }
 
     /**
@@ -42,10 +42,26 @@ public final class NewDiskNote {
      */
     @Internal
     public static PoolConfig follow(PoolConfig known, StateFiles files, Function<String, PoolConfig> newestOn) {
-        return follow(known, NewDiskFile.read(files, known), newestOn);
+        return followFiles(known, file -> file.read(files, known), newestOn);
     }
 
-    private static PoolConfig follow(PoolConfig known, PoolWord note, Function<String, PoolConfig> newestOn) {
+    private static PoolConfig followFiles(
+            PoolConfig known, Function<NewDiskFile, PoolWord> read, Function<String, PoolConfig> newestOn) {
+        PoolWord decision = read.apply(NewDiskFile.DECISION);
+        PoolWord vote = read.apply(NewDiskFile.VOTE);
+        if (vote == null || number(known) > vote.running()) {
+            return followDecision(known, decision, newestOn);
+        }
+        PoolConfig there = newestOn.apply(vote.next().edition().statefile().disk());
+        if (there != null && number(there) >= number(vote.next())) {
+            return PoolEditions.follow(vote.next(), newestOn);
+        }
+        // The agent asks the proposer for the outcome, unless the pool has changed on the old disk since.
+        PoolConfig found = followDecision(known, decision, newestOn);
+        return number(found) > vote.running() ? found : vote.held();
+    }
+
+    private static PoolConfig followDecision(PoolConfig known, PoolWord note, Function<String, PoolConfig> newestOn) {
         if (note == null) {
             return PoolEditions.follow(known, newestOn);
         }

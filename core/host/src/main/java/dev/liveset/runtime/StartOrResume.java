@@ -24,7 +24,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
     static StartOrResume begin(
             HostSpec spec, Machine machine, HostFiles files, IncarnationFile incarnations, UUID bootId) {
         int self = spec.pool().indexOf(spec.self());
-        NewDiskFile.requireCurrent(files, spec.pool());
+        NewDiskFile.requireCurrent(files, spec.pool(), spec.nextPool() != null && spec.disks() != null);
         boolean mayGoOn = spec.pool().mode() == PoolConfig.Mode.STRICT; // xhad cannot handle a resume
         LifeNote former = mayGoOn ? ResumeNotes.read(files, spec.pool(), bootId) : null;
         long process = former == null ? 0 : former.incarnation + former.successions;

@@ -113,7 +113,7 @@ public final class ChangeRunner implements PoolWords {
         } else {
             DiskSwitch member = new DiskSwitch(
                     running, self, store, disks, files, dryRun, () -> isNewer(word), agent, messages, context);
-            replacement = new DiskReplacement(running, self, member, messages, disks, context, embedder);
+            replacement = new DiskReplacement(running, self, member, messages, disks, files, context, embedder);
         }
     }
 
@@ -245,7 +245,7 @@ public final class ChangeRunner implements PoolWords {
         }
         firstReads = -1;
         if (replacement != null) {
-            replacement.onRead(snapshot, liveset);
+            replacement.onRead(liveset);
         }
         reportRecords(words);
         if (needsFacts) {

@@ -4,9 +4,9 @@ import dev.liveset.PoolConfig;
 import dev.liveset.codec.DiskMessage;
 import dev.liveset.codec.DiskMessage.Kind;
 import dev.liveset.runtime.disk.HostDisks;
+import dev.liveset.runtime.state.HostFiles;
+import dev.liveset.runtime.state.NewDiskFile;
 import dev.liveset.statefile.PoolWord;
-import dev.liveset.statefile.StatefileSnapshot;
-import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -28,6 +28,9 @@ final class DiskReplacement {
     private final HostDisks disks;
     private final ChangeContext context;
     private final Consumer<Runnable> embedder;
+    /** The last replacement before this agent started; null if there was none. */
+    private final PoolWord note;
+
     private final Consumer<DiskMessage> handler = this::take;
     /** Null until the first proposal. */
     private DiskProposal proposal;
@@ -46,6 +49,7 @@ final class DiskReplacement {
             DiskSwitch member,
             DiskMessages messages,
             HostDisks disks,
+            HostFiles files,
             ChangeContext context,
             Consumer<Runnable> embedder) {
         this.running = running;
@@ -55,6 +59,7 @@ final class DiskReplacement {
         this.disks = disks;
         this.context = context;
         this.embedder = embedder;
+        note = NewDiskFile.DECISION.read(files, running);
         lookNanos = context.nowNanos();
     }
 
@@ -78,18 +83,17 @@ final class DiskReplacement {
         if (message.kind() != Kind.READY && message.kind() != Kind.REFUSED) {
             member.take(message);
         } else if ((proposal == null || !proposal.take(message)) && message.kind() == Kind.READY) {
-            // No earlier agent has decided it either: after voting, this host never runs this edition again.
+            // No earlier agent has decided it either: after deciding, this host never runs this edition again.
             messages.send(message.reply(Kind.CANCEL, ""));
         }
     }
 
-    /** Called after each successful read of the statefile. Throws if the read must be treated as failed. */
-    void onRead(StatefileSnapshot snapshot, long liveset) throws IOException {
-        member.onRead(snapshot);
+    /** Called after each successful read of the statefile. */
+    void onRead(long liveset) {
+        member.onRead();
         if (proposal != null) {
             proposal.onRead();
         }
-        PoolWord note = member.formerNote();
         boolean isAnyHostOut = (running.countedHosts() & ~liveset) != 0;
         boolean isNeeded = note != null && note.before() != null && (isAnyHostOut || looks < FIRST_LOOKS);
         if (isNeeded && context.nowNanos() - lookNanos >= 0 && mayLook.compareAndSet(true, false)) {

@@ -20,8 +20,6 @@ import dev.liveset.runtime.state.ResumeNotes;
 import dev.liveset.runtime.state.SavedRegions;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.statefile.PoolWord;
-import dev.liveset.statefile.SectionStatus;
-import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -82,8 +80,6 @@ final class DiskSwitch {
     private final DiskMessages messages;
     private final ResumeNotes resumeNotes;
     private final BoundedLog log;
-    /** The record of an earlier replacement, which a cancellation restores; null if there is none. */
-    private final PoolWord formerNote;
 
     private Stage stage = Stage.IDLE;
     private DiskMessage offer;
@@ -120,16 +116,29 @@ final class DiskSwitch {
         resumeNotes = context.notes();
         log = context.log();
         copy = store.keepCopy();
-        formerNote = NewDiskFile.read(files, running);
+        PoolWord vote = NewDiskFile.VOTE.read(files, running);
+        if (vote != null && vote.running() == running.edition().number()) {
+            awaitDecision(vote);
+        } else if (vote != null && vote.next().edition().equals(running.edition())) {
+            settle(vote.held(), running);
+        }
+    }
+
+    /** Continues where an earlier agent stopped, after it had voted or was about to. */
+    private void awaitDecision(PoolWord vote) {
+        next = vote.next();
+        StatefilePlace place = next.edition().statefile();
+        int proposer = (int) (vote.proposal() & (HostSet.MAX_HOSTS - 1));
+        offer = new DiskMessage(
+                Kind.ASK, proposer, self, vote.proposal(), next.edition().number(), 0, place.maxVms(), place.disk());
+        store.use(new NoDisk(place.disk()));
+        stage = Stage.LEFT;
+        mayBeNoted = true;
+        voted = true;
     }
 
     StatefileCopy copy() {
         return copy;
-    }
-
-    /** Returns the record of the last replacement before this agent started, or null if there is none. */
-    PoolWord formerNote() {
-        return formerNote;
     }
 
     /**
@@ -150,20 +159,7 @@ final class DiskSwitch {
         readWorked = false;
     }
 
-    /**
-     * Throws if the previous agent had stopped using the old disk and the switch to the new one is undecided. Other
-     * members may still return to the old disk, so a write to the new one must not feed the watchdog. A new incarnation
-     * is safe, because no liveset can form on a disk in the state INIT unless all hosts are present.
-     */
-    void onRead(StatefileSnapshot snapshot) throws IOException {
-        boolean isInDoubt = resumeNotes.resumed()
-                && formerNote != null
-                && formerNote.held().edition().number() == running.edition().number()
-                && snapshot.globalStatus == SectionStatus.VALID
-                && snapshot.global.poolState == PoolState.INIT;
-        if (isInDoubt) {
-            throw new IOException("the move to " + running.edition().statefile().disk() + " has not been decided");
-        }
+    void onRead() {
         readWorked = true;
     }
 
@@ -276,20 +272,47 @@ final class DiskSwitch {
      * again.
      */
     private void move() throws IOException {
-        if (voted && copy.stateOf(disk) == PoolState.ACTIVE) {
+        if (voted) {
+            switchIfDecided();
+        } else if (transfer.writeRegions(disk)) {
+            // The proposer needs no record: without its decision, its next agent cancels the proposal.
+            if (!noted && offer.from() != self) {
+                mayBeNoted = true;
+                PoolWord vote = new PoolWord(running.edition().number(), running, next, offer.proposal());
+                NewDiskFile.VOTE.write(files, vote);
+                noted = true;
+            }
+            voted = transfer.writeSection(disk);
+        }
+    }
+
+    private void switchIfDecided() throws IOException {
+        if (transfer == null && !resumeNotes.resumed()) {
+            return; // This host is in no liveset. Its next start finds the decision, and any later edition.
+        }
+        disk = disk == null ? disks.openReplacement(next.edition().statefile()) : disk;
+        if (disks.isDecided(next)) {
+            settle(running, next);
             stage = Stage.SWITCHED;
             store.use(disk);
             disks.useReplacement();
             agent.accept(new ChangeInput.DiskReplaced(next));
             log.info("The statefile is on " + offer.text() + " now.");
-        } else if (!voted && transfer.writeRegions(disk)) {
-            if (!noted) {
-                mayBeNoted = true;
-                NewDiskFile.write(files, new PoolWord(running.edition().number(), next, null, 0, null, running));
-                noted = true;
-            }
-            voted = transfer.writeSection(disk);
         }
+    }
+
+    /** Replaces the record of this host's vote with that of the decision. */
+    private void settle(PoolConfig lost, PoolConfig moved) {
+        try {
+            noteDecision(lost, moved);
+            NewDiskFile.VOTE.write(files, null);
+        } catch (IOException e) {
+            // Waiting would get this host reset, and the record of its vote also leads to the new disk.
+        }
+    }
+
+    private void noteDecision(PoolConfig lost, PoolConfig moved) throws IOException {
+        NewDiskFile.DECISION.write(files, new PoolWord(lost.edition().number(), moved, null, 0, null, lost));
     }
 
     /** Returns the members whose votes for the proposal are on the new disk. Called by the proposer. */
@@ -300,6 +323,7 @@ final class DiskSwitch {
 
     /** Activates the new disk. Called by the proposer when all members have voted. */
     void activate() throws IOException {
+        noteDecision(running, next);
         boolean unused = transfer.activate(disk);
     }
 
@@ -307,7 +331,7 @@ final class DiskSwitch {
         try {
             if (mayBeNoted) {
                 noted = false;
-                NewDiskFile.write(files, formerNote);
+                NewDiskFile.VOTE.write(files, null);
             }
         } catch (IOException e) {
             warn("The move to " + offer.text() + " cannot be cancelled yet: " + IoReason.of(e) + ".");

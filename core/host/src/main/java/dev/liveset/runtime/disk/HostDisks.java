@@ -7,6 +7,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
 import dev.liveset.codec.MirroredVdi;
+import dev.liveset.codec.PoolEditions;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
@@ -109,6 +110,13 @@ public final class HostDisks {
             DeadlineVdi.closeQuietly(replacement);
             replacement = null;
         }
+    }
+
+    /** Returns whether the open replacement shows that the pool has decided to use it. */
+    public boolean isDecided(PoolConfig next) throws IOException {
+        Edition newest =
+                PoolEditions.read(replacement, pool, keys).newest(HostSet.EMPTY).edition();
+        return newest.number() >= next.edition().number();
     }
 
     /** Closes the lost statefile and uses the replacement from now on. */

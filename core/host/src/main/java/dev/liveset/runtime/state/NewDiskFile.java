@@ -10,50 +10,67 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The file in the state directory that records a switch from a lost statefile to a new disk (EDITIONS.md, <i>Replacing a
- * lost statefile</i>).
+ * The files in the state directory that record a switch from a lost statefile to a new disk (EDITIONS.md,
+ * <i>Replacing a lost statefile</i>).
  */
-public final class NewDiskFile {
-    private static final String FILE = "new-disk";
+public enum NewDiskFile {
+    /** A vote whose outcome this host does not know. {@code held} names the lost disk, and {@code next} the new one. */
+    VOTE("new-disk-vote"),
+    /** The last replacement that was decided. {@code held} names the new disk, and {@code before} the lost one. */
+    DECISION("new-disk");
 
-    private NewDiskFile() {}
+    private final String file;
 
-    /** Throws {@link LivesetException} if the host has already switched away from this configuration's disk. */
-    public static void requireCurrent(HostFiles files, PoolConfig pool) {
-        PoolWord note = read(files, pool);
-        if (note != null && note.held().edition().number() > pool.edition().number()) {
-            throw new LivesetException(
-                    LivesetException.Code.INVALID_CONFIG,
-                    "This host has left the lost statefile for '"
-                            + note.held().edition().statefile().disk()
-                            + "'; start it as a Member, which finds the new disk.");
-        }
+    NewDiskFile(String file) {
+        this.file = file;
     }
 
     /**
-     * Returns the record, or null if there is none. {@code held} names the new disk, and {@code before} the lost one.
+     * Throws {@link LivesetException} if the host has already switched away from this configuration's disk, or may have.
+     *
+     * @param awaitsDecisions whether the agent can wait for the outcome of a vote
      */
-    public static PoolWord read(HostFiles files, PoolConfig pool) {
+    public static void requireCurrent(HostFiles files, PoolConfig pool, boolean awaitsDecisions) {
+        long number = pool.edition().number();
+        PoolWord decision = DECISION.read(files, pool);
+        if (decision != null && decision.held().edition().number() > number) {
+            throw hasLeftFor(decision.held());
+        }
+        PoolWord vote = VOTE.read(files, pool);
+        if (vote != null && (vote.running() > number || vote.running() == number && !awaitsDecisions)) {
+            throw hasLeftFor(vote.next());
+        }
+    }
+
+    private static LivesetException hasLeftFor(PoolConfig next) {
+        return new LivesetException(
+                LivesetException.Code.INVALID_CONFIG,
+                "This host has left the lost statefile for '"
+                        + next.edition().statefile().disk() + "'; start it as a Member, which finds the new disk.");
+    }
+
+    /** Returns the record, or null if there is none. */
+    public PoolWord read(HostFiles files, PoolConfig pool) {
         try {
-            return decode(files.read(FILE), pool, files.path(FILE));
+            return decode(files.read(file), pool, files.path(file));
         } catch (IOException e) {
-            throw unreadable(files.path(FILE), IoReason.of(e));
+            throw unreadable(files.path(file), IoReason.of(e));
         }
     }
 
     /** Reads the record directly from a state directory, without locking it. */
-    public static PoolWord read(Path stateDirectory, PoolConfig pool) {
-        Path file = stateDirectory.resolve(FILE);
+    public PoolWord read(Path stateDirectory, PoolConfig pool) {
+        Path path = stateDirectory.resolve(file);
         try {
-            return decode(Files.exists(file) ? Files.readAllBytes(file) : null, pool, file.toString());
+            return decode(Files.exists(path) ? Files.readAllBytes(path) : null, pool, path.toString());
         } catch (IOException e) {
-            throw unreadable(file.toString(), IoReason.of(e));
+            throw unreadable(path.toString(), IoReason.of(e));
         }
     }
 
     /** Writes the record durably. Null clears it. */
-    public static void write(HostFiles files, PoolWord note) throws IOException {
-        files.replace(FILE, note == null ? new byte[0] : PoolWordFile.encode(note));
+    public void write(HostFiles files, PoolWord note) throws IOException {
+        files.replace(file, note == null ? new byte[0] : PoolWordFile.encode(note));
     }
 
     private static PoolWord decode(byte[] bytes, PoolConfig pool, String path) {

@@ -423,11 +423,10 @@ final class HostRun {
         }
         boolean cannotMeet =
                 code == LivesetException.Code.CANNOT_ACCESS_STATEFILE || code == LivesetException.Code.BOOTJOIN_TIMEOUT;
-        Path note = options.stateDirectory().resolve("new-disk");
-        if (isChanged && cannotMeet && note.toFile().length() > 0) {
-            return failure + " This host has left a lost statefile, and " + note
-                    + " names the new one. If the pool does not use that, see EDITIONS.md,"
-                    + " 'Replacing a lost statefile'.";
+        if (cannotMeet
+                && options.stateDirectory().resolve("new-disk-vote").toFile().length() > 0) {
+            return failure + " This host has voted to replace a lost statefile, and does not know the outcome. Start"
+                    + " the host on which 'liveset ha disk' ran, or see EDITIONS.md, 'Replacing a lost statefile'.";
         }
         return code == LivesetException.Code.INVALID_CONFIG && hasStarted
                 ? failure + " If the pool has moved to another statefile, update this host's configuration file. To"
