@@ -46,7 +46,10 @@ public final class VmsRun {
                 // after its machine.
                 boolean unasked =
                         (!mayRun(vm) || isUnmanaged(host)) && host.hypervisor().startedByItself(vm.vm());
-                copies += host.hypervisor().runs(vm.vm()) && !unasked ? 1 : 0;
+                // The pool cannot stop a VM that left with its host, and only an operator may adopt it again.
+                boolean hasLeftWithHost =
+                        vm.gone() && HostSet.contains(pool.editions().removed(), host.index());
+                copies += host.hypervisor().runs(vm.vm()) && !unasked && !hasLeftWithHost ? 1 : 0;
             }
             if (copies > (mayRun(vm) ? 1 : 0)) {
                 return "VM " + vm.name() + (mayRun(vm) ? " runs twice" : " still runs");

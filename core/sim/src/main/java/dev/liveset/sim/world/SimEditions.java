@@ -59,6 +59,8 @@ public final class SimEditions {
 
     /** The configuration with which the last lost statefile was replaced; null if none was. */
     private PoolConfig replaced;
+    /** The disk that it replaced; null if there is none. */
+    private ReplacedDisk replacedDisk;
     /** The configuration in the hosts' files. */
     private PoolConfig inFiles;
 
@@ -148,6 +150,9 @@ public final class SimEditions {
         next[index] = null;
         running[index] = given;
         lastGiven = given;
+        if (replacedDisk != null) {
+            replacedDisk.onStart(host, given);
+        }
         if (changes() && given.edition().number() >= newest.edition().number()) {
             if (newest.slotsWithOtherIds(given) != HostSet.EMPTY) {
                 pool.tally().count("slots that passed to another host");
@@ -252,6 +257,12 @@ public final class SimEditions {
         next[host.index()] = null;
     }
 
+    void onReinstall(SimHost host) {
+        if (replacedDisk != null) {
+            replacedDisk.onReinstall(host);
+        }
+    }
+
     /** Requests that this host be added to the pool. */
     public void add(int host) {
         List<HostConfig> hosts = new ArrayList<>(wanted.hosts());
@@ -282,7 +293,7 @@ public final class SimEditions {
     }
 
     /** The hosts whose removal the operator has ever asked for. */
-    long removed() {
+    public long removed() {
         return removed;
     }
 
@@ -332,6 +343,7 @@ public final class SimEditions {
             if (result.status() == CommandResult.Status.DONE) {
                 pool.diskView().follow(place.disk());
                 replaced = now.withStatefile(place);
+                replacedDisk = new ReplacedDisk(pool, now.edition().statefile().disk());
             }
         });
         awaitReplacement(host, agent, answer);
@@ -391,6 +403,9 @@ public final class SimEditions {
 
     /** Keeps running even when everything is done, because an earlier request may still take effect. */
     private void ask() {
+        if (replacedDisk != null) {
+            replacedDisk.onTimePassed(ASK_AGAIN_NANOS);
+        }
         SimHost host = pool.host(asked++ % pool.hosts().size());
         PoolConfig now = running[host.index()];
         if (host.isOnline() && pool.disk().isLost(now.edition().statefile().disk())) {

@@ -301,6 +301,7 @@ public final class SimHost {
     /** Reinstalls the machine. It boots without its state directory, and with a clock that is behind. */
     public void reinstall() {
         files.wipe();
+        pool.editions().onReinstall(this);
         boots.loseAnHour();
         die("reset");
     }
