@@ -63,7 +63,7 @@ public final class EditionVote {
     /** The proposal that this host promised last, and its edition. The proposer may count that promise at any time. */
     private long promisedProposal = NO_PROPOSAL;
 
-    private long promisedNumber;
+    private PoolConfig promisedEdition;
     /** The incarnation and sequence number of the proposer's section in which this host read that proposal. */
     private long proposedIncarnation;
 
@@ -176,7 +176,10 @@ public final class EditionVote {
 
     /** Returns the configuration that other hosts may switch to at any moment, or null if there is none. */
     public PoolConfig pending() {
-        return number(held) > number(running) ? held : next;
+        if (number(held) > number(running)) {
+            return held;
+        }
+        return next == null && promisedProposal != NO_PROPOSAL ? promisedEdition : next;
     }
 
     /** Returns the newest configuration that this host knows to be decided. */
@@ -327,7 +330,7 @@ public final class EditionVote {
         return word != null
                 && word.next() != null
                 && word.proposal() == promisedProposal
-                && number(word.next()) == promisedNumber;
+                && number(word.next()) == number(promisedEdition);
     }
 
     /** A late write can hide the proposal behind a decision that the proposer's current agent knows nothing about. */
@@ -372,7 +375,7 @@ public final class EditionVote {
         if (reason == null) {
             promise(theirs.next(), theirs.proposal());
             promisedProposal = proposal;
-            promisedNumber = number(next);
+            promisedEdition = next;
             proposedIncarnation = section.incarnation;
             proposedSequence = section.longSequence;
         } else if (reason.equals(NOT_YET)) {
