@@ -164,15 +164,24 @@ class DiskReplacementTest {
         fixture.runUntil(() -> hasLeft(fixture.h(2)));
         fixture.h(2).deaf = true;
         old.fails = false;
-        assertEquals(CommandResult.Status.REFUSED, fixture.await(answer).status());
         fixture.run(10);
         assertFalse(fixture.h(2).readable);
 
+        assertRefusedAndBackOnTheOldDisk(answer, "need not be replaced");
+    }
+
+    @Test
+    void shouldNameTheMemberThatDoesNotVote() {
+        CompletableFuture<CommandResult> answer = loseAndAsk();
+        fixture.h(3).threads = task -> {
+            task.run();
+            fixture.h(3).deaf = true;
+        };
         assertRefusedAndBackOnTheOldDisk(answer, "Host h3 did not agree in time");
     }
 
     @Test
-    void shouldKeepAnAgentThatIsRestartedAfterItsVoteOffBothDisksUntilTheCancellation() {
+    void shouldKeepAnAgentThatIsRestartedAfterItsVoteOffBothDisks() {
         CompletableFuture<CommandResult> answer = loseAndAsk();
         fixture.h(3).threads = task -> {
             task.run();
@@ -181,12 +190,10 @@ class DiskReplacementTest {
         fixture.runUntil(() -> hasLeft(fixture.h(2)));
         fixture.h(2).start(fixture.h(2).afterReboot());
         old.fails = false;
+        fixture.run(10);
+        assertFalse(fixture.h(2).readable);
 
-        fixture.runUntil(() -> {
-            assertFalse(fixture.h(2).readable && !answer.isDone());
-            return answer.isDone();
-        });
-        assertRefusedAndBackOnTheOldDisk(answer, "h3");
+        assertRefusedAndBackOnTheOldDisk(answer, "need not be replaced");
     }
 
     @Test
@@ -210,6 +217,33 @@ class DiskReplacementTest {
         fixture.runUntil(() -> fixture.members.stream().allMatch(member -> member.readable && !hasLeft(member)));
         fixture.members.forEach(
                 member -> assertEquals(pool.edition(), member.afterReboot().edition()));
+    }
+
+    @Test
+    void shouldReturnToTheOldDiskWithoutAProposerThatNeverAnswers() {
+        CompletableFuture<CommandResult> unused = loseAndAsk();
+        fixture.runUntil(() -> hasLeft(fixture.h(2)));
+        fixture.members.forEach(member -> member.deaf = true);
+        fixture.h(1).start(fixture.h(1).afterReboot());
+        old.fails = false;
+
+        fixture.runUntil(() -> fixture.h(2).readable && fixture.h(3).readable);
+        assertEquals(pool.edition(), fixture.h(2).afterReboot().edition());
+    }
+
+    @Test
+    void shouldNotUseADiskThatBecomesActiveAfterAHostHasAbandonedIt() throws IOException {
+        CompletableFuture<CommandResult> unused = loseAndAsk();
+        fixture.runUntil(() -> hasLeft(fixture.h(2)));
+        fixture.members.forEach(member -> member.deaf = true);
+        fixture.h(1).start(fixture.h(1).afterReboot());
+        fixture.runUntil(() -> !hasLeft(fixture.h(1)));
+
+        StatefileFormat.setPoolState(fixture.disks.get("new"), PoolState.ACTIVE, ChangeFixture.KEYS);
+        fixture.run(10);
+
+        assertFalse(fixture.h(2).readable);
+        assertEquals(pool.edition(), fixture.h(2).afterReboot().edition());
     }
 
     @Test

@@ -55,7 +55,7 @@ public final class PoolEditions {
                 PoolWord word = codec.decode(memory, section);
                 boolean ours = word != null
                         && word.held().generation().equals(given.generation())
-                        && (word.proposal() >= 0 || isInUse(vdi, memory));
+                        && (word.proposal() >= 0 || isInUse(vdi, memory, codec));
                 found.words[host] = ours ? word : null;
                 found.incarnations[host] = incarnation;
                 found.members |= memory.getLong(section + HostSectionLayout.CURRENT_LIVESET) & HostSet.of(host);
@@ -66,11 +66,16 @@ public final class PoolEditions {
         return found;
     }
 
-    /** The votes for a disk that replaces a lost one count only when the proposer has activated that disk. */
+    /**
+     * The votes for a disk that replaces a lost one count only if that disk became active before any host abandoned it.
+     * The reads are therefore in the opposite order to those of {@link StatefileCopy#abandon}.
+     */
     @SuppressWarnings("EnumOrdinal") // The ordinals are the numbers on disk.
-    private static boolean isInUse(StatefileVdi vdi, CheckedMemory memory) throws IOException {
+    private static boolean isInUse(StatefileVdi vdi, CheckedMemory memory, PoolWordCodec codec) throws IOException {
         vdi.read(0, memory.buffer(0, SECTION));
-        return memory.getInt(GlobalSectionLayout.POOL_STATE) == PoolState.ACTIVE.ordinal();
+        vdi.read(Geometry.AREA, memory.buffer(Geometry.AREA, SECTION));
+        return memory.getInt(GlobalSectionLayout.POOL_STATE) == PoolState.ACTIVE.ordinal()
+                && codec.decode(memory, Geometry.AREA) == null;
     }
 
     /**

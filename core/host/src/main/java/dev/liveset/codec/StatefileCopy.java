@@ -2,6 +2,7 @@ package dev.liveset.codec;
 
 import dev.liveset.HostSet;
 import dev.liveset.Internal;
+import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RegionKind;
@@ -258,10 +259,24 @@ public final class StatefileCopy {
         }
     }
 
-    /** Returns the hosts whose sections on the given disk vote for the given proposal, as a host set. */
+    /**
+     * Points a proposed disk back to the running configuration, unless it is active. Call this repeatedly. Once it
+     * returns true, no host has used the disk or ever will.
+     */
+    public boolean abandon(StatefileVdi disk, PoolConfig running) throws IOException {
+        return stateOf(disk) == PoolState.INIT
+                && StatefileMove.signpost(disk, running, codec.word)
+                && stateOf(disk) == PoolState.INIT;
+    }
+
+    /** Returns the hosts whose sections on the given disk vote for the given proposal. An abandoned disk has none. */
     public long votesOn(StatefileVdi disk, long proposal) throws IOException {
         int bytes = (hosts.length + 1) * SECTION;
         try (CheckedMemory sections = CheckedMemory.allocate(bytes)) {
+            disk.read(Geometry.AREA, sections.buffer(0, SECTION));
+            if (codec.word.decode(sections, 0) != null) {
+                return HostSet.EMPTY;
+            }
             disk.read(0, sections.buffer(0, bytes));
             long votes = HostSet.EMPTY;
             for (int host = 0; host < hosts.length; host++) {

@@ -143,8 +143,11 @@ public final class StatefileMove {
      * edition or a later one.
      */
     static boolean signpost(StatefileVdi disk, PoolConfig pool, PoolKeys keys) throws IOException {
+        return signpost(disk, pool, new PoolWordCodec(new Seal(keys)));
+    }
+
+    static boolean signpost(StatefileVdi disk, PoolConfig pool, PoolWordCodec codec) throws IOException {
         try (CheckedMemory page = CheckedMemory.allocate(SECTION)) {
-            PoolWordCodec codec = new PoolWordCodec(new Seal(keys));
             disk.read(Geometry.AREA, page.buffer(0, SECTION));
             PoolWord there = codec.decode(page, 0);
             if (there != null && there.running() >= pool.edition().number()) {

@@ -27,7 +27,7 @@ final class DiskProposal {
         WAITING,
         ASKING,
         VOTING,
-        /** All members have voted. From here on the proposal is never cancelled. */
+        /** All members have voted. From here on the proposal is cancelled only if the new disk was abandoned. */
         DECIDED,
         CANCELLED
     }
@@ -96,10 +96,14 @@ final class DiskProposal {
         }
         try {
             if (stage == Stage.VOTING) {
-                answered = own.votes(id);
-                stage = HostSet.isSubset(members, answered) ? Stage.DECIDED : stage;
+                long votes = own.votes(id);
+                answered |= votes;
+                stage = HostSet.isSubset(members, votes) ? Stage.DECIDED : stage;
             }
-            if (own.hasSwitched() && stage == Stage.DECIDED) {
+            if (stage == Stage.DECIDED && !own.hasVotedFor(id)) {
+                stage = Stage.VOTING;
+                cancel("The new disk could not be activated in time, so the pool was not moved.");
+            } else if (own.hasSwitched() && stage == Stage.DECIDED) {
                 tell(CommandResult.OK);
             } else if (stage == Stage.DECIDED) {
                 own.activate();

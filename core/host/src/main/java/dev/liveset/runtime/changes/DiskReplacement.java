@@ -82,8 +82,10 @@ final class DiskReplacement {
     private void take(DiskMessage message) {
         if (message.kind() != Kind.READY && message.kind() != Kind.REFUSED) {
             member.take(message);
-        } else if ((proposal == null || !proposal.take(message)) && message.kind() == Kind.READY) {
-            // No earlier agent has decided it either: after deciding, this host never runs this edition again.
+        } else if ((proposal == null || !proposal.take(message))
+                && message.kind() == Kind.READY
+                && !member.hasVotedFor(message.proposal())) {
+            // The proposer keeps its vote for as long as the proposal may be decided.
             messages.send(message.reply(Kind.CANCEL, ""));
         }
     }

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * A member's role in replacing a lost statefile (EDITIONS.md, <i>Replacing a lost statefile</i>). It checks the new
@@ -36,7 +37,7 @@ final class DiskSwitch {
         IDLE,
         CHECKING,
         READY,
-        /** This host uses neither disk. Only the proposer can end this state, by deciding or cancelling. */
+        /** This host uses neither disk. The state ends when the proposal is decided, cancelled or abandoned. */
         LEFT,
         SWITCHED
     }
@@ -80,6 +81,7 @@ final class DiskSwitch {
     private final DiskMessages messages;
     private final ResumeNotes resumeNotes;
     private final BoundedLog log;
+    private final LongSupplier clock;
 
     private Stage stage = Stage.IDLE;
     private DiskMessage offer;
@@ -89,6 +91,9 @@ final class DiskSwitch {
     private boolean mayBeNoted;
     private boolean noted;
     private boolean voted;
+    /** When this host stops waiting for the proposer, and abandons the new disk. */
+    private long waitsUntilNanos;
+
     private boolean lastReadWorked = true;
     private boolean readWorked = true;
     private String trouble;
@@ -115,6 +120,7 @@ final class DiskSwitch {
         this.messages = messages;
         resumeNotes = context.notes();
         log = context.log();
+        clock = context::nowNanos;
         copy = store.keepCopy();
         PoolWord vote = NewDiskFile.VOTE.read(files, running);
         if (vote != null && vote.running() == running.edition().number()) {
@@ -135,6 +141,9 @@ final class DiskSwitch {
         stage = Stage.LEFT;
         mayBeNoted = true;
         voted = true;
+        // A running proposer is about to decide. Any other may never come back.
+        boolean mayBeDecided = resumeNotes.resumed() && proposer != self;
+        waitsUntilNanos = clock.getAsLong() + (mayBeDecided ? running.timings().bootJoinTimeoutNanos() : 0);
     }
 
     StatefileCopy copy() {
@@ -273,25 +282,28 @@ final class DiskSwitch {
      */
     private void move() throws IOException {
         if (voted) {
-            switchIfDecided();
+            findOutcome();
         } else if (transfer.writeRegions(disk)) {
-            // The proposer needs no record: without its decision, its next agent cancels the proposal.
-            if (!noted && offer.from() != self) {
+            if (!noted) {
                 mayBeNoted = true;
                 PoolWord vote = new PoolWord(running.edition().number(), running, next, offer.proposal());
                 NewDiskFile.VOTE.write(files, vote);
                 noted = true;
             }
             voted = transfer.writeSection(disk);
+            waitsUntilNanos = clock.getAsLong() + running.timings().bootJoinTimeoutNanos();
         }
     }
 
-    private void switchIfDecided() throws IOException {
-        if (transfer == null && !resumeNotes.resumed()) {
-            return; // This host is in no liveset. Its next start finds the decision, and any later edition.
-        }
+    private void findOutcome() throws IOException {
         disk = disk == null ? disks.openReplacement(next.edition().statefile()) : disk;
-        if (disks.isDecided(next)) {
+        if (!disks.isDecided(next)) {
+            if (clock.getAsLong() - waitsUntilNanos >= 0 && copy.abandon(disk, running)) {
+                warn("The move to " + offer.text() + " was interrupted, so this host returns to the old statefile.");
+                cancel();
+            }
+        } else if (transfer != null || resumeNotes.resumed()) {
+            // A host that is in no liveset must start again instead, because there may be later editions.
             settle(running, next);
             stage = Stage.SWITCHED;
             store.use(disk);
@@ -304,26 +316,25 @@ final class DiskSwitch {
     /** Replaces the record of this host's vote with that of the decision. */
     private void settle(PoolConfig lost, PoolConfig moved) {
         try {
-            noteDecision(lost, moved);
+            NewDiskFile.DECISION.write(files, new PoolWord(lost.edition().number(), moved, null, 0, null, lost));
             NewDiskFile.VOTE.write(files, null);
         } catch (IOException e) {
             // Waiting would get this host reset, and the record of its vote also leads to the new disk.
         }
     }
 
-    private void noteDecision(PoolConfig lost, PoolConfig moved) throws IOException {
-        NewDiskFile.DECISION.write(files, new PoolWord(lost.edition().number(), moved, null, 0, null, lost));
-    }
-
     /** Returns the members whose votes for the proposal are on the new disk. Called by the proposer. */
     long votes(long proposal) throws IOException {
-        boolean isOurs = stage == Stage.LEFT && voted && offer.from() == self && offer.proposal() == proposal;
-        return isOurs ? copy.votesOn(disk, proposal) : HostSet.EMPTY;
+        return hasVotedFor(proposal) ? copy.votesOn(disk, proposal) : HostSet.EMPTY;
+    }
+
+    /** Returns whether this host has voted for the proposal, and has not taken its vote back. */
+    boolean hasVotedFor(long proposal) {
+        return voted && offer.proposal() == proposal;
     }
 
     /** Activates the new disk. Called by the proposer when all members have voted. */
     void activate() throws IOException {
-        noteDecision(running, next);
         boolean unused = transfer.activate(disk);
     }
 

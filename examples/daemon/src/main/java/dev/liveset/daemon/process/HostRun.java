@@ -425,8 +425,8 @@ final class HostRun {
                 code == LivesetException.Code.CANNOT_ACCESS_STATEFILE || code == LivesetException.Code.BOOTJOIN_TIMEOUT;
         if (cannotMeet
                 && options.stateDirectory().resolve("new-disk-vote").toFile().length() > 0) {
-            return failure + " This host has voted to replace a lost statefile, and does not know the outcome. Start"
-                    + " the host on which 'liveset ha disk' ran, or see EDITIONS.md, 'Replacing a lost statefile'.";
+            return failure + " This host has voted to replace a lost statefile, and does not know the outcome. Check"
+                    + " that it reaches the new disk, or see EDITIONS.md, 'Replacing a lost statefile'.";
         }
         return code == LivesetException.Code.INVALID_CONFIG && hasStarted
                 ? failure + " If the pool has moved to another statefile, update this host's configuration file. To"
