@@ -96,9 +96,6 @@ final class FateWatch {
                 section.history.records().forEach(ledger::add);
             }
         }
-        if (host == self && section.incarnation > config.incarnation()) {
-            return; // A late write from before a reinstallation. Its range of incarnations may include this one.
-        }
         long before = hosts[host].number;
         if (hosts[host].read(section, isStrict() && !proof.isNeeded())) {
             hasChanged = true;

@@ -96,7 +96,7 @@ final class StatefileIntake {
         globalStatus = snapshot.globalStatus;
         corrupted = !globalStatus.usable();
         for (int host = 0; host < config.pool().hostCount(); host++) {
-            SectionStatus found = snapshot.status[host];
+            SectionStatus found = isOwnLateWrite(snapshot, host) ? SectionStatus.CORRUPT : snapshot.status[host];
             corrupted |= !found.usable()
                     && found != SectionStatus.UNREADABLE
                     && HostSet.contains(config.pool().countedHosts(), host);
@@ -120,6 +120,17 @@ final class StatefileIntake {
             poolState = snapshot.global.poolState;
         }
         quorum.onReadCompleted(globalUsable ? poolState : null);
+    }
+
+    /**
+     * Whether the section is from a higher incarnation on this same machine, which can happen after a reinstallation
+     * with a slow clock. Believing it would make this agent distrust its own writes, and record itself as ended.
+     */
+    private boolean isOwnLateWrite(StatefileSnapshot snapshot, int host) {
+        return host == config.self()
+                && snapshot.status[host].usable()
+                && snapshot.section[host].incarnation > config.incarnation()
+                && snapshot.section[host].machine == config.machine();
     }
 
     /** A previous incarnation without a machine id may have run on any machine. */
