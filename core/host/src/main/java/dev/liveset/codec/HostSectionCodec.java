@@ -228,9 +228,15 @@ final class HostSectionCodec {
                 && memory.getInt(at, CHECKSUM) == memory.sumWords(at, SEQUENCE, END_MARKER);
     }
 
-    /** Whether the host that wrote this section had no armed watchdog, and has not left. */
-    static boolean isUnarmedMember(CheckedMemory memory, int at) {
-        return memory.getInt(at, EXCLUDED) == 0 && memory.getInt(at, TRAILER + TrailerLayout.WATCHDOG_TIMEOUT) == 0;
+    /**
+     * Whether the host that wrote this section had no armed watchdog, and has not left. In a strict pool, a
+     * section without a trailer is a torn write to a blank slot, and says nothing about its watchdog.
+     */
+    static boolean isUnarmedMember(CheckedMemory memory, int at, boolean strict) {
+        boolean isTorn = strict && memory.getInt(at, TRAILER + TrailerLayout.MAGIC) == 0;
+        return !isTorn
+                && memory.getInt(at, EXCLUDED) == 0
+                && memory.getInt(at, TRAILER + TrailerLayout.WATCHDOG_TIMEOUT) == 0;
     }
 
     /** An unwritten section is all zeros except for the frame and {@code excluded}, which an offline tool may set. */

@@ -316,8 +316,8 @@ public final class StatefileStore implements AutoCloseable {
         if (into.strangers[place] != null) {
             PoolWord word = codec.word.decode(memory, at);
             SlotOwners.requireOwnSlot(codec, word);
-            unarmed =
-                    HostSectionCodec.isUnarmedMember(memory, at) && !SlotOwners.isOfRemovedHost(codec.ids, place, word);
+            unarmed = HostSectionCodec.isUnarmedMember(memory, at, codec.ids.strict)
+                    && !SlotOwners.isOfRemovedHost(codec.ids, place, word);
         }
         into.unarmedStrangers =
                 unarmed ? HostSet.with(into.unarmedStrangers, place) : HostSet.without(into.unarmedStrangers, place);
