@@ -490,6 +490,7 @@ final class AgentStart {
                     ? claim.arrived() || !last.knowsAttributes()
                     : state == ClaimState.INCOMING && claim.arrived();
             taken.mayBePoolMove = true;
+            taken.mayHaveCome = true;
             // A hypervisor may list a VM only because it is being stopped.
             boolean isUnsettled = claim.state() == ClaimState.UNKNOWN || claim.state() == ClaimState.STOPPING;
             if (taken.called && (!runs || listFailed || isUnsettled)) {

@@ -111,6 +111,7 @@ final class ClaimLedger {
         }
         noteTimes(claim, view);
         news.reportSight(claim, record, actions);
+        claim.mayHaveCome &= record == null || record.hasMoveTurned() || !claim.permit.equals(record.move());
         claim.mayBePoolMove &=
                 record == null || record.hasMoveTurned() && record.move().host() != settings.self();
         if (claim.hasMigrated() && claim.mayBePoolMove && record != null && !claim.lettingGo && !claim.isFound()) {

@@ -98,6 +98,8 @@ final class LocalClaim {
      * Whether a previous agent may have started a move that the pool ordered. Cleared when a table shows no such move.
      */
     boolean mayBePoolMove;
+    /** Whether the pool may have moved the VM here before this agent started. Cleared if a table shows otherwise. */
+    boolean mayHaveCome;
 
     boolean reportedPaused;
     boolean reportedMissing;

@@ -115,7 +115,7 @@ final class PermitIntake {
         if (!accepts(given, answer, mayClaim) || !wanted && claim.state == ClaimState.INCOMING) {
             own.answer(claim.vm, given, Answer.Kind.REFUSED);
             // As in arrive, the VM may have come and gone while no agent was running.
-            claim.arrived |= claim.state == ClaimState.INCOMING && claim.inherited && list.reportsMigration(claim.vm);
+            claim.arrived |= claim.state == ClaimState.INCOMING && claim.mayHaveCome && list.reportsMigration(claim.vm);
             return null;
         }
         claim.permit = given;
@@ -149,7 +149,7 @@ final class PermitIntake {
             claim.called = true; // The VM may be here, so only a confirmed stop ends the claim.
             claim.doubtful = true;
             list.doubt(claim);
-            claim.migrationIsNews |= claim.inherited; // The VM may have come and gone while no agent was running.
+            claim.migrationIsNews |= claim.mayHaveCome; // The VM may have come and gone while no agent was running.
         }
     }
 }
