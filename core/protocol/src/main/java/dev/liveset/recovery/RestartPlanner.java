@@ -202,7 +202,7 @@ final class RestartPlanner {
             blocked = assignmentFacts.whyHeld(record.vm(), view);
         }
         if (blocked != null) {
-            news.failed(record.vm(), blocked, actions);
+            news.held(record, blocked, actions);
         } else if (record.move() == null && record.assignment() != null) {
             Answer answer = assignmentFacts.answer(record.vm(), record.assignment());
             if (answer != null && answer.kind() == Answer.Kind.FAILED) {
@@ -409,7 +409,7 @@ final class RestartPlanner {
         }
         String held = assignmentFacts.whyHeld(record.vm(), view);
         if (held != null) {
-            news.failed(record.vm(), held, actions);
+            news.held(record, held, actions);
         }
     }
 
