@@ -147,13 +147,15 @@ public final class SimEditions {
             return running[index];
         }
         PoolConfig given = next[index] == null ? newest(host) : successor(host, next[index]);
+        // Late writes can erase an edition while its hosts are down. The pool then uses lower numbers again.
+        boolean isAgreed = given == next[index];
         next[index] = null;
         running[index] = given;
         lastGiven = given;
         if (replacedDisk != null) {
             replacedDisk.onStart(host, given);
         }
-        if (changes() && given.edition().number() >= newest.edition().number()) {
+        if (changes() && (isAgreed || given.edition().number() >= newest.edition().number())) {
             if (newest.slotsWithOtherIds(given) != HostSet.EMPTY) {
                 pool.tally().count("slots that passed to another host");
             }
