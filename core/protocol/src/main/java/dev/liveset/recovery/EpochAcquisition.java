@@ -113,7 +113,8 @@ final class EpochAcquisition {
         }
         if (!regionCache.isTableOfTenure(host)) {
             regionCache.wantTable(host, view, actions);
-            read = read && hasNeverPromised(host);
+            // Late writes can hide a host's first promise, so its table is tried once in any case.
+            read = read && hasNeverPromised(host) && regionCache.isTableAnswered(host, beganNanos);
         }
         return read || isExcused(host, view);
     }
