@@ -155,7 +155,8 @@ public final class SimEditions {
         if (replacedDisk != null) {
             replacedDisk.onStart(host, given);
         }
-        if (changes() && (isAgreed || given.edition().number() >= newest.edition().number())) {
+        if (changes()
+                && (isAgreed || given.edition().number() >= newest.edition().number())) {
             if (newest.slotsWithOtherIds(given) != HostSet.EMPTY) {
                 pool.tally().count("slots that passed to another host");
             }
