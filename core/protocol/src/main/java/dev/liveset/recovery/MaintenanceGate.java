@@ -81,6 +81,7 @@ final class MaintenanceGate {
             return open;
         }
         if (askedNanos != RecoveryView.NEVER) {
+            rememberHostOn();
             boolean isNeeded = letIn
                     || hasPoolVm
                     || hasLostManifest(view)
@@ -160,6 +161,16 @@ final class MaintenanceGate {
         int self = settings.self();
         return view.regionSequence[self] > 0 && found.isBefore(view.incarnation[self], view.regionSequence[self])
                 || kept != null && found.isBefore(kept.incarnation(), kept.sequence());
+    }
+
+    /** The host may be unable to join, and so never follow the table that has ended its maintenance. */
+    private void rememberHostOn() {
+        PoolTable kept = settings.highWater().table();
+        if ((waits || kept.intent().isInMaintenance(settings.self()))
+                && newest.sequence() > kept.sequence()
+                && !newest.intent().isInMaintenance(settings.self())) {
+            settings.highWater().note(newest);
+        }
     }
 
     /** Whether this host remembers the end of its maintenance, which a restore has removed from the statefile. */
