@@ -136,10 +136,21 @@ final class RestoreWatch {
         long absent = view.countedHosts() & ~(view.online ? view.liveset : view.writing);
         if (view.statefileUsable && own.noteRolledBack(findRolledBack(absent, view, actions))) {
             news = RESTORED;
-            if (region.durable() != null && region.durable().epoch() > 0) {
+            if (!view.holdsLock() && isFollowedTableLost(absent, region)) {
+                rewrite(mark.table(), region);
+            } else if (region.durable() != null && region.durable().epoch() > 0) {
                 region.writeAgain(); // A new master trusts this host's table once it has read the new manifest.
             }
         }
+    }
+
+    /** Whether the writer of the table that this host has followed is gone, and its regions were rolled back. */
+    private boolean isFollowedTableLost(long absent, MasterTable region) {
+        int writer = Permit.epochMaster(mark.table().epoch());
+        return HostSet.contains(absent, writer)
+                && regionCache.isRolledBack(writer)
+                && region.durable() != null
+                && region.durable().sequence() < mark.table().sequence();
     }
 
     /** After a restore, the master may be using a table in which the VMs that left the pool from here still run here. */
