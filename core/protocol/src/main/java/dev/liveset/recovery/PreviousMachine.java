@@ -34,10 +34,9 @@ final class PreviousMachine {
         if (last.armed() && !isLost && !isRolledBackForOthers(view)) {
             long watchdogNanos =
                     Math.max(view.timings.watchdogTimeoutNanos(), last.watchdogTimeoutMillis() * 1_000_000L);
-            if (!areOthersRead(view, actions)) {
-                return false;
-            }
-            return view.nowNanos - waitsSinceNanos >= watchdogNanos + view.timings.marginNanos(watchdogNanos);
+            long endNanos = waitsSinceNanos + watchdogNanos + view.timings.marginNanos(watchdogNanos);
+            // The members list a rollback only once they have removed the previous machine, so read at the end.
+            return view.nowNanos - endNanos >= 0 && areOthersReadSince(endNanos, view, actions);
         }
         long incarnation = Math.max(last.incarnation(), view.incarnation[settings.self()]);
         for (int host = 0; host < view.hostCount; host++) {
@@ -69,11 +68,11 @@ final class PreviousMachine {
         return false;
     }
 
-    private boolean areOthersRead(RecoveryView view, RecoveryActions actions) {
+    private boolean areOthersReadSince(long sinceNanos, RecoveryView view, RecoveryActions actions) {
         boolean areRead = true;
         for (long rest = HostSet.without(view.writing, settings.self()); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            if (!regionCache.isManifestAnswered(host, waitsSinceNanos)) {
+            if (!regionCache.isManifestAnswered(host, sinceNanos)) {
                 regionCache.wantManifest(host, view, actions);
                 areRead = false;
             }
