@@ -226,11 +226,11 @@ final class RestartPlanner {
             return;
         }
         Claim claim = assignmentFacts.claim(last.host(), record.vm(), view);
-        if (claim != null && claim.permit().equals(last)) {
-            shutDown(record.vm(), view); // Still shutting down, perhaps on a previous master's command.
+        int finder = assignmentFacts.finder(record.vm(), -1, view);
+        if (finder < 0 && assignmentFacts.claimer(record.vm(), view) >= 0) {
+            shutDown(record.vm(), view); // Still shutting down under a permit, perhaps on a previous master's command.
         }
-        int finder = shutDown.containsKey(record.vm()) ? assignmentFacts.finder(record.vm(), -1, view) : -1;
-        if (finder >= 0 && assignmentFacts.isReceiving(finder, view)) {
+        if (finder >= 0 && shutDown.containsKey(record.vm()) && assignmentFacts.isReceiving(finder, view)) {
             assign(record, finder, view); // Another tool had moved it there, unnoticed at the shutdown.
             return;
         }
