@@ -125,8 +125,9 @@ final class DiskSwitch {
         PoolWord vote = NewDiskFile.VOTE.read(files, running);
         if (vote != null && vote.running() == running.edition().number()) {
             awaitDecision(vote);
-        } else if (vote != null && vote.next().edition().equals(running.edition())) {
-            settle(vote.held(), running);
+        } else if (vote != null
+                && vote.next().edition().statefile().equals(running.edition().statefile())) {
+            settle(vote.held(), vote.next());
         }
     }
 
