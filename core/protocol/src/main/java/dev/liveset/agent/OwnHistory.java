@@ -124,7 +124,9 @@ final class OwnHistory {
         }
         // An armed incarnation has been reset by the time that this one is a member.
         boolean hasEnded = newest != null && (newest.end().isFinal() || newest.end() == End.ARMED);
-        if (!mayInclude || !(isSameBoot || isSameMachine || hasEnded)) {
+        // A restore may have erased later incarnations on that other machine, and they may still be running.
+        boolean isOtherMachine = !isSameMachine && itsMachine != 0 && config.machine() != 0;
+        if (!mayInclude || !(isSameBoot || isSameMachine || hasEnded && !isOtherMachine)) {
             return false;
         }
         first = Math.min(first, isSameBoot || isSameMachine ? lowest : Math.max(lowest, newest.first()));
