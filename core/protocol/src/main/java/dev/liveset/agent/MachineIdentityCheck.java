@@ -17,6 +17,9 @@ final class MachineIdentityCheck {
     private final long silenceNanos;
     private final int[] machine = new int[HostSet.MAX_HOSTS];
     private final long[] signNanos = new long[HostSet.MAX_HOSTS];
+    /** When a second machine last used each host's identity. */
+    private final long[] strangerNanos = new long[HostSet.MAX_HOSTS];
+
     private final PoolConfig pool;
     private long strangers;
     private long told;
@@ -37,11 +40,18 @@ final class MachineIdentityCheck {
         boolean other = told != machine[host] && told != 0 && machine[host] != 0 && !HostSet.contains(entered, host);
         if (other && nowNanos - signNanos[host] <= silenceNanos) {
             strangers = HostSet.with(strangers, host);
+            strangerNanos[host] = nowNanos;
             return false;
         }
         machine[host] = told == 0 ? machine[host] : told;
         signNanos[host] = nowNanos;
         return true;
+    }
+
+    /** Whether a machine that is not believed has just used the host's identity. The quorum does not see it. */
+    boolean hasStranger(long nowNanos, int host) {
+        return HostSet.contains(strangers, host)
+                && nowNanos - strangerNanos[host] < pool.timings().longestTimeoutNanos();
     }
 
     /** Warns once about each host whose identity a second machine has used in a packet or section. */

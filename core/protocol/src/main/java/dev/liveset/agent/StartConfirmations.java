@@ -59,7 +59,7 @@ final class StartConfirmations {
                 && word.incarnation() < quorum.incarnation(host)) {
             return CommandResult.refused("Host " + name + " has started since that was said; look again.");
         }
-        if (!quorum.confirmOff(nowNanos, host)) {
+        if (parts.machineCheck.hasStranger(nowNanos, host) || !quorum.confirmOff(nowNanos, host)) {
             return CommandResult.refused("Host " + name + " has just shown life, so it is not off, and its VMs may"
                     + " run. Take its power, wait until it is silent, and say it again.");
         }
