@@ -6,8 +6,10 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -18,7 +20,9 @@ import java.util.Set;
  */
 final class OneMaster extends Checker {
     private final boolean[] acting;
-    private final Set<PoolTable> written = new HashSet<>(Set.of(PoolTable.EMPTY));
+    private final long[] highestSequence = new long[HostSet.MAX_HOSTS];
+    /** The hosts that have written each table. A host that writes one again only repairs its region. */
+    private final Map<PoolTable, Long> writers = new HashMap<>(Map.of(PoolTable.EMPTY, -1L));
     /** The epoch and sequence number of every table so far. */
     private final Set<List<Long>> numbers = new HashSet<>();
     /** Hosts that were replaced as master while they had no watchdog. Arming it later does not make them master again. */
@@ -56,15 +60,19 @@ final class OneMaster extends Checker {
     }
 
     /**
-     * Any host may put back a table that the statefile has lost. That is no act of a master, whose tables differ from
-     * all earlier ones.
+     * A host may put back another host's table while it starts, after a restore, or in place of a higher-numbered table
+     * that the pool has gone on without. None of that is an act of a master.
      */
     private boolean isNew(SimHost host, PoolTable table) {
-        boolean isFirst = written.add(table);
+        long before = writers.getOrDefault(table, HostSet.EMPTY);
+        writers.put(table, HostSet.with(before, host.index()));
+        boolean goesBack = table.sequence() < highestSequence[host.index()];
+        highestSequence[host.index()] = Math.max(highestSequence[host.index()], table.sequence());
         if (!numbers.add(List.of(table.epoch(), table.sequence())) && !host.isOnline()) {
             return false; // The copy differs if the restore has undone the addition of a host.
         }
-        return isFirst;
+        boolean mayCopy = !host.isOnline() || pool.statefileSwap().wasRestored() || goesBack;
+        return !HostSet.contains(before, host.index()) && !(mayCopy && before != HostSet.EMPTY);
     }
 
     @Override
