@@ -317,9 +317,7 @@ public enum PlantedBug {
      * until the original's watchdog has fired.
      */
     COPY_DOES_NOT_WAIT(edit(
-            "recovery/PreviousMachine",
-            "return view.nowNanos - waitsSinceNanos",
-            "return true || view.nowNanos - waitsSinceNanos")),
+            "recovery/PreviousMachine", "return view.nowNanos - endNanos", "return true || view.nowNanos - endNanos")),
     /** A host is allowed to join although its host list or its timings differ from the pool's. It should be refused. */
     OTHER_CONFIGURATION_JOINS(
             edit(
