@@ -139,8 +139,8 @@ public final class StatefileMove {
 
     /**
      * Writes a forwarding pointer (the pool's edition) to the header of a disk that the pool does not read. A delayed
-     * write can restore an old section there, but never an old header. Returns whether the header already had this
-     * edition or a later one.
+     * write can restore an old section there, but not an old header, except during a key change. Returns whether
+     * the header already had this edition or a later one.
      */
     static boolean signpost(StatefileVdi disk, PoolConfig pool, PoolKeys keys) throws IOException {
         return signpost(disk, pool, new PoolWordCodec(new Seal(keys)));
