@@ -26,7 +26,7 @@ final class RegionCache {
     /** The sequence number in each host's trailer when the view last changed. It may be older than the newest. */
     private final long[] shownSequence = new long[HostSet.MAX_HOSTS];
 
-    /** When a manifest of each host's current incarnation was first read. */
+    /** When each host's manifest first said that its current incarnation is armed. */
     private final long[] incarnationReadNanos = new long[HostSet.MAX_HOSTS];
 
     /** Hosts whose newest trailer is known only from a previous agent. */
@@ -149,20 +149,22 @@ final class RegionCache {
         return incarnation < view.incarnation[host]
                 || HostSet.contains(view.silentHosts, host)
                         && (incarnation <= Math.max(firstIncarnation[host], view.removedIncarnation[host])
-                                || staysUnseen(host, incarnation, view));
+                                || staysUnseen(host, view));
     }
 
     /**
-     * Whether no section has shown the incarnation for much longer than its watchdog timeout. Its last section must
-     * then have been torn or overwritten, and a running host would have written another.
+     * Whether a silent host's armed manifest has been known for much longer than its watchdog timeout. This covers an
+     * incarnation that this host never counted, because its section was torn or it was lost while this host started.
+     * Only a member writes such a manifest, and a running member would have broken the silence.
      */
-    private boolean staysUnseen(int host, long incarnation, RecoveryView view) {
+    private boolean staysUnseen(int host, RecoveryView view) {
         long watchdogNanos = manifests[host].manifest().watchdogTimeoutMillis() * 1_000_000L;
         long provenNanos = incarnationReadNanos[host] + 2 * watchdogNanos + view.timings.statefileTimeoutNanos();
-        if (incarnation > view.incarnation[host] && view.nowNanos - provenNanos < 0) {
+        if (view.nowNanos - provenNanos < 0) {
             wake.at(provenNanos);
+            return false;
         }
-        return incarnation > view.incarnation[host] && view.nowNanos - provenNanos >= 0;
+        return true;
     }
 
     /** Starts a term as master. Only reads that are requested from now on count for E1. */
@@ -277,7 +279,8 @@ final class RegionCache {
         RuleBranch decision = manifest == null ? whyUnknown(status) : judge(host, known);
         boolean believed = decision == RuleBranch.MANIFEST_BELIEVED;
         if (believed) {
-            if (manifests[host] == null || manifests[host].manifest().incarnation() != manifest.incarnation()) {
+            Manifest former = manifests[host] == null ? null : manifests[host].manifest();
+            if (former == null || former.incarnation() != manifest.incarnation() || !former.armed()) {
                 incarnationReadNanos[host] = beganNanos;
             }
             manifests[host] = known;
