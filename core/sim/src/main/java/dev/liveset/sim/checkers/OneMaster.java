@@ -2,6 +2,7 @@ package dev.liveset.sim.checkers;
 
 import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
+import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.SimHost;
@@ -27,6 +28,8 @@ final class OneMaster extends Checker {
     private final Set<List<Long>> numbers = new HashSet<>();
     /** Hosts that were replaced as master while they had no watchdog. Arming it later does not make them master again. */
     private long replacedUnguarded;
+    /** Hosts that have reported a rollback. They cannot tell lost writes from a restore. */
+    private long sawLostWrites;
 
     OneMaster(SimPool pool) {
         super(pool);
@@ -39,6 +42,9 @@ final class OneMaster extends Checker {
             long lower = HostSet.of(host.index()) - 1;
             acting[host.index()] &= write.section.lockRequest && (write.section.lockGrant & lower) == 0;
             replacedUnguarded &= acting[host.index()] ? -1L : ~HostSet.of(host.index());
+        }
+        if (effect instanceof Effect.Notify told && told.news() instanceof PoolNews.StatefileRestored) {
+            sawLostWrites = HostSet.with(sawLostWrites, host.index());
         }
         if (effect instanceof Effect.WriteTable write && isNew(host, write.table())) {
             acting[host.index()] = true;
@@ -60,8 +66,8 @@ final class OneMaster extends Checker {
     }
 
     /**
-     * A host may put back another host's table while it starts, after a restore, or in place of a higher-numbered table
-     * that the pool has gone on without. None of that is an act of a master.
+     * A host may put back another host's table while it starts, after a restore or lost writes, or in place of a
+     * higher-numbered table that the pool has gone on without. None of that is an act of a master.
      */
     private boolean isNew(SimHost host, PoolTable table) {
         long before = writers.getOrDefault(table, HostSet.EMPTY);
@@ -71,7 +77,10 @@ final class OneMaster extends Checker {
         if (!numbers.add(List.of(table.epoch(), table.sequence())) && !host.isOnline()) {
             return false; // The copy differs if the restore has undone the addition of a host.
         }
-        boolean mayCopy = !host.isOnline() || pool.statefileSwap().wasRestored() || goesBack;
+        boolean mayCopy = !host.isOnline()
+                || pool.statefileSwap().wasRestored()
+                || HostSet.contains(sawLostWrites, host.index())
+                || goesBack;
         return !HostSet.contains(before, host.index()) && !(mayCopy && before != HostSet.EMPTY);
     }
 
