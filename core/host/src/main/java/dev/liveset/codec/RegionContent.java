@@ -1,6 +1,9 @@
 package dev.liveset.codec;
 
 import dev.liveset.Internal;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.RegionStatus;
 
 /**
@@ -15,4 +18,13 @@ import dev.liveset.recovery.RegionStatus;
 public record RegionContent(RegionStatus status, Object content) {
     static final RegionContent NO_VALID_SLOT = new RegionContent(RegionStatus.NO_VALID_SLOT, null);
     static final RegionContent UNREADABLE = new RegionContent(RegionStatus.UNREADABLE, null);
+
+    /** Returns what a read finds in a region that has just been created. */
+    static RegionContent initial(int host, RegionKind kind) {
+        return switch (kind) {
+            case MANIFEST -> new RegionContent(RegionStatus.VALID, Manifest.initial(host));
+            case MASTER -> new RegionContent(RegionStatus.VALID, PoolTable.EMPTY);
+            case LAST_WORDS -> NO_VALID_SLOT;
+        };
+    }
 }

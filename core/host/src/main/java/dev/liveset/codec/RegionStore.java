@@ -32,6 +32,7 @@ final class RegionStore implements AutoCloseable {
     private final VmRecordCache recordsRead = new VmRecordCache();
     private final VmRecordCache recordsWritten = new VmRecordCache();
     private Geometry geometry;
+    private int formattedHosts;
     private CheckedMemory memory;
     private PoolWord signpost;
 
@@ -67,7 +68,20 @@ final class RegionStore implements AutoCloseable {
             RegionStatus status = damaged ? RegionStatus.VALID_IN_ONE_SLOT : RegionStatus.VALID;
             return content == null ? RegionContent.NO_VALID_SLOT : new RegionContent(status, content);
         }
+        if (readable == BOTH_SLOTS && isNotCreated(host, kind)) {
+            return RegionContent.initial(host, kind);
+        }
         return readable == 0 ? RegionContent.UNREADABLE : RegionContent.NO_VALID_SLOT;
+    }
+
+    /**
+     * Whether the region in memory is blank, and its host was added after the statefile was formatted. A restore has
+     * then undone its creation, which is no worse than a restore to the moment just after it.
+     */
+    private boolean isNotCreated(int host, RegionKind kind) {
+        return host >= formattedHosts
+                && memory.getLong(SlotLayout.MAGIC) == 0
+                && memory.getLong(geometry.slotBytes(kind) + SlotLayout.MAGIC) == 0;
     }
 
     /**
@@ -330,6 +344,7 @@ final class RegionStore implements AutoCloseable {
                 }
                 if (found.isPresent()) {
                     geometry = found.get();
+                    formattedHosts = codec.area.stated(page, 0).orElseThrow().hosts();
                     signpost = codec.word.decode(page, 0);
                     memory = CheckedMemory.allocate(Math.max(
                             geometry.regionBytes(RegionKind.MASTER), geometry.regionBytes(RegionKind.MANIFEST)));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.Edition;
 import dev.liveset.PoolConfig;
 import dev.liveset.recovery.LastWords;
 import dev.liveset.recovery.Manifest;
@@ -11,6 +12,7 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.RegionStatus;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,26 @@ class RegionStoreTest {
             assertEquals(
                     RegionStatus.NO_VALID_SLOT,
                     store(0, 1).readRegion(host, RegionKind.LAST_WORDS).status());
+        }
+    }
+
+    @Test
+    void shouldReadTheBlankRegionsOfAnAddedHostAsNewButNotThoseOfAnOriginalHost() throws IOException {
+        PoolConfig two = POOL.withHosts(POOL.hosts().subList(0, 2));
+        ImageVdi restored = new ImageVdi(new byte[(int) StatefileFormat.sizeBytes(POOL, MAX_VMS)]);
+        StatefileFormat.format(restored, two, MAX_VMS, PoolKeys.none());
+        Geometry geometry = new Geometry(2, MAX_VMS);
+        restored.write(
+                geometry.regionOffset(1, RegionKind.MANIFEST),
+                ByteBuffer.allocate(geometry.regionBytes(RegionKind.MANIFEST)));
+        PoolCodec grown = new PoolCodec(POOL.withEdition(new Edition(1, 0, 0, null)), 0);
+
+        try (StatefileStore store = new StatefileStore(grown, 1, restored)) {
+            assertEquals(
+                    Manifest.initial(2),
+                    store.readRegion(2, RegionKind.MANIFEST).content());
+            assertEquals(PoolTable.EMPTY, store.readRegion(2, RegionKind.MASTER).content());
+            assertEquals(RegionContent.NO_VALID_SLOT, store.readRegion(1, RegionKind.MANIFEST));
         }
     }
 

@@ -81,24 +81,26 @@ final class EpochAcquisition {
     }
 
     private RuleBranch read(RecoveryView view, RecoveryActions actions) {
-        int missing = -1;
+        long missing = HostSet.EMPTY;
         goesWithout = false;
         for (int host = 0; host < settings.hostCount(); host++) {
             if (!isRead(host, view, actions)) {
-                missing = host;
+                missing = HostSet.with(missing, host);
             }
         }
-        if (missing < 0) {
+        if (missing == HostSet.EMPTY) {
             return take(actions);
         }
         if (view.nowNanos - beganNanos < REPORT_AFTER_NANOS) {
             wake.at(beganNanos + REPORT_AFTER_NANOS);
-        } else if (!HostSet.contains(told, missing)) {
-            told = HostSet.with(told, missing);
-            actions.warn("This host is master but cannot act: what host " + settings.name(missing)
+            return null;
+        }
+        for (long rest = missing & ~told; rest != 0; rest &= rest - 1) {
+            actions.warn("This host is master but cannot act: what host " + settings.name(HostSet.lowest(rest))
                     + " wrote on the statefile cannot be read; repair the disk, or switch that host off and"
                     + " confirm that it is off.");
         }
+        told |= missing;
         return null;
     }
 
