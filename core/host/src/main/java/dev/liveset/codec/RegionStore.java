@@ -313,7 +313,9 @@ final class RegionStore implements AutoCloseable {
         }
         vdi.read(Geometry.AREA, memory.buffer(0, CheckedMemory.PAGE_BYTES));
         if (codec.area.decode(memory, 0).isPresent() && !codec.area.isCurrent(memory, 0)) {
+            PoolWord forwarding = codec.word.decode(memory, 0);
             codec.area.encode(geometry, memory, 0);
+            codec.word.encode(forwarding, memory, 0);
             vdi.write(Geometry.AREA, memory.buffer(0, CheckedMemory.PAGE_BYTES));
         }
         return true;

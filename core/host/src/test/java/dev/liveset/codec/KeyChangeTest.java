@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.Edition;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.heartbeat.HeartbeatMessage;
@@ -85,6 +86,17 @@ class KeyChangeTest {
                 }
             }
         }
+    }
+
+    @Test
+    void shouldKeepTheConfigurationInTheHeaderWhenItIsSignedAgain() throws IOException {
+        PoolConfig later = POOL.withEdition(new Edition(4, 3, 0, null));
+        assertFalse(StatefileMove.signpost(disk, later, STEPS.get(0)));
+
+        start(0, STEPS.get(2));
+
+        PoolConfig found = PoolEditions.read(disk, POOL, STEPS.get(3)).newest(0);
+        assertEquals(later.edition(), found.edition());
     }
 
     @Test
