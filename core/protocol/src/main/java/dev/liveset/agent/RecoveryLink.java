@@ -70,17 +70,11 @@ final class RecoveryLink implements RecoveryActions {
             return;
         }
         long liveset = quorum.online() ? quorum.currentLiveset() : 0;
-        for (long left = livesetBefore & ~liveset; left != 0; left &= left - 1) {
+        long before = livesetBefore == 0 && liveset != 0 ? HostSet.firstHosts(view.hostCount) : livesetBefore;
+        for (long left = before & ~liveset; left != 0; left &= left - 1) {
             int host = HostSet.lowest(left);
             view.leftNanos[host] = nowNanos;
             view.removedIncarnation[host] = quorum.removedIncarnation(host);
-        }
-        if (livesetBefore == 0 && liveset != 0) {
-            for (int host = 0; host < view.hostCount; host++) {
-                if (!HostSet.contains(liveset, host)) {
-                    view.leftNanos[host] = nowNanos;
-                }
-            }
         }
         view.revision += liveset == livesetBefore ? 0 : 1;
         livesetBefore = liveset;

@@ -112,6 +112,9 @@ final class ClaimLedger {
         noteTimes(claim, view);
         news.reportSight(claim, record, actions);
         claim.mayHaveCome &= record == null || record.hasMoveTurned() || !claim.permit.equals(record.move());
+        if (claim.mayHaveCome && claim.state == ClaimState.INCOMING && usable) {
+            claim.mayHaveCome = !locator.wasLostWithItsSource(claim, view, actions);
+        }
         claim.mayBePoolMove &=
                 record == null || record.hasMoveTurned() && record.move().host() != settings.self();
         if (claim.hasMigrated() && claim.mayBePoolMove && record != null && !claim.lettingGo && !claim.isFound()) {

@@ -174,6 +174,28 @@ final class VmLocator {
                         && unheardNanos <= BEATS_TO_BE_HEARD * view.timings.heartbeatIntervalNanos();
     }
 
+    /** Whether a VM that was expected here was still running on its source when this agent saw that host removed. */
+    boolean wasLostWithItsSource(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
+        for (long rest = view.countedHosts() & ~view.liveset; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if (view.removedIncarnation[host] == 0) {
+                continue; // Its claims may be from an earlier run of the VM.
+            }
+            if (!regionCache.isReadSinceLeft(host, view)) {
+                regionCache.wantManifest(host, view, actions);
+                continue;
+            }
+            Claim there = regionCache.manifest(host).claim(claim.vm);
+            if (there != null
+                    && there.state() == ClaimState.RUNNING
+                    && there.permit().epoch() > 0
+                    && there.migration() == Claim.Migration.NONE) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the host that still has a VM that was expected here, {@link #NOWHERE} or {@link #UNKNOWN}. */
     int ofArriving(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
         return claimer(claim, claim.missingNanos, true, view, actions);
