@@ -121,11 +121,19 @@ final class PreviousMachine {
         if (settings.goesOn() || !isLost && last.sameBoot(settings.bootIdHigh(), settings.bootIdLow())) {
             return true;
         }
+        Manifest remembered = settings.highWater().manifest();
+        if (isLost && view.incarnation[settings.self()] == 0 && remembered != null && isOtherMachine(remembered)) {
+            return false; // The section is lost too, but a clone has inherited the state directory.
+        }
         boolean isOfEarlierAgent = isLost && last.incarnation() < view.incarnation[settings.self()];
         if (last.machine() == 0 || settings.machine() == 0 || isOfEarlierAgent) {
             return !view.hardwareUnknown && !view.onOtherMachine;
         }
         return last.machine() == settings.machine() && !(view.hardwareUnknown && last.armed());
+    }
+
+    private boolean isOtherMachine(Manifest manifest) {
+        return manifest.machine() != 0 && manifest.machine() != settings.machine();
     }
 
     private boolean isConfirmed(PoolTable table, long incarnation) {
