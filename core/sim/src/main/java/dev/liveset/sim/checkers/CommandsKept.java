@@ -1,5 +1,6 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Permit;
@@ -29,6 +30,8 @@ public final class CommandsKept extends Checker {
 
     /** Hosts whose state directories record writes after the last snapshot. Only they can detect a restore. */
     private long witnesses;
+    /** The id of each witness. A machine that returns under another id stands for a new host, which has seen nothing. */
+    private final HostId[] witnessIds = new HostId[HostSet.MAX_HOSTS];
     /** Hosts that could not write their state directories for a while. */
     private long forgetful;
 
@@ -71,7 +74,8 @@ public final class CommandsKept extends Checker {
     String lostInSilence() {
         boolean canWarn = pool.hosts().stream()
                 .filter(host -> !host.isOff() || HostSet.contains(followers, host.index()))
-                .anyMatch(host -> HostSet.contains(witnesses & ~forgetful, host.index()));
+                .filter(host -> HostSet.contains(witnesses & ~forgetful, host.index()))
+                .anyMatch(host -> host.config().idOf(host.index()).equals(witnessIds[host.index()]));
         return warned || isRestored && !canWarn ? null : lostInSilence;
     }
 
@@ -103,6 +107,7 @@ public final class CommandsKept extends Checker {
         }
         if (effect instanceof Effect.WriteManifest write && write.manifest().promisedEpoch() > 0 && !isRestored) {
             witnesses = HostSet.with(witnesses, host.index());
+            witnessIds[host.index()] = host.config().idOf(host.index());
         }
     }
 
