@@ -87,6 +87,15 @@ public final class Convergence {
                 && (lacksMajority() || isKeptOutBy(host.index()));
     }
 
+    /** Whether a restore has left the pool without any host that is out of maintenance. */
+    public boolean isRestoredToMaintenance() {
+        return pool.statefileSwap().wasRestored()
+                && pool.hosts().stream()
+                        .filter(host -> HostSet.contains(pool.editions().hosts(), host.index()))
+                        .allMatch(host ->
+                                host.waitsInMaintenance() && pool.changes().isInMaintenance(host));
+    }
+
     /** Whether the statefile was damaged before any host used it. It holds nothing, and must be formatted again. */
     public boolean isUnformatted() {
         if (pool.changes().table().epoch() > 0 || pool.hosts().stream().anyMatch(SimHost::isOnline)) {

@@ -31,6 +31,8 @@ public final class FinalCheck {
     private final long boundNanos;
     private final long joinAttemptNanos;
     private int probes;
+    /** Whether bringing the hosts back has included a {@code host on}. */
+    private boolean hasEndedMaintenance;
 
     public FinalCheck(Schedule schedule, SimPool pool, Checkers checkers) {
         this.pool = pool;
@@ -59,6 +61,7 @@ public final class FinalCheck {
             host.powerOn();
             if (pool.changes().isInMaintenance(host)) {
                 pool.operator().giveAside(PoolCommand.hostOn(host.index()), Long.MAX_VALUE);
+                hasEndedMaintenance = true;
             }
         }
         long second = awaitRest(true);
@@ -122,6 +125,10 @@ public final class FinalCheck {
         boolean isAboutVm = missing.startsWith("VM ");
         if (!isAboutVm && pool.keys().isDroppedUnread() && pool.reports().hasAskedForOldKey()) {
             pool.claims().claimNothing("the old key was dropped before a host could re-sign its data");
+            return;
+        }
+        if (!hasEndedMaintenance && hosts.isRestoredToMaintenance()) {
+            pool.claims().claimNothing("a restore has put every host back into maintenance");
             return;
         }
         String since = complete ? " so long after all hosts came back" : " so long after the last fault";
