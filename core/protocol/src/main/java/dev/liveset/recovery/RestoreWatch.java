@@ -105,7 +105,11 @@ final class RestoreWatch {
         if (isOwnNewer) {
             rewrite(ofMaster, region); // The pool has continued without that table. No later master may go back to it.
         }
-        if (isOwnNewer || mark.table().sequence() > ofMaster.sequence()) {
+        // A master that had copied the remembered table, or a newer one, would have added its leap to that number.
+        boolean isMissed = mark.table().epoch() > 0
+                && mark.table().epoch() != ofMaster.epoch()
+                && mark.table().sequence() + MasterTable.TENURE_LEAP >= ofMaster.sequence();
+        if (isOwnNewer || isMissed || mark.table().sequence() > ofMaster.sequence()) {
             news = RESTORED;
             claimGoneVms();
         }
