@@ -146,10 +146,10 @@ final class RegionCache {
      * silence of an incarnation that has left proves nothing about one that is just joining.
      */
     boolean isArmedIncarnationGone(int host, long incarnation, RecoveryView view) {
+        boolean wasGoneAtStart = incarnation <= firstIncarnation[host] && !HostSet.contains(view.writing, host);
         return incarnation < view.incarnation[host]
                 || HostSet.contains(view.silentHosts, host)
-                        && (incarnation <= Math.max(firstIncarnation[host], view.removedIncarnation[host])
-                                || staysUnseen(host, view));
+                        && (wasGoneAtStart || incarnation <= view.removedIncarnation[host] || staysUnseen(host, view));
     }
 
     /**
