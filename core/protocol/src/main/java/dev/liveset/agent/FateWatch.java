@@ -223,6 +223,9 @@ final class FateWatch {
         }
         long described = last.status == Status.STARTING ? last.number - 1 : last.number;
         if (isOfMember(manifest) && manifest.incarnation() > described) {
+            if (manifest.incarnation() >= quorum.incarnation(host) && !HostSet.contains(quorum.gone(), host)) {
+                return; // It may have joined a moment ago, after the read that proved the silence.
+            }
             // Its section was torn, or replaced by a late write. The silence rule knew nothing of a slower watchdog.
             boolean isArmed = !proof.manifest.isInUse()
                     && manifest.armed()
