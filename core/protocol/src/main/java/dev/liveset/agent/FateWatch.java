@@ -221,6 +221,14 @@ final class FateWatch {
             }
             return;
         }
+        if (needsManifest(last) && !proof.isNeeded() && removed != last.number) {
+            // This host did not see the end, so it would not notice that a restore has brought back an older manifest.
+            long others = HostSet.without(present, self);
+            if (!checks.requestAll(nowNanos, others)) {
+                return;
+            }
+            manifest = checks.isListedAsRolledBack(host, others) ? null : manifest;
+        }
         long described = last.status == Status.STARTING ? last.number - 1 : last.number;
         if (isOfMember(manifest) && manifest.incarnation() > described) {
             if (manifest.incarnation() >= quorum.incarnation(host) && !HostSet.contains(quorum.gone(), host)) {

@@ -57,12 +57,33 @@ final class ManifestChecks {
         }
     }
 
+    /** Requests the manifests of these hosts. Returns whether all have been read or count as unreadable. */
+    boolean requestAll(long nowNanos, long hosts) {
+        boolean areDone = true;
+        for (long rest = hosts; rest != 0; rest &= rest - 1) {
+            request(nowNanos, HostSet.lowest(rest));
+            areDone &= isDone(HostSet.lowest(rest));
+        }
+        return areDone;
+    }
+
+    /** Whether one of the witnesses has seen a newer manifest of the host than the one on the statefile. */
+    boolean isListedAsRolledBack(int host, long witnesses) {
+        for (long rest = witnesses; rest != 0; rest &= rest - 1) {
+            Manifest witness = manifests[HostSet.lowest(rest)];
+            if (witness != null && HostSet.contains(witness.rolledBack(), host)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Processes a read. Returns whether this class requested it. */
     boolean onRead(long nowNanos, Event.RegionRead read) {
         int host = read.host();
         if (read.beganNanos() >= validNanos[host] && manifests[host] == null) {
             // An outdated manifest may say "armed" although the host has disarmed since.
-            boolean isUsable = read.status().isValid() && (host == self || !recovery.isOutdated(host, read.manifest()));
+            boolean isUsable = read.status().isValid() && !recovery.isOutdated(host, read.manifest());
             manifests[host] = isUsable ? read.manifest() : null;
             // While the whole extension area is unreadable, a failure says nothing about this manifest.
             int failed = link.view.diskVms == 0 && read.status() == RegionStatus.UNREADABLE ? 0 : 1;

@@ -72,6 +72,7 @@ final class AgentStart {
             OwnManifest own,
             RegionCache regionCache,
             MasterTable masterTable,
+            RestoreWatch restores,
             WakeTime wake) {
         this.settings = settings;
         this.own = own;
@@ -79,7 +80,7 @@ final class AgentStart {
         this.masterTable = masterTable;
         this.wake = wake;
         this.strangers = new UnmanagedVms(settings, regionCache, masterTable, wake);
-        this.previousMachine = new PreviousMachine(settings, regionCache);
+        this.previousMachine = new PreviousMachine(settings, regionCache, restores);
     }
 
     boolean isDone() {

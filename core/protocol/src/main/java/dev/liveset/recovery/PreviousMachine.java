@@ -11,11 +11,13 @@ import dev.liveset.ShellWords;
 final class PreviousMachine {
     private final RecoverySettings settings;
     private final RegionCache regionCache;
+    private final RestoreWatch restores;
     private long waitsSinceNanos = RecoveryView.NEVER;
     private boolean isConfirmedHere;
     private boolean needsPerson;
 
-    PreviousMachine(RecoverySettings settings, RegionCache regionCache) {
+    PreviousMachine(RecoverySettings settings, RegionCache regionCache, RestoreWatch restores) {
+        this.restores = restores;
         this.settings = settings;
         this.regionCache = regionCache;
     }
@@ -31,7 +33,9 @@ final class PreviousMachine {
             return true;
         }
         waitsSinceNanos = waitsSinceNanos == RecoveryView.NEVER ? view.nowNanos : waitsSinceNanos;
-        if (last.armed() && !isLost && !isRolledBackForOthers(view)) {
+        // After a restore, a clone has only the mark, which the original may not have updated when it disarmed.
+        boolean isDoubtful = isLost || restores.wasRolledBack() && isOtherMachine(last) || isRolledBackForOthers(view);
+        if (last.armed() && !isDoubtful) {
             long watchdogNanos =
                     Math.max(view.timings.watchdogTimeoutNanos(), last.watchdogTimeoutMillis() * 1_000_000L);
             long endNanos = waitsSinceNanos + watchdogNanos + view.timings.marginNanos(watchdogNanos);

@@ -46,7 +46,7 @@ final class RestoreWatch {
     /** Returns the previous agent's last manifest: the one on the statefile, unless this host remembers a newer one. */
     Manifest former(Manifest found) {
         Manifest kept = mark.manifest();
-        if (kept == null || !new KnownManifest(found).isBefore(kept.incarnation(), kept.sequence())) {
+        if (!isOlderThanMark(new KnownManifest(found))) {
             return found;
         }
         if (found.incarnation() == 0 && !showsEarlierUse()) {
@@ -60,6 +60,16 @@ final class RestoreWatch {
                 ? kept.incarnation() == settings.incarnation()
                 : kept.incarnation() < settings.incarnation();
         return isFormer ? kept : found;
+    }
+
+    boolean wasRolledBack() {
+        return wasRolledBack;
+    }
+
+    /** Whether this host remembers a newer manifest of its own. */
+    boolean isOlderThanMark(KnownManifest found) {
+        Manifest kept = mark.manifest();
+        return kept != null && found.isBefore(kept.incarnation(), kept.sequence());
     }
 
     /** A disk that was formatted again shows only incarnations that have started since. */

@@ -79,10 +79,10 @@ public final class TableRecovery implements VmRecovery {
         VmLocator locator = new VmLocator(settings, regionCache, wake);
         ledger = new ClaimLedger(settings, rules, own, calls, list, locator, monitor, wake);
         masterTable = new MasterTable(sequence, own, wake);
-        start = new AgentStart(settings, own, regionCache, masterTable, wake);
+        restores = new RestoreWatch(settings, regionCache, own, wake);
+        start = new AgentStart(settings, own, regionCache, masterTable, restores, wake);
         check = new RegionCheck(settings, own, masterTable, wake);
         gate = new MaintenanceGate(settings, wake);
-        restores = new RestoreWatch(settings, regionCache, own, wake);
         follower = new MasterFollower(settings, regionCache, own, ledger, masterTable, restores);
         master = new MasterRole(settings, rules, planner, regionCache, own, ledger, masterTable, probes, wake);
     }
@@ -275,7 +275,8 @@ public final class TableRecovery implements VmRecovery {
 
     @Override
     public boolean isOutdated(int host, Manifest manifest) {
-        return regionCache.isOlderThanTrailer(new KnownManifest(manifest), host);
+        KnownManifest known = new KnownManifest(manifest);
+        return host == settings.self() ? restores.isOlderThanMark(known) : regionCache.isOlderThanTrailer(known, host);
     }
 
     @Override

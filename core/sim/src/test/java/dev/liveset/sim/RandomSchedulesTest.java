@@ -141,7 +141,8 @@ class RandomSchedulesTest {
         "3, 29814205, a rebooted host claims a VM that it had listed as foreign",
         "2, 29819108, the global section is damaged and the only host's section is torn",
         "3, 29845753, a starting host asks for two confirmations in turn",
-        "2, 29847680, the master dies before it stores the end of a maintenance"
+        "2, 29847680, the master dies before it stores the end of a maintenance",
+        "3, 30166037, a clone inherits an outdated mark and finds a restored statefile"
     })
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         assertNull(withAllOptions(hosts).run(seed).violation());
