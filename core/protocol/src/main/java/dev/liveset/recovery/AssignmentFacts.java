@@ -112,6 +112,20 @@ final class AssignmentFacts {
         return isUnknown(host, view) || known != null && known.showsArrival(record.vm(), record.move());
     }
 
+    /**
+     * Whether the destination of the VM's move saw the VM and was then lost. A source whose hypervisor hangs may not
+     * know that yet. If the table dropped the move, that source would later blame another tool for the migration.
+     */
+    private boolean wasLostAfterArrival(VmRecord record, RecoveryView view) {
+        if (!record.hasMoveTurned()) {
+            return false;
+        }
+        Permit move = record.move();
+        boolean isLost =
+                !HostSet.contains(view.liveset, move.host()) || view.incarnation[move.host()] != move.incarnation();
+        return isLost && refuser(record, view) < 0 && mayHaveArrived(record, view);
+    }
+
     /** Whether the VM can never run under this permit again. */
     boolean isEnded(VmId vm, Permit permit, RecoveryView view) {
         if (permit == null) {
@@ -203,7 +217,8 @@ final class AssignmentFacts {
         int claimer = claimer(record.vm(), view);
         Claim claim = claimer < 0 ? null : claim(claimer, record.vm(), view);
         return claim != null
-                && claim.state() == ClaimState.UNKNOWN
+                && (claim.state() == ClaimState.UNKNOWN
+                        || claim.state() == ClaimState.RUNNING && wasLostAfterArrival(record, view))
                 && claim.permit().epoch() > 0
                 && !claim.permit().equals(record.assignment());
     }

@@ -293,7 +293,8 @@ final class ClaimLedger {
             boolean isMember = HostSet.contains(view.liveset, to);
             long ordered = record.assignment().incarnation();
             if (claim.movedTo == null && isMember && view.incarnation[to] != 0 && view.incarnation[to] != ordered) {
-                return Wish.REFUSE_MOVE;
+                // Until a listing shows the VM, a previous agent may have completed the move.
+                return claim.inherited && !claim.isHere ? Wish.STAY : Wish.REFUSE_MOVE;
             }
             boolean isOn = claim.movedTo != null || isMember && view.incarnation[to] == ordered;
             return isOn && !record.assignment().equals(claim.refusedMove) ? Wish.MOVE : Wish.STAY;
