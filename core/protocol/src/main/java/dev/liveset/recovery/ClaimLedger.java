@@ -112,7 +112,7 @@ final class ClaimLedger {
         noteTimes(claim, view);
         news.reportSight(claim, record, actions);
         claim.mayHaveCome &= record == null || record.hasMoveTurned() || !claim.permit.equals(record.move());
-        if (claim.mayHaveCome && claim.state == ClaimState.INCOMING && usable) {
+        if (claim.mayHaveCome && claim.state == ClaimState.INCOMING && usable && list.reportsMigration(claim.vm)) {
             claim.mayHaveCome = !locator.wasLostWithItsSource(claim, view, actions);
         }
         claim.mayBePoolMove &=

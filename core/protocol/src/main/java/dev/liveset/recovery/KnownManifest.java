@@ -46,6 +46,15 @@ final class KnownManifest {
         return answer != null && answer.kind() == Answer.Kind.STOPPED;
     }
 
+    /** Whether the VM has run here and may have left since. */
+    boolean showsDeparture(VmId vm) {
+        Claim claim = claims.get(vm);
+        if (claim != null) {
+            return claim.state() != ClaimState.RUNNING || claim.migration() != Claim.Migration.NONE;
+        }
+        return answers.containsKey(vm) && answers.get(vm).kind() == Answer.Kind.STOPPED;
+    }
+
     /**
      * Whether the VM has no permit here and was already running when this boot's first agent started. It then says
      * nothing about where a migrated VM went. Release 0.1.0 does not record that.

@@ -174,26 +174,29 @@ final class VmLocator {
                         && unheardNanos <= BEATS_TO_BE_HEARD * view.timings.heartbeatIntervalNanos();
     }
 
-    /** Whether a VM that was expected here was still running on its source when this agent saw that host removed. */
+    /**
+     * Whether a VM that was expected here never left its source: this agent has seen a host removed, no member has the
+     * VM, and no host has recorded that it let the VM go.
+     */
     boolean wasLostWithItsSource(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
-        for (long rest = view.countedHosts() & ~view.liveset; rest != 0; rest &= rest - 1) {
+        boolean isAnyLost = false;
+        boolean isUnmoved = true;
+        for (long rest = HostSet.without(view.countedHosts(), settings.self()); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            if (view.removedIncarnation[host] == 0) {
-                continue; // Its claims may be from an earlier run of the VM.
+            boolean isMember = HostSet.contains(view.liveset, host);
+            if (!isMember && view.removedIncarnation[host] == 0) {
+                continue; // Its manifest is about earlier runs of the VM.
             }
-            if (!regionCache.isReadSinceLeft(host, view)) {
+            isAnyLost |= view.removedIncarnation[host] != 0;
+            if (isMember ? regionCache.isManifestBehind(host) : !regionCache.isReadSinceLeft(host, view)) {
                 regionCache.wantManifest(host, view, actions);
-                continue;
-            }
-            Claim there = regionCache.manifest(host).claim(claim.vm);
-            if (there != null
-                    && there.state() == ClaimState.RUNNING
-                    && there.permit().epoch() > 0
-                    && there.migration() == Claim.Migration.NONE) {
-                return true;
+                isUnmoved = false;
+            } else {
+                KnownManifest known = regionCache.manifest(host);
+                isUnmoved &= !known.showsDeparture(claim.vm) && !(isMember && known.claim(claim.vm) != null);
             }
         }
-        return false;
+        return isAnyLost && isUnmoved;
     }
 
     /** Returns the host that still has a VM that was expected here, {@link #NOWHERE} or {@link #UNKNOWN}. */
