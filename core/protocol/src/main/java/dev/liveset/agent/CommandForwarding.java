@@ -79,7 +79,8 @@ final class CommandForwarding {
                 intake.take(nowNanos, given);
             }
         } else if (packet.isCommand()) {
-            receiver.onCommand(nowNanos, packet);
+            PoolStatus known = status.reported();
+            receiver.onCommand(nowNanos, packet, known != null && known.online() && known.master() == known.host());
         } else {
             sender.onAnswer(nowNanos, packet);
         }

@@ -50,7 +50,11 @@ final class CommandReceiver {
         this.agent = agent;
     }
 
-    void onCommand(long nowNanos, CommandPacket order) {
+    /**
+     * Only a master issues a first ticket. A host that is leaving could end before it has answered, and the sender would
+     * then not know that its command had no effect.
+     */
+    void onCommand(long nowNanos, CommandPacket order, boolean isMaster) {
         Book book = books[order.from()];
         if (book == null || order.incarnation() > book.incarnation) {
             book = new Book(order.incarnation());
@@ -68,7 +72,8 @@ final class CommandReceiver {
         } else if (isFresh(nowNanos, order.ticket())) {
             begin(nowNanos, book, order);
         } else {
-            network.accept(order.answer(ticket(nowNanos), State.NEEDS_TICKET, ""));
+            boolean isFirst = order.ticket().equals(Ticket.NONE);
+            network.accept(order.answer(isFirst && !isMaster ? Ticket.NONE : ticket(nowNanos), State.NEEDS_TICKET, ""));
         }
     }
 

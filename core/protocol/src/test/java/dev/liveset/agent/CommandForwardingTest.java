@@ -145,6 +145,20 @@ class CommandForwardingTest {
     }
 
     @Test
+    void shouldPassACommandToTheSuccessorOfAMasterThatEndsWhileItIsAsked() {
+        CommandReceiver leaving = new CommandReceiver(7, answer -> sender.onAnswer(0, answer), order -> {});
+        pass(1, 30 * SECOND);
+        sender.advance(0, status(0, 1));
+        leaving.onCommand(0, last(), false);
+        sender.advance(SECOND, status(0, 1));
+
+        sender.advance(2 * SECOND, status(0, 2, 0b101, 0b101));
+
+        assertEquals(Map.of(), answers);
+        assertEquals(2, last().to());
+    }
+
+    @Test
     void shouldNotSendTheOperatorToAMasterThatIsOffline() {
         pass(1, 5 * SECOND);
         sender.advance(0, status(0, 1, 0b111, 0b101));
@@ -237,27 +251,27 @@ class CommandForwardingTest {
         List<CommandPacket> begun = new ArrayList<>();
         CommandReceiver receiver = new CommandReceiver(7, sent::add, begun::add);
         CommandPacket order = CommandPacket.of(2, 0, 50, 1, Ticket.NONE, ORDER);
-        receiver.onCommand(SECOND, order);
+        receiver.onCommand(SECOND, order, true);
         assertEquals(State.NEEDS_TICKET, last().state());
         Ticket ticket = last().ticket();
         assertEquals(new Ticket(7, SECOND), ticket);
         CommandPacket withTicket = CommandPacket.of(2, 0, 50, 1, ticket, ORDER);
-        receiver.onCommand(SECOND + CommandReceiver.TICKET_NANOS + 1, withTicket);
-        receiver.onCommand(SECOND, CommandPacket.of(2, 0, 50, 1, new Ticket(6, SECOND), ORDER));
-        receiver.onCommand(SECOND, CommandPacket.of(2, 0, 50, 1, new Ticket(7, 2 * SECOND), ORDER));
+        receiver.onCommand(SECOND + CommandReceiver.TICKET_NANOS + 1, withTicket, true);
+        receiver.onCommand(SECOND, CommandPacket.of(2, 0, 50, 1, new Ticket(6, SECOND), ORDER), true);
+        receiver.onCommand(SECOND, CommandPacket.of(2, 0, 50, 1, new Ticket(7, 2 * SECOND), ORDER), true);
         assertEquals(List.of(), begun);
 
-        receiver.onCommand(2 * SECOND, withTicket);
-        receiver.onCommand(2 * SECOND, withTicket);
+        receiver.onCommand(2 * SECOND, withTicket, true);
+        receiver.onCommand(2 * SECOND, withTicket, true);
         assertEquals(State.UNDER_WAY, last().state());
         receiver.finished(3 * SECOND, withTicket, CommandResult.refused("no room"));
-        receiver.onCommand(3 * SECOND, withTicket);
+        receiver.onCommand(3 * SECOND, withTicket, true);
         assertEquals("no room", last().sentence());
         assertEquals(List.of(withTicket), begun);
 
-        receiver.onCommand(3 * SECOND, CommandPacket.of(2, 0, 51, 1, ticket, ORDER));
+        receiver.onCommand(3 * SECOND, CommandPacket.of(2, 0, 51, 1, ticket, ORDER), true);
         assertEquals(2, begun.size(), "another life of its giver counts anew");
-        receiver.onCommand(3 * SECOND, CommandPacket.of(2, 0, 50, 2, ticket, ORDER));
+        receiver.onCommand(3 * SECOND, CommandPacket.of(2, 0, 50, 2, ticket, ORDER), true);
         receiver.finished(3 * SECOND, withTicket, CommandResult.OK);
         assertEquals(2, begun.size(), "the former life orders nothing any more");
     }
@@ -370,7 +384,7 @@ class CommandForwardingTest {
                 if (random.nextInt(100) >= lossPercent) {
                     after(random.nextLong(latest), () -> {
                         if (message.isCommand()) {
-                            takers[message.to()].onCommand(now, message);
+                            takers[message.to()].onCommand(now, message, master == message.to());
                         } else {
                             sender.onAnswer(now, message);
                         }
