@@ -54,6 +54,12 @@ final class StartConfirmations {
         if (!whyNot.isEmpty()) {
             return CommandResult.refused("This host does not form the pool, so confirm it on another one. " + whyNot);
         }
+        long members = HostSet.without(quorum.running(), host);
+        if (members != 0) {
+            // If this start failed, their master would never hear of the confirmation.
+            return CommandResult.refused("The pool is running, and this host has not joined it yet. Confirm it on "
+                    + pool.host(HostSet.lowest(members)).name() + ".");
+        }
         String name = pool.host(host).name();
         if (word.incarnation() != PoolCommand.ConfirmHostDead.NOT_SAID
                 && word.incarnation() < quorum.incarnation(host)) {

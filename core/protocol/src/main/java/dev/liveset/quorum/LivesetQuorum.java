@@ -72,6 +72,11 @@ public interface LivesetQuorum extends QuorumInput, QuorumView {
     }
 
     @Override
+    default long running() {
+        return HostSet.EMPTY;
+    }
+
+    @Override
     default long gone() {
         return HostSet.EMPTY;
     }

@@ -92,6 +92,11 @@ public final class RendezvousQuorum implements LivesetQuorum {
     }
 
     @Override
+    public long running() {
+        return start.running();
+    }
+
+    @Override
     public long gone() {
         return state.gone();
     }

@@ -174,8 +174,8 @@ final class StartCriteria {
         return null;
     }
 
-    /** Returns the other hosts that are writing and are in a liveset. */
-    private long running() {
+    /** See {@link LivesetQuorum#running}. */
+    long running() {
         return state.sfdomain & ~seen.starting & ~HostSet.of(state.self);
     }
 

@@ -14,6 +14,9 @@ public interface QuorumView {
      */
     long blockedBy();
 
+    /** Returns the other hosts that are writing to the statefile and are in a liveset. */
+    long running();
+
     /** Returns the hosts that are definitely in no liveset. */
     long gone();
 
