@@ -84,7 +84,7 @@ final class VmLocator {
             }
             if (!regionCache.isReadSinceLeft(host, view)) {
                 regionCache.wantManifest(host, view, actions);
-                if (view.nowNanos - view.leftNanos[host] < ARRIVAL_NANOS) {
+                if (!staysUnread(host, view.leftNanos[host], view)) {
                     return UNKNOWN;
                 }
                 continue;
@@ -145,7 +145,7 @@ final class VmLocator {
         if (isMember ? !regionCache.isReadSince(host, claim.movedNanos) : !regionCache.isReadSinceLeft(host, view)) {
             regionCache.wantManifest(host, view, actions);
             long sinceNanos = Math.max(view.leftNanos[host], claim.movedNanos);
-            return isMember || view.nowNanos - sinceNanos < ARRIVAL_NANOS ? UNKNOWN : OUTSIDE;
+            return isMember || !staysUnread(host, sinceNanos, view) ? UNKNOWN : OUTSIDE;
         }
         KnownManifest last = regionCache.manifest(host);
         boolean hasReleased =
@@ -155,6 +155,11 @@ final class VmLocator {
                         || !last.manifest().knowsAttributes()
                 ? host
                 : OUTSIDE;
+    }
+
+    /** Whether to stop waiting for a lost host's manifest. The search may begin long after the loss, so one read must end. */
+    private boolean staysUnread(int host, long sinceNanos, RecoveryView view) {
+        return view.nowNanos - sinceNanos >= ARRIVAL_NANOS && regionCache.isManifestAnswered(host, sinceNanos);
     }
 
     private boolean hasRecordedArrival(LocalClaim claim) {
