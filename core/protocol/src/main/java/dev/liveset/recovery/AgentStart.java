@@ -384,9 +384,13 @@ final class AgentStart {
     /**
      * Whether this host may start although its manifest and table are lost. It may if a running host follows another
      * master, whose epoch then replaces the lost promise. It also may if the pool has never had a master: this host has
-     * announced no region, and all other hosts are running and have promised nothing.
+     * announced no region, and all other hosts are running and have promised nothing. Finally, it may if its whole slot
+     * still belongs to the previous owner. A restore has then undone the handover, which would have left the slot empty.
      */
     private boolean mayStartWithoutRegions(RecoveryView view, RecoveryActions actions) {
+        if (view.hasFormerOwner) {
+            return true;
+        }
         long withoutPromise = HostSet.EMPTY;
         for (long rest = HostSet.without(view.writing, settings.self()); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);

@@ -100,6 +100,9 @@ public final class RecoveryView {
     /** Whether a different machine has ever been seen to write this host's section of the statefile. */
     public boolean onOtherMachine;
 
+    /** Whether this host's section was written by a host with another id, which had the slot before it. */
+    public boolean hasFormerOwner;
+
     /** Whether this machine lacks a unique hardware id. */
     public boolean hardwareUnknown;
 
