@@ -251,7 +251,7 @@ final class LivesetState {
      */
     long saidGoodbye() {
         return pool.mode() == PoolConfig.Mode.STRICT
-                ? haveLeft(HostSet.without(current, self) & ~unseen & ~seen.unwritten)
+                ? haveLeft(HostSet.without(current, self) & ~unseen & ~seen.unwrittenMembers())
                 : 0;
     }
 

@@ -400,6 +400,16 @@ public final class Sightings {
         return livesetIncarnation[host];
     }
 
+    /** Returns the hosts whose sections are from before the incarnation that was last seen in a liveset. */
+    long unwrittenMembers() {
+        long members = 0;
+        for (long rest = unwritten; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            members = put(members, host, incarnation[host] == livesetIncarnation[host]);
+        }
+        return members;
+    }
+
     /** Returns whether the host's section is unchanged since the statefile was formatted. */
     boolean hasNeverWritten(int host) {
         return HostSet.contains(known & ~ours, host);
