@@ -1,5 +1,6 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.recovery.Permit;
 import dev.liveset.VmId;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.VmRecord;
@@ -19,13 +20,23 @@ import java.util.Map;
  */
 final class NoFutileRestart extends Checker {
     private static final long MINUTE = 60_000_000_000L;
-    /** Three starts in each round, and a new round for each new master, agent or command. */
-    private static final int MOST_STARTS = 15;
+    private static final int STARTS_PER_ROUND = 3;
+    /** A new round begins for each new master, agent or command. This many are always allowed in a minute. */
+    private static final int ROUNDS = 5;
+
+    private record AgentEnd(long nanos, SimHost host, boolean wasMaster) {}
 
     private final Map<VmId, List<VmInstance>> doomed = new HashMap<>();
+    private final List<AgentEnd> agentEnds = new ArrayList<>();
 
     NoFutileRestart(SimPool pool) {
         super(pool);
+    }
+
+    @Override
+    public void onAgentGone(SimHost host) {
+        boolean wasMaster = Permit.epochMaster(pool.changes().table().epoch()) == host.index();
+        agentEnds.add(new AgentEnd(pool.queue().now(), host, wasMaster));
     }
 
     @Override
@@ -36,8 +47,13 @@ final class NoFutileRestart extends Checker {
         List<VmInstance> recent = doomed.computeIfAbsent(instance.vm(), vm -> new ArrayList<>());
         recent.removeIf(earlier -> instance.startedNanos() - earlier.startedNanos() > MINUTE);
         recent.add(instance);
-        if (recent.stream().filter(earlier -> earlier.host() == instance.host()).count() > MOST_STARTS) {
-            violated("VM " + pool.log().vmName(instance.vm()) + " was started more than " + MOST_STARTS
+        agentEnds.removeIf(end -> instance.startedNanos() - end.nanos() > MINUTE);
+        long newAgents = agentEnds.stream()
+                .filter(end -> end.wasMaster() || end.host().index() == instance.host())
+                .count();
+        long most = STARTS_PER_ROUND * Math.max(ROUNDS, 1 + newAgents);
+        if (recent.stream().filter(earlier -> earlier.host() == instance.host()).count() > most) {
+            violated("VM " + pool.log().vmName(instance.vm()) + " was started more than " + most
                     + " times in a minute on " + pool.host(instance.host()).name());
         }
     }
