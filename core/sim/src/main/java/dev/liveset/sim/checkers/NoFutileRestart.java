@@ -1,8 +1,8 @@
 package dev.liveset.sim.checkers;
 
-import dev.liveset.recovery.Permit;
 import dev.liveset.VmId;
 import dev.liveset.agent.Effect;
+import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmStop;
 import dev.liveset.sim.world.Checker;
