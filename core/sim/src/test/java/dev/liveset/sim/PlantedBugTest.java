@@ -106,7 +106,7 @@ class PlantedBugTest {
     @Test
     void shouldSeeAnUnknownMachineThatIsTakenForTheSame() {
         PlantedBug bug = PlantedBug.UNKNOWN_MACHINE_IS_THE_SAME;
-        isSeen(simulation(bug, 3).withStrangeHosts().withOperations(), bug, 3, 141, OPERATION_SEEDS, "FencedIsDead");
+        isSeen(simulation(bug, 3).withStrangeHosts().withOperations(), bug, 3, 1451, OPERATION_SEEDS, "FencedIsDead");
     }
 
     private static Simulation simulation(PlantedBug bug, int hosts) {
