@@ -6,14 +6,20 @@
  */
 #include "common.pml"
 
-mtype = { EVERY_MEMBER_PROMISES, DECISION_IS_READ_BACK, PROPOSER_IS_ASKED, READ_BEFORE_REMOVAL,
-          LOWER_INDEX_PROPOSES, OLDER_SECTION_SETTLES_NOTHING };
+mtype = { EVERY_MEMBER_PROMISES, PROPOSER_IS_ASKED, LOWER_INDEX_PROPOSES, OLDER_SECTION_IS_IGNORED,
+          FIRST_SECTION_IS_IGNORED, EVERY_MEMBER_HOLDS };
 
 #ifndef CHANGES
 #define CHANGES 2                    /* how many changes operators ask for */
 #endif
 #ifndef RESTARTS
 #define RESTARTS 1                   /* how many of the faults may replace an agent */
+#endif
+#ifndef OTHERS
+#define OTHERS FAULTS                /* how many of them may be of another kind */
+#endif
+#ifndef PROPOSERS
+#define PROPOSERS N                  /* on how many hosts the changes are requested */
 #endif
 #define EDITIONS (2 * CHANGES + FAULTS + 2)
 
@@ -26,22 +32,24 @@ typedef Record { byte running, held, next, liveset };  /* the configuration reco
 Record own[N], disk[N];
 byte promised[N];                    /* the last promise, on which its proposer may still count */
 bool wish[N];
-byte writtenBefore[N];               /* if a section is a late write, the first edition proposed after it; else 0 */
+byte current[N];                     /* the sections that are newer than its first read, and than any other */
+byte holders[N];                     /* the members that it has seen holding its decision */
 
 #define PEER(p) (p != me && IN(own[me].liveset, p))
 #define IS_AFTER(e) (e != 0 && own[me].held == own[me].running && after[e] == own[me].held)
-#define AGREES_ON_LIVESET(p) (!PEER(p) || disk[p].liveset == own[me].liveset)
+#define IS_CURRENT(p) IN(current[me], p)
+#define AGREES_ON_LIVESET(p) (!PEER(p) || IS_CURRENT(p) && disk[p].liveset == own[me].liveset)
 #define RUNS_SAME(p) (!PEER(p) || disk[p].running == own[me].held && disk[p].held == own[me].held)
 #define PROPOSES(p) (PEER(p) && disk[p].next != 0 && proposer[disk[p].next] == p && IS_AFTER(disk[p].next))
 #define HAS_PROMISED(p) (!PEER(p) || disk[p].next == own[me].next)
 #define ONE_HAS_PROMISED(p) (PEER(p) && disk[p].next == own[me].next)
-#define PREDATES(p, e) (writtenBefore[p] != 0 && writtenBefore[p] <= e && !OFF(OLDER_SECTION_SETTLES_NOTHING))
+#define HOLDS(p) (!PEER(p) || IN(holders[me], p) || OFF(EVERY_MEMBER_HOLDS))
 #define IS_PROPOSER (own[me].next != 0 && proposer[own[me].next] == me)
-#define MAY_SWITCH (own[me].held != own[me].running && (disk[me].held == own[me].held || OFF(DECISION_IS_READ_BACK)))
+#define MAY_SWITCH (own[me].held != own[me].running && disk[me].held == own[me].held && ALL(HOLDS))
 
 inline adopt(from) {
     if
-    :: IS_AFTER(disk[from].held) -> own[me].held = disk[from].held; own[me].next = 0
+    :: IS_CURRENT(from) && IS_AFTER(disk[from].held) -> own[me].held = disk[from].held; own[me].next = 0
     :: else
     fi
 }
@@ -50,7 +58,7 @@ inline adopt(from) {
 inline follow() {
     j = proposer[promised[me]];
     if
-    :: promised[me] != 0 && PEER(j) && (disk[j].next == promised[me] || PREDATES(j, promised[me])) && !OFF(PROPOSER_IS_ASKED)
+    :: promised[me] != 0 && PEER(j) && (disk[j].next == promised[me] || !IS_CURRENT(j)) && !OFF(PROPOSER_IS_ASKED)
     :: else ->
         if :: promised[me] != 0 && PEER(j) -> adopt(j) :: else fi;
         promised[me] = 0;
@@ -58,6 +66,12 @@ inline follow() {
             if :: PEER(i) -> adopt(i) :: else fi
         }
     fi
+}
+
+inline countHolders() {
+    for (i : 0 .. N - 1) {
+        if :: PEER(i) && own[me].held != own[me].running && disk[i].held == own[me].held -> PUT(holders[me], i, true) :: else fi
+    }
 }
 
 /* Steps 1 and 2. */
@@ -95,16 +109,22 @@ inline decide() {
 
 byte up = EVERYONE, changes, restarts;
 bool writing[N];                     /* the record in memory is on its way to the disk */
-byte lastRead[N];                    /* the dead hosts whose last sections this host has read */
 Record late;                         /* a write of an agent that has ended */
-byte lateHost = N, lateBefore;
-byte successor[EDITIONS];            /* for the check only: the edition that hosts have switched to from each one */
+byte lateHost = N;
+byte outdated;                       /* the late writes on the disk that replaced a newer section */
+bool isOvertaken;                    /* the next agent has written since... */
+byte knowBetter;                     /* ...and these hosts have read that */
+byte successor[EDITIONS];            /* for the check only: the edition that hosts have switched to from each one... */
+bool missed[EDITIONS];               /* ...which may die with them if another host failed to switch to it */
 
 #define COPY(a, b) a.running = b.running; a.held = b.held; a.next = b.next; a.liveset = b.liveset
 #define UP IN(up, me)
+#define OTHER_FAULT(condition) FAULT(faults - restarts < OTHERS && (condition))
 #define IS_NEIGHBOR(p) (!IN(up, p) || own[p].running == own[me].running \
     || own[p].running == after[own[me].running] || own[me].running == after[own[p].running])
-#define REMOVABLE (own[me].liveset & ~up & (OFF(READ_BEFORE_REMOVAL) -> EVERYONE : lastRead[me]))
+#define HOLDS_NO_RIVAL(p) (!IN(up, p) || own[p].held == own[me].held || after[own[p].held] != after[own[me].held] \
+    || own[p].held == 0 || own[me].held == 0)
+#define REMOVABLE (own[me].liveset & ~up)
 
 /* A host may delay a switch or a removal for any time. Fairness means that it does not. */
 #ifdef LIVE
@@ -114,11 +134,15 @@ byte successor[EDITIONS];            /* for the check only: the edition that hos
 #endif
 
 inline startAgent(edition) {
-    own[me].running = edition; own[me].held = edition; own[me].next = 0; promised[me] = 0; wish[me] = false;
-    writing[me] = false;
+    missed[own[me].held] = missed[own[me].held] || own[me].held > edition;
+    own[me].running = edition; own[me].held = edition; own[me].next = 0; wish[me] = false;
+    promised[me] = (IS_AFTER(disk[me].next) && proposer[disk[me].next] != me -> disk[me].next : 0);
+    writing[me] = false; holders[me] = 0; current[me] = (OFF(FIRST_SECTION_IS_IGNORED) -> EVERYONE : 0);
+    PUT(knowBetter, me, isOvertaken);
     if
     :: edition != 0 ->
-        assert(successor[after[edition]] == 0 || successor[after[edition]] == edition);
+        j = successor[after[edition]];
+        assert(j == 0 || j == edition || missed[j]);
         successor[after[edition]] = edition
     :: else
     fi;
@@ -126,13 +150,13 @@ inline startAgent(edition) {
 }
 
 inline abandonWrite() {
-    if :: writing[me] && lateHost == N -> COPY(late, own[me]); lateHost = me; lateBefore = editions + 1 :: else fi;
+    if :: writing[me] && lateHost == N -> COPY(late, own[me]); lateHost = me :: else fi;
     writing[me] = false
 }
 
 /* The newest edition that a running member's section holds, or any section if no other host runs (PoolEditions). */
 #define ALONE (up == BIT(me))
-#define HELD_BY(p) (PEER(p) && IN(up, p) || ALONE -> disk[p].held : 0)
+#define HELD_BY(p) (PEER(p) && IN(up, p) && !IN(outdated, p) || ALONE -> disk[p].held : 0)
 #define NEWEST MAX(MAX(HELD_BY(0), HELD_BY(1)), HELD_BY(N - 1))
 
 proctype agent(byte me) {
@@ -140,34 +164,41 @@ end:do
     :: d_step { CYCLES && !writing[me] ->
                 follow();
                 if :: ALL(AGREES_ON_LIVESET) -> choose(); decide() :: else fi;
-                lastRead[me] = own[me].liveset & ~up; writing[me] = true }
-    :: d_step { UP && writing[me] -> COPY(disk[me], own[me]); writtenBefore[me] = 0; writing[me] = false }
-    :: d_step { UP && MAY_SWITCH && (!writing[me] || OFF(DECISION_IS_READ_BACK)) -> i = own[me].held; startAgent(i) }
-    :: d_step { UP && !writing[me] && REMOVABLE != 0 -> own[me].liveset = own[me].liveset & ~REMOVABLE; lastRead[me] = 0 }
+                countHolders(); assert(ALL(HOLDS_NO_RIVAL));
+                PUT(knowBetter, me, isOvertaken); writing[me] = true }
+    :: d_step { UP && writing[me] -> COPY(disk[me], own[me]); writing[me] = false;
+                isOvertaken = isOvertaken || lateHost == me; PUT(outdated, me, false);
+                for (i : 0 .. N - 1) { PUT(current[i], me, true) }
+                skip }
+    :: d_step { UP && MAY_SWITCH && !writing[me] -> i = own[me].held; startAgent(i) }
+    :: d_step { UP && !writing[me] && REMOVABLE != 0 -> own[me].liveset = own[me].liveset & ~REMOVABLE }
 
-    :: d_step { UP && changes < CHANGES && !wish[me] && own[me].held == own[me].running -> changes++; wish[me] = true }
+    :: d_step { UP && me < PROPOSERS && changes < CHANGES && !wish[me] && own[me].held == own[me].running -> changes++; wish[me] = true }
 
     /* A request times out, the agent is replaced without a reboot, or the machine dies. */
-    :: d_step { FAULT(UP && wish[me] && !writing[me]); wish[me] = false; own[me].next = (IS_PROPOSER -> 0 : own[me].next) }
+    :: d_step { OTHER_FAULT(UP && wish[me] && !writing[me]); wish[me] = false; own[me].next = (IS_PROPOSER -> 0 : own[me].next) }
     :: d_step { FAULT(UP && restarts < RESTARTS && (!ALONE || NEWEST <= own[me].running));
                 restarts++; abandonWrite(); i = own[me].running; startAgent(i) }
     :: d_step { FAULT(UP && restarts < RESTARTS && NEWEST != 0 && after[NEWEST] == own[me].running);
                 restarts++; abandonWrite(); i = NEWEST; startAgent(i) }
-    :: d_step { FAULT(UP && up != BIT(me)); abandonWrite(); PUT(up, me, false); wish[me] = false; promised[me] = 0 }
+    :: d_step { OTHER_FAULT(UP && up != BIT(me)); abandonWrite(); PUT(up, me, false); wish[me] = false; promised[me] = 0 }
     od
 }
 
 proctype storage() {
 end:do
-    :: d_step { lateHost < N -> COPY(disk[lateHost], late); writtenBefore[lateHost] = lateBefore; lateBefore = 0;
-                for (i : 0 .. N - 1) { PUT(lastRead[i], lateHost, false) }
+    :: d_step { lateHost < N -> COPY(disk[lateHost], late);
+                for (i : 0 .. N - 1) {
+                    PUT(current[i], lateHost, !IN(knowBetter, i) || OFF(OLDER_SECTION_IS_IGNORED))
+                }
+                PUT(outdated, lateHost, isOvertaken && !OFF(OLDER_SECTION_IS_IGNORED)); isOvertaken = false; knowBetter = 0;
                 late.running = 0; late.held = 0; late.next = 0; late.liveset = 0; lateHost = N }
     od
 }
 
 init {
     atomic {
-        for (i : 0 .. N - 1) { own[i].liveset = EVERYONE; disk[i].liveset = EVERYONE; run agent(i) }
+        for (i : 0 .. N - 1) { own[i].liveset = EVERYONE; disk[i].liveset = EVERYONE; current[i] = EVERYONE; run agent(i) }
         run storage()
     }
 }

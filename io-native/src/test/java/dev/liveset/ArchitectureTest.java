@@ -321,12 +321,15 @@ class ArchitectureTest {
                 impureUsersOf("dev.liveset.recovery.CommandPacket", "dev.liveset.codec.OrderMessage"));
     }
 
-    /** The runtime executes the actions of a change. Only {@code DiskSwitch} and its dry run still judge a proposal. */
+    /** The runtime only executes the actions of a change, and carries the messages about a new disk. */
     @Test
     void shouldVoteOnAConfigurationOnlyInTheStep() throws Exception {
-        Set<String> voters = impureUsersOf("dev.liveset.quorum.EditionVote", "dev.liveset.agent.SlotHandover");
-        voters.removeAll(Set.of("runtime.changes.DiskSwitch", "runtime.changes.DryRun"));
-        assertEquals(Set.of(), voters);
+        assertEquals(
+                Set.of(),
+                impureUsersOf(
+                        "dev.liveset.quorum.EditionVote",
+                        "dev.liveset.agent.SlotHandover",
+                        "dev.liveset.heartbeat.DiskMessage$Kind"));
     }
 
     /** Returns the classes that use one of the types, other than pure classes and codecs. */

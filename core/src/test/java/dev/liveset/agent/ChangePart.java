@@ -1,6 +1,7 @@
 package dev.liveset.agent;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.util.ArrayDeque;
@@ -17,8 +18,10 @@ public final class ChangePart {
     private final LongSupplier clock;
     private final Consumer<Effect.AnswerCommand> runtime;
 
-    public ChangePart(PoolConfig pool, int self, LongSupplier clock, Consumer<Effect.AnswerCommand> runtime) {
-        changes = new PoolChanges(new AgentConfig(pool, self, 7, true), new Arming(pool.timings()), effects);
+    public ChangePart(
+            PoolConfig pool, int self, LifeNote former, LongSupplier clock, Consumer<Effect.AnswerCommand> runtime) {
+        changes = new PoolChanges(
+                new AgentConfig(pool, self, 7, true, null, 0, 0, 0, 0, former), new Arming(pool.timings()), effects);
         this.clock = clock;
         this.runtime = runtime;
         changes.onStep(clock.getAsLong());
@@ -30,6 +33,14 @@ public final class ChangePart {
 
     public void beforeWrite(HostSection section) {
         step(() -> changes.beforeWrite(section));
+    }
+
+    public void beforeRead() {
+        step(changes::beforeRead);
+    }
+
+    public void onBeat(HeartbeatMessage beat) {
+        step(() -> changes.onBeat(beat));
     }
 
     public void onRead(StatefileSnapshot snapshot) {

@@ -1,6 +1,7 @@
 package dev.liveset.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -55,10 +56,11 @@ class EditionVoteTest {
         assertEquals(first, cycle().held());
     }
 
-    /** The counter-example that editions.pml finds without the rule OLDER_SECTION_SETTLES_NOTHING. */
+    /** The counter-example that editions.pml finds without the rule OLDER_SECTION_IS_IGNORED. */
     @Test
     void shouldKeepItsPromiseWhenTheProposersOwnLateWriteShowsAnotherDecision() {
         snapshot.section[2].longSequence = 20;
+        cycle();
         words[2] = new PoolWord(0, pool, second, OF_HOST_2);
         assertEquals(second, cycle().next());
 
@@ -67,9 +69,47 @@ class EditionVoteTest {
         cycle();
         assertEquals(pool, vote.held());
 
-        snapshot.section[2].longSequence = 21;
+        snapshot.section[2].longSequence = 30;
         words[2] = new PoolWord(0, second, null, 0);
         assertEquals(second, cycle().held());
+    }
+
+    /** The counter-example that editions.pml finds without the rule FIRST_SECTION_IS_IGNORED. */
+    @Test
+    void shouldNotFollowALateWriteThatIsTheFirstSectionItReads() {
+        words[2] = new PoolWord(0, first, null, 0);
+        cycle();
+        assertEquals(pool, vote.held());
+
+        words[2] = new PoolWord(0, second, null, 0);
+        assertEquals(second, cycle().held());
+    }
+
+    @Test
+    void shouldKeepThePromiseOfThePreviousAgent() {
+        words[0] = new PoolWord(0, pool, second, OF_HOST_2);
+        words[2] = words[0];
+        cycle();
+
+        words[1] = new PoolWord(0, first, null, 0);
+
+        assertEquals(pool, cycle().held());
+    }
+
+    /** The counter-example that editions.pml finds without the rule EVERY_MEMBER_HOLDS. */
+    @Test
+    void shouldSwitchOnlyWhenEveryMemberHoldsTheDecision() {
+        cycle();
+        words[2] = new PoolWord(0, first, null, 0);
+        cycle();
+        cycle();
+        assertTrue(vote.isAhead());
+        assertFalse(vote.isDue());
+
+        words[1] = words[2];
+        cycle();
+
+        assertTrue(vote.isDue());
     }
 
     @Test
@@ -83,6 +123,7 @@ class EditionVoteTest {
     }
 
     private void promiseSecondAndSeeFirstHeld() {
+        cycle();
         words[2] = new PoolWord(0, pool, second, OF_HOST_2);
         assertEquals(second, cycle().next());
         words[1] = new PoolWord(0, first, null, 0);
@@ -90,7 +131,11 @@ class EditionVoteTest {
     }
 
     private PoolWord cycle() {
+        for (HostSection section : snapshot.section) {
+            section.longSequence++;
+        }
         vote.read(snapshot, words);
-        return vote.say(snapshot.section[0]);
+        words[0] = vote.say(snapshot.section[0]);
+        return words[0];
     }
 }

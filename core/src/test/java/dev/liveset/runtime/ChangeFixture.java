@@ -8,6 +8,7 @@ import dev.liveset.PoolState;
 import dev.liveset.StatefilePlace;
 import dev.liveset.agent.ChangePart;
 import dev.liveset.agent.Effect;
+import dev.liveset.agent.Event;
 import dev.liveset.agent.LifeNote;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolEditions;
@@ -19,6 +20,7 @@ import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.changes.ChangeContext;
 import dev.liveset.runtime.changes.ChangeRunner;
+import dev.liveset.runtime.changes.DiskMessages;
 import dev.liveset.runtime.disk.HostDisks;
 import dev.liveset.runtime.state.ResumeNotes;
 import dev.liveset.runtime.support.BoundedLog;
@@ -115,7 +117,7 @@ final class ChangeFixture implements AutoCloseable {
         private final HostSection section = new HostSection();
         private StatefileSnapshot snapshot;
         private ResumeNotes resumeNotes;
-        private HeartbeatChannel channel;
+        private DiskMessages messages;
 
         private Member(int index) {
             this.index = index;
@@ -144,15 +146,16 @@ final class ChangeFixture implements AutoCloseable {
             HostPorts ports = given.spec().ports();
             HostDisks opened = new HostDisks(ports, false, false);
             store = new StatefileStore(new PoolCodec(config, index), 7, opened.statefile());
-            ChangeContext context =
-                    new ChangeContext(ports.clock(), () -> nowNanos / 1_000_000, BoundedLog.unread(), resumeNotes);
-            agent = new ChangePart(config, index, ports.clock(), this::carryOut);
+            ChangeContext context = new ChangeContext(() -> nowNanos / 1_000_000, BoundedLog.unread(), resumeNotes);
+            agent = new ChangePart(config, index, former, ports.clock(), this::carryOut);
+            messages = new DiskMessages(config, index, KEYS, this);
             changes = new ChangeRunner(
                     ports,
                     store,
                     opened,
                     files,
                     context,
+                    messages,
                     (why, later) -> {},
                     () -> {},
                     task -> threads.accept(task),
@@ -160,7 +163,6 @@ final class ChangeFixture implements AutoCloseable {
                     true,
                     false);
             store.talkOfPool(changes);
-            channel = changes.channel(this);
         }
 
         private StatefileVdi open(String name) {
@@ -215,6 +217,7 @@ final class ChangeFixture implements AutoCloseable {
                     agent.beforeWrite(section);
                     store.writeSection(section);
                 }
+                agent.beforeRead();
                 store.read(snapshot, nowNanos);
                 readable = true;
                 agent.onRead(snapshot);
@@ -229,7 +232,14 @@ final class ChangeFixture implements AutoCloseable {
             beat.message.sfdomain = readable ? liveset : HostSet.without(liveset, index);
             beat.message.sr2 = !readable;
             resumeNotes.note(beat);
-            int unused = channel.poll((source, datagram) -> {}, 0);
+            agent.onBeat(beat.message);
+            int unused = poll(this::receive, 0);
+        }
+
+        private void receive(int source, ByteBuffer datagram) {
+            if (messages.read(source, datagram) instanceof Event.CommandGiven given) {
+                agent.queue(given.change());
+            }
         }
 
         @Override

@@ -3,6 +3,7 @@ package dev.liveset.codec;
 import dev.liveset.ConfigDigest;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
+import dev.liveset.heartbeat.DiskMessage;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,7 @@ import java.nio.charset.StandardCharsets;
  * @hidden
  */
 @Internal
-public final class DiskMessageCodec implements AutoCloseable {
+public final class DiskMessageCodec {
     private static final int BYTES = 1024;
     private static final int MAGIC_VALUE = 'l' | 'v' << 8 | 's' << 16 | 'd' << 24;
     private static final int VERSION_VALUE = 1;
@@ -128,10 +129,5 @@ public final class DiskMessageCodec implements AutoCloseable {
                 memory.getLong(MEMBERS),
                 memory.getInt(MAX_VMS),
                 ShortText.get(memory, TEXT));
-    }
-
-    @Override
-    public void close() {
-        memory.close();
     }
 }

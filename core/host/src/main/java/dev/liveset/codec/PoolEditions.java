@@ -151,11 +151,27 @@ public final class PoolEditions {
      *     have recorded a change that the others abandoned
      */
     public PoolConfig newest(long living) {
+        return newest(held, living);
+    }
+
+    /**
+     * Like {@link #newest}, for the hosts that have written since an earlier read. If a late write has replaced a
+     * section meanwhile, the earlier read counts for that host.
+     */
+    public PoolConfig newestSince(PoolEditions earlier) {
+        PoolConfig[] latest = held.clone();
+        for (long rest = behind(earlier); rest != 0; rest &= rest - 1) {
+            latest[HostSet.lowest(rest)] = earlier.held[HostSet.lowest(rest)];
+        }
+        return newest(latest, movedSince(earlier));
+    }
+
+    private PoolConfig newest(PoolConfig[] ofHosts, long living) {
         // A host that is still starting may have been given an outdated configuration.
         long online = living & members;
         PoolConfig newest = signpost;
         for (int host = 0; host < HostSet.MAX_HOSTS; host++) {
-            PoolConfig one = held[host];
+            PoolConfig one = ofHosts[host];
             boolean counts = one != null && (online == HostSet.EMPTY || HostSet.contains(online, host));
             boolean isNewer = counts
                     && (newest == null

@@ -2,6 +2,7 @@ package dev.liveset.runtime;
 
 import dev.liveset.agent.Event;
 import dev.liveset.heartbeat.HeartbeatChannel;
+import dev.liveset.runtime.changes.DiskMessages;
 import dev.liveset.runtime.commands.CommandChannel;
 import dev.liveset.runtime.net.DatagramReader;
 import dev.liveset.runtime.support.EventQueue;
@@ -33,6 +34,7 @@ final class AgentDuty {
     private final DatagramReader reader;
     private final EventQueue queue;
     private final CommandChannel orders;
+    private final DiskMessages diskMessages;
     private final EffectRunner effects;
     private final LongSupplier clock;
     private final long tickNanos;
@@ -50,6 +52,7 @@ final class AgentDuty {
             DatagramReader reader,
             EventQueue queue,
             CommandChannel orders,
+            DiskMessages diskMessages,
             EffectRunner effects,
             LongSupplier clock,
             long tickNanos) {
@@ -58,6 +61,7 @@ final class AgentDuty {
         this.reader = reader;
         this.queue = queue;
         this.orders = orders;
+        this.diskMessages = diskMessages;
         this.effects = effects;
         this.clock = clock;
         this.tickNanos = tickNanos;
@@ -89,7 +93,14 @@ final class AgentDuty {
     }
 
     private void onDatagram(int sourceHost, ByteBuffer datagram) {
-        Event event = orders.takes(datagram) ? orders.read(sourceHost, datagram) : reader.read(sourceHost, datagram);
+        Event event;
+        if (orders.takes(datagram)) {
+            event = orders.read(sourceHost, datagram);
+        } else if (diskMessages.takes(datagram)) {
+            event = diskMessages.read(sourceHost, datagram);
+        } else {
+            event = reader.read(sourceHost, datagram);
+        }
         if (event != null) {
             handle(event);
         }

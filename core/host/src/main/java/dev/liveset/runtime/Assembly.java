@@ -14,7 +14,6 @@ import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.StatefileStore;
-import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.observer.protocol.ObserverSession;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.VmRecord;
@@ -28,6 +27,7 @@ import dev.liveset.runtime.calls.ProbeCalls;
 import dev.liveset.runtime.calls.ReadinessGate;
 import dev.liveset.runtime.changes.ChangeContext;
 import dev.liveset.runtime.changes.ChangeRunner;
+import dev.liveset.runtime.changes.DiskMessages;
 import dev.liveset.runtime.commands.CommandChannel;
 import dev.liveset.runtime.commands.VmWaits;
 import dev.liveset.runtime.disk.CloneWarning;
@@ -190,20 +190,21 @@ final class Assembly {
         orders = new CommandChannel(pool, self, spec.keys(), spec.heartbeat(), log);
         EffectRunner effects = new EffectRunner(
                 hostContext, guard, heartbeats, statefile, calls, health, probes, power, news, futures, orders);
+        DiskMessages diskMessages = new DiskMessages(pool, self, spec.keys(), spec.heartbeat());
         boolean isStrict = pool.mode() == PoolConfig.Mode.STRICT;
         ChangeRunner changes = null;
         if (isStrict) {
             Runnable leave = () -> {
                 var unused = requests.submitHere(new Command.Leave(false, true));
             };
-            ChangeContext context =
-                    new ChangeContext(spec.clock(), machine::wallClockMillis, log, machine.resumeNotes());
+            ChangeContext context = new ChangeContext(machine::wallClockMillis, log, machine.resumeNotes());
             changes = new ChangeRunner(
                     spec.ports(),
                     store,
                     disks,
                     files,
                     context,
+                    diskMessages,
                     effects::leaveToNext,
                     leave,
                     futures::call,
@@ -224,14 +225,14 @@ final class Assembly {
                         task -> machine.repeat("liveset-waits", VmWaits.LOOK_MILLIS, task)),
                 changes);
         observers = observerQuestions();
-        HeartbeatChannel channel = observers.channel(spec.heartbeat());
         duty = new AgentDuty(
                 agent(new ReplacedModules(spec, machine, requests, text -> warn(eventLog, text))),
-                changes == null ? channel : changes.channel(channel),
+                observers.channel(spec.heartbeat()),
                 new DatagramReader(
                         codec, log, figures, spec.clock(), pool.timings().heartbeatIntervalNanos()),
                 queue,
                 orders,
+                diskMessages,
                 effects,
                 spec.clock(),
                 pool.paceNanos(Timings::tickNanos));

@@ -3,6 +3,7 @@ package dev.liveset.runtime;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
+import dev.liveset.agent.ChangeInput;
 import dev.liveset.agent.Command;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.LivesetReport;
@@ -15,6 +16,7 @@ import dev.liveset.runtime.commands.VmWaits;
 import dev.liveset.runtime.support.EventQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 
@@ -47,12 +49,13 @@ final class HostRequests {
      * @param patienceNanos how long a pool command may wait for a master to accept it
      */
     CompletableFuture<CommandResult> submit(Command command, long patienceNanos) {
-        return give(command, clock.getAsLong() + patienceNanos);
+        long untilNanos = clock.getAsLong() + patienceNanos;
+        return give(id -> new Event.CommandGiven(id, command, untilNanos));
     }
 
     /** Submits the command only to this host's agent, which answers NOT_MASTER if it cannot execute it. */
     CompletableFuture<CommandResult> submitHere(Command command) {
-        return give(command, null);
+        return give(id -> new Event.CommandGiven(id, command, null));
     }
 
     /**
@@ -91,11 +94,15 @@ final class HostRequests {
         return answer;
     }
 
-    private CompletableFuture<CommandResult> give(Command command, Long untilNanos) {
+    CompletableFuture<CommandResult> yieldMaster(long forNanos) {
+        return give(id -> new Event.CommandGiven(new ChangeInput.YieldMaster(id, forNanos)));
+    }
+
+    private CompletableFuture<CommandResult> give(LongFunction<Event> event) {
         CompletableFuture<CommandResult> answer = new CompletableFuture<>();
         long id = newCommand(answer, CommandResult.Status.UNKNOWN);
         if (id >= 0) {
-            queue.put(new Event.CommandGiven(id, command, untilNanos));
+            queue.put(event.apply(id));
             abandonIfOver();
         }
         return answer;

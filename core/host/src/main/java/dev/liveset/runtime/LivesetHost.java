@@ -223,6 +223,14 @@ public final class LivesetHost implements AutoCloseable {
     }
 
     /**
+     * Makes this host step down as master, and compete again after the given time. Call this before you replace the
+     * process, so that the pool has a master meanwhile. A later {@link Command.RequestMaster} overrides it.
+     */
+    public CompletableFuture<CommandResult> yieldMaster(Duration time) {
+        return parts.requests().yieldMaster(time.toNanos());
+    }
+
+    /**
      * Returns whether this host was built to {@linkplain Builder#goesOn resume}, that is, to take over the watchdog and
      * VMs of a previous agent with the same configuration. Such a host delays opening its
      * {@linkplain Builder#statefiles statefile} until the agent has started, so the host can resume even during a

@@ -42,6 +42,7 @@ import dev.liveset.runtime.calls.HealthCalls;
 import dev.liveset.runtime.calls.ListenerThread;
 import dev.liveset.runtime.calls.PowerCalls;
 import dev.liveset.runtime.calls.ProbeCalls;
+import dev.liveset.runtime.changes.DiskMessages;
 import dev.liveset.runtime.commands.CommandChannel;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.metrics.Metrics;
@@ -195,6 +196,7 @@ class AgentDutyTest {
                 new DatagramReader(codec, log, figures, () -> now, 1_000),
                 queue,
                 orders,
+                new DiskMessages(pool, 0, PoolKeys.none(), channel),
                 effects,
                 () -> now,
                 TICK);

@@ -155,7 +155,7 @@ final class PoolLocator {
                 PoolEditions now = PoolEditions.read(disk, first, settings.keys());
                 PoolEditions before = earlier.get(name);
                 if (before != null || now.areSame()) {
-                    return now.newest(before == null ? 0 : now.movedSince(before));
+                    return before == null ? now.newest(0) : now.newestSince(before);
                 }
                 earlier.put(name, now); // Only the hosts that are still writing count.
                 waitNanos = 2 * now.newest(0).timings().statefileIntervalNanos() + WRITE_NANOS;

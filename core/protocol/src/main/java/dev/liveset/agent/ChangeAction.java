@@ -2,6 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
+import dev.liveset.heartbeat.DiskMessage;
 import dev.liveset.statefile.PoolWord;
 
 /**
@@ -58,13 +59,53 @@ public sealed interface ChangeAction {
     record Leave() implements ChangeAction {}
 
     /**
-     * Proposes a replacement for the lost statefile.
+     * Sends a message about a new disk to another member.
      *
-     * @param edition the number for the edition that names the new disk
      * @hidden
      */
     @Internal
-    record Replace(ChangeInput.NewDisk request, long edition, long untilNanos) implements ChangeAction {}
+    record Send(DiskMessage message) implements ChangeAction {}
+
+    /**
+     * Takes one step in the replacement of a lost statefile, just before the next read.
+     *
+     * @param next the configuration that names the new disk
+     * @hidden
+     */
+    @Internal
+    record DiskWork(Step step, DiskMessage offer, PoolConfig next) implements ChangeAction {
+        /**
+         * What to do.
+         *
+         * @hidden
+         */
+        @Internal
+        public enum Step {
+            /** Check that the new disk is unused, and that this host has the data to copy. */
+            CHECK,
+            /** Stop using the old disk, copy the data, and vote. */
+            COPY,
+            /** Look for the decision and, on the proposer, for the votes. */
+            LOOK,
+            /** Write the decision. */
+            ACTIVATE,
+            /** Make the new disk unusable, unless it has the decision. */
+            ABANDON,
+            /** Record the decision, and use the new disk. */
+            USE,
+            /** Delete the vote, close the new disk, and use the old one again. */
+            RETURN
+        }
+    }
+
+    /**
+     * Writes a forwarding address to a statefile that was replaced, if that disk has come back. The attempt
+     * starts with the next read.
+     *
+     * @hidden
+     */
+    @Internal
+    record MarkLostDisk() implements ChangeAction {}
 
     /**
      * Logs a warning.

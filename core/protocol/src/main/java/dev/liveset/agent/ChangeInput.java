@@ -3,12 +3,12 @@ package dev.liveset.agent;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
-import dev.liveset.recovery.CommandResult;
+import dev.liveset.heartbeat.DiskMessage;
 import dev.liveset.statefile.PoolWord;
 import java.util.Map;
 
 /**
- * An input about a configuration change. It reaches the agent in an {@link Event.CommandGiven}. Whatever a statefile
+ * An input about a change of the configuration or the agent. It reaches the agent in an {@link Event.CommandGiven}. Whatever a statefile
  * access reports here must arrive before the result of that access.
  *
  * @hidden
@@ -29,10 +29,17 @@ public sealed interface ChangeInput {
      *
      * @param neverReturns whether an operator guarantees that no host will reach the old disk again
      * @param obstacle why this host cannot use that disk, or null
+     * @param wallClockMillis distinguishes the proposal from those of earlier agents
      * @hidden
      */
     @Internal
-    record NewDisk(long commandId, StatefilePlace place, boolean neverReturns, String obstacle, long patienceNanos)
+    record NewDisk(
+            long commandId,
+            StatefilePlace place,
+            boolean neverReturns,
+            String obstacle,
+            long patienceNanos,
+            long wallClockMillis)
             implements ChangeInput {}
 
     /**
@@ -91,18 +98,63 @@ public sealed interface ChangeInput {
     record NotSwitched(String refusal) implements ChangeInput {}
 
     /**
-     * A {@link ChangeAction.Replace} has ended.
+     * This agent is about to be replaced, so the host should not be master for a while.
      *
      * @hidden
      */
     @Internal
-    record ReplacementEnded(long commandId, CommandResult result) implements ChangeInput {}
+    record YieldMaster(long commandId, long forNanos) implements ChangeInput {}
 
     /**
-     * This host now uses the disk that replaces the lost statefile, and that {@code next} names.
+     * Another member has sent a message about a new disk.
      *
      * @hidden
      */
     @Internal
-    record DiskReplaced(PoolConfig next) implements ChangeInput {}
+    record Received(DiskMessage message) implements ChangeInput {}
+
+    /**
+     * An earlier agent has voted for a new disk, so this host uses neither disk until it knows the outcome.
+     *
+     * @hidden
+     */
+    @Internal
+    record OpenVote(PoolWord vote) implements ChangeInput {}
+
+    /**
+     * A statefile that was replaced may still lack its forwarding address.
+     *
+     * @hidden
+     */
+    @Internal
+    record LostDiskUnmarked() implements ChangeInput {}
+
+    /**
+     * A {@link ChangeAction.DiskWork} has ended.
+     *
+     * @param hosts with {@code READY}, the hosts that every member listed as excluded on the old disk; with
+     *     {@code PENDING}, the members whose votes the proposer has found on the new one
+     * @param reason why the work was refused or has failed, or null
+     * @hidden
+     */
+    @Internal
+    record DiskWorked(Outcome outcome, long hosts, String reason) implements ChangeInput {
+        /**
+         * What the work has achieved or found.
+         *
+         * @hidden
+         */
+        @Internal
+        public enum Outcome {
+            PENDING,
+            READY,
+            VOTED,
+            DECIDED,
+            ABANDONED,
+            SWITCHED,
+            RETURNED,
+            REFUSED,
+            FAILED
+        }
+    }
 }

@@ -33,6 +33,8 @@ final class CommandIntake implements Command.Taker {
     private long nowNanos;
 
     private long id;
+    /** When this host competes for the master lock again, or null. */
+    private Long yieldsUntilNanos;
 
     CommandIntake(AgentParts parts, Lifecycle lifecycle, OnlineDuties duties, PendingGlobalWrites global) {
         this.parts = parts;
@@ -119,8 +121,22 @@ final class CommandIntake implements Command.Taker {
 
     @Override
     public void take(Command.RequestMaster request) {
+        yieldsUntilNanos = null;
         quorum.wantMaster(request.wanted());
         link.answer(id, CommandResult.OK);
+    }
+
+    void yieldMaster(long now, ChangeInput.YieldMaster request) {
+        take(now, new Event.CommandGiven(request.commandId(), new Command.RequestMaster(false)));
+        yieldsUntilNanos = now + request.forNanos();
+    }
+
+    /** Call this in every step. */
+    void onStep(long now) {
+        if (yieldsUntilNanos != null && now - yieldsUntilNanos >= 0) {
+            yieldsUntilNanos = null;
+            quorum.wantMaster(true);
+        }
     }
 
     @Override

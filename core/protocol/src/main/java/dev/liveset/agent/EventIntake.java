@@ -45,6 +45,7 @@ final class EventIntake implements Event.Taker {
         nowNanos = now;
         reason = null;
         parts.changes.onStep(now);
+        commands.onStep(now);
         forwarding.begin(now);
         if (event instanceof Event.PacketReceived packet) {
             take(packet); // Nine out of ten events are packets or ticks, and dispatching over many types is slow.
@@ -264,6 +265,8 @@ final class EventIntake implements Event.Taker {
     public void take(Event.CommandGiven given) {
         if (given.change() == null) {
             forwarding.take(given);
+        } else if (given.change() instanceof ChangeInput.YieldMaster request) {
+            commands.yieldMaster(nowNanos, request);
         } else {
             parts.changes.take(given.change());
         }

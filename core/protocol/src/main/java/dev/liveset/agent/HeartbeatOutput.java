@@ -54,6 +54,7 @@ final class HeartbeatOutput {
             Effect.SendHeartbeat send = beats.send();
             publisher.fill(send.message, nowNanos);
             packets.onBeat(nowNanos, send.message);
+            changes.onBeat(send.message);
             lease.fill(send.facts, nowNanos);
             effects.add(send);
         }
@@ -70,6 +71,9 @@ final class HeartbeatOutput {
             joins.refuseJoins(changes.hostsToRemove());
             effects.add(write);
             lease.writeBegins(write.section);
+        }
+        if (statefile.isReadDue()) {
+            changes.beforeRead();
         }
         statefile.advance(effects);
     }

@@ -3,6 +3,7 @@ package dev.liveset.agent;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolSteps;
+import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.EditionVote;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.statefile.HostSection;
@@ -30,6 +31,7 @@ final class PoolChanges {
     private final List<Effect> effects;
     private final EditionVote vote;
     private final EditionSwitch switcher;
+    private final DiskReplacement replacement;
     /** The fields of the last read that a vote depends on. The runtime reuses its own snapshot. */
     private final StatefileSnapshot read;
 
@@ -47,8 +49,6 @@ final class PoolChanges {
 
     private ChangeInput.Request asked;
     private long untilNanos;
-    /** Whether this host has requested a replacement of the statefile that may still happen. */
-    private boolean replaces;
 
     private String refused = "";
     /** Why the last attempt to prepare the disk failed; null if it succeeded. */
@@ -74,6 +74,7 @@ final class PoolChanges {
         this.effects = effects;
         vote = new EditionVote(running, self, this::refuse, this::isReady);
         switcher = new EditionSwitch(running, self, vote, arming, effects);
+        replacement = new DiskReplacement(config, this::dryRun, effects);
         read = new StatefileSnapshot(running.hostCount());
         words = new PoolWord[running.hostCount()];
         unprepared = new FailureStreak(running.timings().statefileTimeoutNanos());
@@ -109,12 +110,12 @@ final class PoolChanges {
             prepared = result;
         } else if (input instanceof ChangeInput.NotSwitched failure) {
             switcher.onNotSwitched(nowNanos, failure.refusal());
-        } else if (input instanceof ChangeInput.ReplacementEnded ended) {
-            replaces = ended.result().status() != CommandResult.Status.REFUSED;
-            answer(ended.commandId(), ended.result());
-        } else if (input instanceof ChangeInput.DiskReplaced replaced) {
-            vote.hold(replaced.next());
-            switcher.onDiskReplaced(nowNanos);
+        } else {
+            PoolConfig onNewDisk = replacement.take(nowNanos, input);
+            if (onNewDisk != null) {
+                vote.hold(onNewDisk);
+                switcher.onDiskReplaced(nowNanos);
+            }
         }
     }
 
@@ -128,7 +129,7 @@ final class PoolChanges {
     }
 
     private boolean isBusy() {
-        return switcher.isUnderWay() || asked != null || vote.held() != running || replaces;
+        return switcher.isUnderWay() || asked != null || vote.held() != running || replacement.isProposing();
     }
 
     private void ask(ChangeInput.Request request) {
@@ -151,10 +152,9 @@ final class PoolChanges {
             answer(request.commandId(), CommandResult.refused(Objects.requireNonNullElse(request.obstacle(), ANOTHER)));
             return;
         }
-        replaces = true;
         // A hung disk blocks the statefile thread for a whole watchdog timeout.
         long limitNanos = nowNanos + running.longestWatchdogNanos() + request.patienceNanos();
-        act(new ChangeAction.Replace(request, vote.unusedNumber(), limitNanos));
+        replacement.propose(request, vote.unusedNumber(), limitNanos);
     }
 
     private boolean isTooEarly(PoolConfig next) {
@@ -166,7 +166,17 @@ final class PoolChanges {
         return longest + running.timings().marginNanos(longest);
     }
 
+    void onBeat(HeartbeatMessage beat) {
+        replacement.onBeat(beat);
+    }
+
+    /** The effect that reads the statefile must follow those that this method adds. */
+    void beforeRead() {
+        replacement.beforeRead(nowNanos, vote.held() != running);
+    }
+
     void onRead(StatefileSnapshot snapshot) {
+        replacement.onRead(nowNanos, liveset);
         giveUpIfLost();
         for (int host = 0; host < words.length; host++) {
             read.status[host] = snapshot.status[host];
@@ -183,13 +193,14 @@ final class PoolChanges {
             }
         }
         vote.read(read, words);
-        if (asked != null && vote.isGranted() && vote.isShown()) {
+        switcher.onRead(nowNanos, facts, read, liveset);
+        if (asked != null && vote.isGranted() && (vote.isHeldByAll() || switcher.isUnderWay())) {
             settle(CommandResult.OK);
         }
-        switcher.onRead(nowNanos, facts, read, liveset);
     }
 
     void onReadFailed() {
+        replacement.onReadFailed();
         lastWork = null;
         giveUpIfLost(); // Needed here too, because no section is written while the disk is failing.
     }

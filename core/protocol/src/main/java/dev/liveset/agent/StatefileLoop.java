@@ -143,6 +143,11 @@ final class StatefileLoop {
         }
     }
 
+    /** Whether {@link #advance} would issue the read of a cycle. */
+    boolean isReadDue() {
+        return readDue && !busy && !writeDue;
+    }
+
     /** Issues the next request if one is due and none is in progress. */
     void advance(List<Effect> effects) {
         if (busy || writeDue) {

@@ -10,7 +10,6 @@ import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -64,10 +63,12 @@ public final class EditionVote {
     private long promisedProposal = NO_PROPOSAL;
 
     private PoolConfig promisedEdition;
-    /** The incarnation and sequence number of the proposer's section in which this host read that proposal. */
-    private long proposedIncarnation;
 
-    private long proposedSequence;
+    private final SectionOrder order;
+    /** The other members of the liveset at the last write, and those of them that were seen holding {@link #held}. */
+    private long members;
+
+    private long holders;
 
     private long missing;
     private StatefileSnapshot read;
@@ -94,6 +95,7 @@ public final class EditionVote {
         this.self = self;
         this.refusal = refusal;
         held = running;
+        order = new SectionOrder(running.hostCount());
     }
 
     /**
@@ -121,6 +123,7 @@ public final class EditionVote {
     public void dropHeld() {
         failed = number(held);
         held = running;
+        holders = HostSet.EMPTY;
         granted = false;
     }
 
@@ -154,9 +157,17 @@ public final class EditionVote {
     }
 
     /** Returns whether the statefile shows that this host holds the {@link #held} configuration. */
-    public boolean isShown() {
+    private boolean isShown() {
         PoolWord shown = words == null ? null : words[self];
         return shown != null && number(shown.held()) == number(held);
+    }
+
+    /**
+     * Returns whether the statefile has shown that every member holds the {@link #held} configuration. From then on, no
+     * late write and no death can make the pool forget the decision.
+     */
+    public boolean isHeldByAll() {
+        return isShown() && HostSet.isSubset(members, holders);
     }
 
     /** Returns whether another host's proposal took precedence over this host's. */
@@ -189,10 +200,10 @@ public final class EditionVote {
 
     /**
      * Returns whether the agent should end now, so that a new agent can resume with the {@link #held} configuration.
-     * That is the case once the statefile shows the decision and the host can do without an agent for a moment.
+     * That is the case once every member holds the decision and the host can do without an agent for a moment.
      */
     public boolean isDue() {
-        return settled && isAhead();
+        return settled && isAhead() && isHeldByAll();
     }
 
     /**
@@ -208,11 +219,6 @@ public final class EditionVote {
     /** Returns whether the statefile shows that this host holds a newer configuration than its agent runs. */
     public boolean isAhead() {
         return number(held) > number(running) && isShown();
-    }
-
-    /** Returns whether any host holds a newer configuration than this agent runs. */
-    public boolean isOutdatedBy(PoolWord[] wordsOfHosts) {
-        return Arrays.stream(wordsOfHosts).anyMatch(word -> word != null && number(word.held()) > number(running));
     }
 
     /**
@@ -244,12 +250,22 @@ public final class EditionVote {
         }
         read = snapshot;
         words = wordsOfHosts;
+        order.read(snapshot, members);
+        for (long rest = held == running ? HostSet.EMPTY : members; rest != 0; rest &= rest - 1) {
+            PoolWord word = words[HostSet.lowest(rest)];
+            holders |= word != null && number(word.held()) == number(held) ? Long.lowestOneBit(rest) : 0;
+        }
     }
 
     /** Recovers what previous agents knew from the first read. */
     private void resume(PoolWord[] found) {
         if (found[self] != null && isAfter(found[self].held())) {
             failed = number(found[self].held());
+        }
+        PoolWord own = found[self];
+        if (own != null && own.next() != null && isAfter(own.next()) && (own.proposal() & 63) != self) {
+            promisedProposal = own.proposal();
+            promisedEdition = own.next();
         }
         for (int host = 0; host < running.hostCount() && before == null; host++) {
             if (found[host] != null && number(found[host].held()) == number(running)) {
@@ -260,26 +276,27 @@ public final class EditionVote {
 
     /** Returns the configuration record for the section that is about to be written, or null if there is none. */
     public PoolWord say(HostSection section) {
-        long members = HostSet.without(section.currentLiveset, self);
-        settled = read != null && isSettled(section, members);
+        members = HostSet.without(section.currentLiveset, self);
+        settled = read != null && isSettled(section);
         if (read != null && !section.starting) {
-            follow(members);
+            follow();
         }
         if (settled) {
-            choose(members, section.incarnation);
-            decide(members);
+            choose(section.incarnation);
+            decide();
         }
         return word();
     }
 
     /** Returns whether this host is in a liveset that no host is about to join or leave. */
-    private boolean isSettled(HostSection section, long members) {
+    private boolean isSettled(HostSection section) {
         boolean online = !section.starting
                 && section.phase == Phase.STARTED.ordinal()
                 && HostSet.contains(section.currentLiveset, self)
                 && HostSet.isSubset(section.currentLiveset, section.hbdomain & section.sfdomain)
                 && section.currentLiveset == section.proposedLiveset
-                && (section.networkSigns & NetworkSigns.RULE_3) == 0;
+                && (section.networkSigns & NetworkSigns.RULE_3) == 0
+                && HostSet.isSubset(members, order.current());
         for (long rest = members; rest != 0 && online; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             online = read.status[host] == SectionStatus.VALID
@@ -302,20 +319,20 @@ public final class EditionVote {
      * Adopts a configuration that a member holds. Former members are ignored, because their last write may arrive after
      * the others have decided differently.
      */
-    private void follow(long members) {
+    private void follow() {
         int proposer = (int) (promisedProposal & 63);
         if (promisedProposal != NO_PROPOSAL && HostSet.contains(members, proposer)) {
             // Another member's section may be a late write of an agent whose successor has promised too. The proposer
             // settles that: it either decides its own proposal or follows.
             if (read.status[proposer] != SectionStatus.VALID
                     || isPromised(words[proposer])
-                    || predatesProposal(read.section[proposer])) {
+                    || !HostSet.contains(order.current(), proposer)) {
                 return;
             }
             follow(words[proposer]);
         }
         promisedProposal = NO_PROPOSAL;
-        for (long rest = members; rest != 0; rest &= rest - 1) {
+        for (long rest = members & order.current(); rest != 0; rest &= rest - 1) {
             follow(words[HostSet.lowest(rest)]);
         }
     }
@@ -333,13 +350,6 @@ public final class EditionVote {
                 && number(word.next()) == number(promisedEdition);
     }
 
-    /** A late write can hide the proposal behind a decision that the proposer's current agent knows nothing about. */
-    private boolean predatesProposal(HostSection section) {
-        return section.incarnation == proposedIncarnation
-                ? section.longSequence < proposedSequence
-                : section.incarnation < proposedIncarnation;
-    }
-
     private boolean isAfter(PoolConfig pool) {
         Edition edition = pool.edition();
         return number(held) == number(running)
@@ -349,7 +359,7 @@ public final class EditionVote {
     }
 
     /** Chooses among competing proposals. The proposer with the lowest index wins. */
-    private void choose(long members, long incarnation) {
+    private void choose(long incarnation) {
         int first = NOBODY;
         for (long rest = members; rest != 0 && first == NOBODY; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
@@ -358,26 +368,24 @@ public final class EditionVote {
             first = proposes && isAfter(word.next()) ? host : NOBODY;
         }
         if (wish != null && (first == NOBODY || self < first)) {
-            propose(members, incarnation << 6 | self);
+            propose(incarnation << 6 | self);
         } else if (first == NOBODY) {
             promise(null, NO_PROPOSAL);
         } else {
             outbid |= wish != null;
             PoolWord theirs = words[first];
             if (next != theirs.next()) {
-                answer(theirs, read.section[first]);
+                answer(theirs);
             }
         }
     }
 
-    private void answer(PoolWord theirs, HostSection section) {
+    private void answer(PoolWord theirs) {
         String reason = refusal.apply(theirs.next());
         if (reason == null) {
             promise(theirs.next(), theirs.proposal());
             promisedProposal = proposal;
             promisedEdition = next;
-            proposedIncarnation = section.incarnation;
-            proposedSequence = section.longSequence;
         } else if (reason.equals(NOT_YET)) {
             promise(null, NO_PROPOSAL);
         } else {
@@ -390,7 +398,7 @@ public final class EditionVote {
      * Proposes only while all members run the edition that this host holds, so no two hosts are ever two editions
      * apart.
      */
-    private void propose(long members, long own) {
+    private void propose(long own) {
         if (number(held) != number(running)) {
             return;
         }
@@ -421,7 +429,7 @@ public final class EditionVote {
     }
 
     /** Decides the vote if this host is the proposer and every member has promised. */
-    private void decide(long members) {
+    private void decide() {
         missing = 0;
         if (!isProposer()) {
             return;

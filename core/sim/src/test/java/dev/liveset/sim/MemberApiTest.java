@@ -227,6 +227,16 @@ class MemberApiTest {
     }
 
     @Test
+    void shouldCompeteAgainWhenTheTimeForWhichItYieldedIsOver() {
+        pool.eachHost((host, member) ->
+                member.customize(agent -> agent.asksForMaster(host.name().equals("h3"))));
+
+        done(pool.member("h3").host().yieldMaster(Duration.ofSeconds(20)));
+
+        pool.play("18 expect-no-master", "25 expect-master h3");
+    }
+
+    @Test
     void shouldNeverMakeAHostMasterThatDoesNotAskForIt() {
         pool.eachHost((host, member) ->
                 member.customize(agent -> agent.asksForMaster(host.name().equals("h3"))));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.agent.ChangeAction;
 import dev.liveset.agent.Effect;
 import dev.liveset.replay.HostRecorder;
 import dev.liveset.replay.RecordedAgent;
@@ -13,8 +14,10 @@ import dev.liveset.sim.checkers.Checkers;
 import dev.liveset.sim.faults.AgentRestarts;
 import dev.liveset.sim.faults.ManualVmActions;
 import dev.liveset.sim.faults.MisconfiguredHosts;
+import dev.liveset.sim.faults.Plot;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
+import dev.liveset.sim.faults.Timeline;
 import dev.liveset.sim.stories.ActionRunner;
 import dev.liveset.sim.world.SimPool;
 import java.io.IOException;
@@ -41,6 +44,7 @@ class ReplayDeterminismTest {
     private long fences;
     private long starts;
     private int later;
+    private int newDisks;
 
     @Test
     void shouldDecideTheSameAgainFromAnyBeginning() throws Exception {
@@ -56,6 +60,27 @@ class ReplayDeterminismTest {
         assertTrue(fences > 0, "no host fenced itself");
         assertTrue(starts > 0, "no VM was started");
         assertTrue(steps > 1_000L * SCHEDULES, steps + " steps");
+    }
+
+    @Test
+    void shouldReplayAChangeOfThePoolAndTheReplacementOfItsStatefile() throws IOException {
+        List<String> timeline = List.of(
+                "0 power-on h1",
+                "0 power-on h2",
+                "3 enable-ha",
+                "10 stretch-timings 120",
+                // Some of the recording's files begin during one of the replacements.
+                "40 lose-statefile for 20",
+                "72 lose-statefile for 20",
+                "104 lose-statefile for 20",
+                "130 expect-online all");
+        Schedule schedule = new Schedule(
+                SimPools.fast(2), SimSettings.calm(), 1, Plot.SCATTERED, Timeline.parse(timeline, 2), 130_000_000_000L);
+
+        record(schedule, HostRecorder.Mode.WITHOUT_NAMES, directory);
+        replayAll(directory);
+
+        assertEquals(6, newDisks);
     }
 
     private void record(Schedule schedule, HostRecorder.Mode mode, Path folder) {
@@ -88,6 +113,7 @@ class ReplayDeterminismTest {
                     for (Effect effect : effects) {
                         fences += effect instanceof Effect.SelfFence ? 1 : 0;
                         starts += effect instanceof Effect.StartVm ? 1 : 0;
+                        newDisks += usesNewDisk(effect) ? 1 : 0;
                     }
                 });
                 assertNull(outcome.failure(), path::toString);
@@ -95,6 +121,12 @@ class ReplayDeterminismTest {
                 steps += outcome.steps();
             }
         }
+    }
+
+    private static boolean usesNewDisk(Effect effect) {
+        return effect instanceof Effect.AnswerCommand answer
+                && answer.change() instanceof ChangeAction.DiskWork work
+                && work.step() == ChangeAction.DiskWork.Step.USE;
     }
 
     @Test

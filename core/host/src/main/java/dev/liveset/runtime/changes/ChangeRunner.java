@@ -9,11 +9,8 @@ import dev.liveset.StatefilePlace;
 import dev.liveset.agent.ChangeAction;
 import dev.liveset.agent.ChangeInput;
 import dev.liveset.codec.DiskMessageCodec;
-import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.PoolWords;
 import dev.liveset.codec.StatefileStore;
-import dev.liveset.heartbeat.HeartbeatChannel;
-import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.disk.HostDisks;
 import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.ResumeNotes;
@@ -26,9 +23,11 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Executes the agent's {@link ChangeAction}s, and gives it the requests, configuration records and results that it
@@ -53,13 +52,16 @@ public final class ChangeRunner implements PoolWords {
     private final DryRun dryRun;
     private final DiskMessages messages;
     /** Null if this host does not take part in changes or cannot open another disk. */
-    private final DiskReplacement replacement;
+    private final NewDisk newDisk;
+
+    private final LongSupplier wallClock;
 
     /** What the agent has left for the statefile thread. */
     private volatile PoolWord word;
 
     private final AtomicReference<ChangeAction.Prepare> work = new AtomicReference<>();
-    private final AtomicReference<ChangeAction.Replace> proposal = new AtomicReference<>();
+    private final AtomicReference<ChangeAction.DiskWork> diskWork = new AtomicReference<>();
+    private final AtomicBoolean marksLostDisk = new AtomicBoolean();
 
     /** False until there is any sign of a change. Until then, the agent needs no facts. */
     private volatile boolean needsFacts;
@@ -67,7 +69,6 @@ public final class ChangeRunner implements PoolWords {
     private volatile boolean toldUntaken;
     private final PoolWord[] reported;
     private ChangeInput.Facts facts;
-    private long liveset;
     /** The number of reads started before the first one succeeded; -1 after that. */
     private int firstReads;
 
@@ -85,6 +86,7 @@ public final class ChangeRunner implements PoolWords {
             HostDisks disks,
             HostFiles files,
             ChangeContext context,
+            DiskMessages messages,
             BiConsumer<String, Runnable> end,
             Runnable leave,
             Consumer<Runnable> embedder,
@@ -105,21 +107,11 @@ public final class ChangeRunner implements PoolWords {
         this.hasTable = hasTable;
         this.hasScheduler = hasScheduler;
         reported = new PoolWord[running.hostCount()];
-        dryRun = new DryRun(ports, self, disks, files, notes, embedder);
-        PoolKeys keys = ports.keys();
-        messages = new DiskMessages(self, () -> new DiskMessageCodec(running, self, keys));
-        if (port == null || !disks.opensOthers()) {
-            replacement = null;
-        } else {
-            DiskSwitch member = new DiskSwitch(
-                    running, self, store, disks, files, dryRun, () -> isNewer(word), agent, messages, context);
-            replacement = new DiskReplacement(running, self, member, messages, disks, files, context, embedder);
-        }
-    }
-
-    /** Returns the channel for the agent, which filters out the datagrams about a new disk. */
-    public HeartbeatChannel channel(HeartbeatChannel behind) {
-        return replacement == null ? behind : messages.channel(behind);
+        dryRun = new DryRun(ports, self, disks, files, notes);
+        this.messages = messages;
+        wallClock = context.wallClock();
+        newDisk =
+                port == null || !disks.opensOthers() ? null : new NewDisk(running, self, store, disks, files, context);
     }
 
     /** Passes the request for a new configuration to the agent, which answers it. Any thread may call this. */
@@ -139,14 +131,15 @@ public final class ChangeRunner implements PoolWords {
      */
     public void replace(StatefilePlace place, boolean neverReturns, long patienceNanos, long commandId) {
         String obstacle;
-        if (replacement == null) {
+        if (newDisk == null) {
             obstacle = "Host " + running.host(self).name() + " was not started so that it could move to another disk.";
         } else if (place.equals(StatefilePlace.GIVEN) || !DiskMessageCodec.fits(place.disk())) {
             obstacle = "The new disk needs a name, of at most 900 bytes.";
         } else {
             obstacle = obstacle(running.withStatefile(place));
         }
-        agent.accept(new ChangeInput.NewDisk(commandId, place, neverReturns, obstacle, patienceNanos));
+        agent.accept(new ChangeInput.NewDisk(
+                commandId, place, neverReturns, obstacle, patienceNanos, wallClock.getAsLong()));
     }
 
     /** Returns whether the only difference in the wanted configuration is a disk that takes over immediately. */
@@ -175,8 +168,12 @@ public final class ChangeRunner implements PoolWords {
             word = vote.word();
         } else if (action instanceof ChangeAction.Prepare prepare) {
             work.set(prepare);
-        } else if (action instanceof ChangeAction.Replace replace) {
-            proposal.set(replace);
+        } else if (action instanceof ChangeAction.Send send) {
+            messages.send(send.message());
+        } else if (action instanceof ChangeAction.DiskWork due) {
+            diskWork.set(due);
+        } else if (action instanceof ChangeAction.MarkLostDisk) {
+            marksLostDisk.set(true);
         } else if (action instanceof ChangeAction.DryRun trial) {
             embedder.accept(() -> agent.accept(new ChangeInput.DryRunEnded(check(trial.next()))));
         } else if (action instanceof ChangeAction.Switch change) {
@@ -185,6 +182,12 @@ public final class ChangeRunner implements PoolWords {
             leave.run();
         } else if (action instanceof ChangeAction.Warn warning) {
             log.warn(warning.sentence());
+        }
+    }
+
+    private void markLostDisk() {
+        if (!newDisk.markLostDisk()) {
+            agent.accept(new ChangeInput.LostDiskUnmarked());
         }
     }
 
@@ -221,19 +224,16 @@ public final class ChangeRunner implements PoolWords {
     @Override
     public void beforeRead() {
         firstReads += firstReads < 0 ? 0 : 1;
-        if (replacement == null) {
-            return;
+        if (firstReads == 1 && newDisk != null) {
+            newDisk.reportNotes(agent);
         }
-        ChangeAction.Replace asked = proposal.getAndSet(null);
-        if (asked != null) {
-            ChangeInput.NewDisk request = asked.request();
-            Consumer<CommandResult> answer =
-                    result -> agent.accept(new ChangeInput.ReplacementEnded(request.commandId(), result));
-            replacement.ask(
-                    new DiskProposal.Request(request.place(), request.neverReturns(), asked.untilNanos(), answer),
-                    asked.edition());
+        if (marksLostDisk.getAndSet(false)) {
+            embedder.accept(this::markLostDisk); // A lost disk may hang.
         }
-        replacement.beforeRead();
+        ChangeAction.DiskWork due = diskWork.getAndSet(null);
+        if (due != null) {
+            agent.accept(newDisk == null ? NewDisk.declined(due) : newDisk.carryOut(due));
+        }
     }
 
     @Override
@@ -244,9 +244,6 @@ public final class ChangeRunner implements PoolWords {
             throw new IOException("it is back with a newer configuration of the pool; this host must start again");
         }
         firstReads = -1;
-        if (replacement != null) {
-            replacement.onRead(liveset);
-        }
         reportRecords(words);
         if (needsFacts) {
             reportFacts();
@@ -291,7 +288,6 @@ public final class ChangeRunner implements PoolWords {
 
     @Override
     public PoolWord say(HostSection section) {
-        liveset = section.currentLiveset;
         ChangeAction.Prepare due = work.getAndSet(null);
         if (due != null) {
             agent.accept(prepare(due));

@@ -7,7 +7,6 @@ import dev.liveset.PoolSteps;
 import dev.liveset.Timings;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
-import dev.liveset.quorum.EditionVote;
 import dev.liveset.runtime.disk.HostDisks;
 import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.ResumeNotes;
@@ -15,9 +14,7 @@ import dev.liveset.runtime.support.Failures;
 import dev.liveset.runtime.support.HostPorts;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Checks that this machine could run a proposed configuration (EDITIONS.md, <i>The dry run</i>). It tests the
@@ -25,13 +22,9 @@ import java.util.function.LongSupplier;
  * the check runs on another thread, one at a time.
  */
 final class DryRun {
-    static final long DEADLINE_NANOS = 10_000_000_000L;
-
     private static final long COARSEST_STEP_NANOS = 1_000_000_000L;
 
     private static final String PROBE = "dry-run";
-    private static final String HANGS =
-            "The check of its addresses, watchdog and disks has not finished within 10 s; one of them hangs.";
 
     private final PoolConfig running;
     private final int self;
@@ -40,51 +33,19 @@ final class DryRun {
     private final Watchdog watchdog;
 
     private final Consumer<PoolConfig> port;
-    private final LongSupplier clock;
     private final HostDisks disks;
     private final HostFiles files;
     private final ResumeNotes resumeNotes;
-    private final Consumer<Runnable> threads;
 
-    private PoolConfig tried;
-    private long beganNanos;
-    private CompletableFuture<String> result;
-
-    DryRun(
-            HostPorts ports,
-            int self,
-            HostDisks disks,
-            HostFiles files,
-            ResumeNotes resumeNotes,
-            Consumer<Runnable> threads) {
+    DryRun(HostPorts ports, int self, HostDisks disks, HostFiles files, ResumeNotes resumeNotes) {
         running = ports.pool();
         this.self = self;
         channel = ports.heartbeat();
         watchdog = ports.watchdog();
         port = ports.dryRun();
-        clock = ports.clock();
         this.disks = disks;
         this.files = files;
         this.resumeNotes = resumeNotes;
-        this.threads = threads;
-    }
-
-    /**
-     * Returns why this host could not run the configuration, null if it could, or {@link EditionVote#NOT_YET} while the
-     * dry run is in progress. Never blocks. Repeated calls with the same object share one dry run.
-     */
-    String refusal(PoolConfig next) {
-        if (result == null || result.isDone() && next != tried) {
-            CompletableFuture<String> found = new CompletableFuture<>();
-            tried = next;
-            result = found;
-            beganNanos = clock.getAsLong();
-            threads.accept(() -> found.complete(run(next)));
-        }
-        if (result.isDone() && next == tried) {
-            return result.join();
-        }
-        return clock.getAsLong() - beganNanos > DEADLINE_NANOS ? HANGS : EditionVote.NOT_YET;
     }
 
     /** Performs a dry run on the caller's thread, and may block. Returns the reason for refusing, or null. */

@@ -2,7 +2,7 @@ package dev.liveset.runtime.net;
 
 import dev.liveset.heartbeat.HeartbeatChannel;
 import java.nio.ByteBuffer;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
 
 /**
@@ -21,7 +21,9 @@ public final class SharedChannel implements HeartbeatChannel {
     private final HeartbeatChannel behind;
     private final Predicate<ByteBuffer> takes;
     private final DatagramHandler others;
-    private final ArrayBlockingQueue<Outgoing> waiting = new ArrayBlockingQueue<>(CAPACITY);
+    /** Every poll asks whether it is empty, for which this kind of queue takes no lock. */
+    private final LinkedBlockingQueue<Outgoing> waiting = new LinkedBlockingQueue<>(CAPACITY);
+
     private final DatagramHandler split = this::split;
     private DatagramHandler heartbeats;
 

@@ -71,7 +71,6 @@ public final class ResumeNotes {
     private volatile long settledLiveset;
 
     private volatile long sfdomain;
-    private volatile boolean underRule2;
     private volatile boolean watchdogRuns;
     private volatile boolean startsOrStopsVms;
 
@@ -176,16 +175,6 @@ public final class ResumeNotes {
         return watchdogRuns;
     }
 
-    /**
-     * Returns the liveset if this host has lost the statefile and a round has allowed it to continue, otherwise an
-     * empty set. Any thread may call this.
-     */
-    public long livesetWithoutDisk(int self, PoolConfig pool) {
-        long liveset = settledLiveset;
-        boolean goesOn = underRule2 || pool.policy() == PoolConfig.Policy.MAJORITY;
-        return goesOn && HostSet.contains(liveset & ~sfdomain, self) ? liveset : HostSet.EMPTY;
-    }
-
     /** Records an effect before it is executed. */
     public void note(Effect effect) {
         if (files != null && take(effect)) {
@@ -273,7 +262,6 @@ public final class ResumeNotes {
         isSettled &= !saidArmed || note.deadlineNanos != 0;
         settledLiveset = isSettled ? said.currentLiveset : HostSet.EMPTY;
         sfdomain = said.sfdomain;
-        underRule2 = said.sr2;
         watchdogRuns = note.deadlineNanos != 0;
         bytes.putInt(0, MAGIC).putInt(4, VERSION);
         bytes.putLong(BOOT_AT, bootIdHigh).putLong(BOOT_AT + Long.BYTES, bootIdLow);

@@ -3,12 +3,12 @@ package dev.liveset.daemon.commands;
 import dev.liveset.ConfigDigest;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.Command;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Backoff;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.runtime.LivesetHost;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -80,10 +80,8 @@ public final class Handover {
     private String prepare(LivesetHost host) throws InterruptedException {
         boolean hasOtherHost = HostSet.size(host.status().liveset()) > 1;
         if (hasOtherHost && host.status().master() == host.status().host()) {
-            host.submit(new Command.RequestMaster(false)).join();
-            Thread again = new Thread(() -> askAgain(host), "master-again");
-            again.setDaemon(true);
-            again.start();
+            Duration election = Duration.ofNanos(electionNanos() - TIMEOUT_NANOS);
+            host.yieldMaster(election.plusSeconds(GRACE_SECONDS)).join();
         }
         long begun = System.nanoTime();
         long limitNanos = electionNanos();
@@ -99,15 +97,6 @@ public final class Handover {
     /** The election of the next master takes several statefile cycles. */
     private long electionNanos() {
         return Math.max(TIMEOUT_NANOS, CYCLES_OF_AN_ELECTION * pool.timings().statefileIntervalNanos());
-    }
-
-    private void askAgain(LivesetHost host) {
-        try {
-            TimeUnit.NANOSECONDS.sleep(TimeUnit.SECONDS.toNanos(GRACE_SECONDS) + electionNanos() - TIMEOUT_NANOS);
-            var unused = host.submit(new Command.RequestMaster(true));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private static String trouble(PoolStatus status, boolean hasOtherHost) {

@@ -330,6 +330,8 @@ public final class ReplayCommand implements Callable<Integer> {
             say(PlainText.of(warning.sentence()));
         } else if (action instanceof ChangeAction.Switch change) {
             say("switches to configuration " + change.next().edition().number());
+        } else if (action instanceof ChangeAction.DiskWork work && work.step() == ChangeAction.DiskWork.Step.USE) {
+            say("replaces the lost statefile with " + PlainText.of(work.offer().text()));
         } else if (action instanceof ChangeAction.Vote vote && vote.word() != null) {
             PoolWord word = vote.word();
             if (word.next() != null) {

@@ -1,4 +1,4 @@
-package dev.liveset.codec;
+package dev.liveset.heartbeat;
 
 import dev.liveset.Internal;
 

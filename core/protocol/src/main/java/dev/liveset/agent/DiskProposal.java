@@ -1,28 +1,18 @@
-package dev.liveset.runtime.changes;
+package dev.liveset.agent;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.ShellWords;
-import dev.liveset.StatefilePlace;
-import dev.liveset.codec.DiskMessage;
-import dev.liveset.codec.DiskMessage.Kind;
+import dev.liveset.heartbeat.DiskMessage;
+import dev.liveset.heartbeat.DiskMessage.Kind;
 import dev.liveset.recovery.CommandResult;
-import java.io.IOException;
-import java.util.function.Consumer;
+import java.util.List;
 
 /**
  * Coordinates one attempt to replace a lost statefile, as a two-phase commit among the {@link DiskSwitch}es of all
- * members (EDITIONS.md, <i>Replacing a lost statefile</i>). It runs on the statefile thread before each read.
+ * members (EDITIONS.md, <i>Replacing a lost statefile</i>).
  */
 final class DiskProposal {
-    /**
-     * The embedder's request.
-     *
-     * @param neverReturns whether an administrator guarantees that no host will reach the old disk again
-     * @param untilNanos when to give up
-     */
-    record Request(StatefilePlace place, boolean neverReturns, long untilNanos, Consumer<CommandResult> answer) {}
-
     private enum Stage {
         WAITING,
         ASKING,
@@ -33,12 +23,14 @@ final class DiskProposal {
     }
 
     private final PoolConfig running;
-    private final int self;
-    private final Request request;
-    private final long id;
-    private final long edition;
+    private final ChangeInput.NewDisk request;
+    /** What all messages of this attempt have in common. */
+    private final DiskMessage offer;
+
+    private final long untilNanos;
     private final DiskSwitch own;
-    private final DiskMessages messages;
+    private final DiskMailbox messages;
+    private final List<Effect> effects;
 
     private Stage stage = Stage.WAITING;
     private long members;
@@ -47,29 +39,34 @@ final class DiskProposal {
 
     private boolean told;
 
-    /**
-     * @param id a number that is unique to this attempt
-     */
     DiskProposal(
             PoolConfig running,
-            int self,
-            Request request,
-            long id,
-            long edition,
+            ChangeInput.NewDisk request,
+            DiskMessage offer,
+            long untilNanos,
             DiskSwitch own,
-            DiskMessages messages) {
+            DiskMailbox messages,
+            List<Effect> effects) {
         this.running = running;
-        this.self = self;
         this.request = request;
-        this.id = id;
-        this.edition = edition;
+        this.offer = offer;
+        this.untilNanos = untilNanos;
         this.own = own;
         this.messages = messages;
+        this.effects = effects;
+    }
+
+    boolean isDecided() {
+        return stage == Stage.DECIDED;
+    }
+
+    boolean isCancelled() {
+        return stage == Stage.CANCELLED;
     }
 
     /** Handles a member's answer. Returns false if it is not for a proposal that can still be decided. */
     boolean take(DiskMessage answer) {
-        if (answer.proposal() != id || stage == Stage.CANCELLED) {
+        if (answer.proposal() != offer.proposal() || isCancelled()) {
             return false;
         }
         if (answer.kind() == Kind.REFUSED) {
@@ -83,35 +80,36 @@ final class DiskProposal {
 
     /** Called after each successful read of the statefile. */
     void onRead() {
-        cancel("The statefile is available again, so it need not be replaced. To move it, run the" + " command again.");
+        cancel("The statefile is available again, so it need not be replaced. To move it, run the command again.");
     }
 
-    void advance(long nowNanos) {
-        if (stage == Stage.WAITING && own.membersWithoutDisk() != HostSet.EMPTY) {
-            begin(own.membersWithoutDisk());
+    /**
+     * @param withoutDisk the liveset if it has agreed to continue without the statefile, otherwise an empty set
+     */
+    void advance(long nowNanos, long withoutDisk) {
+        if (stage == Stage.WAITING && withoutDisk != HostSet.EMPTY) {
+            members = withoutDisk;
+            stage = Stage.ASKING;
+        }
+        if (stage == Stage.ASKING && HostSet.contains(answered, offer.from())) {
+            requireNoHostOnOldDisk();
         }
         if (stage == Stage.ASKING && HostSet.isSubset(members, answered)) {
             stage = Stage.VOTING;
             answered = HostSet.EMPTY;
         }
-        try {
-            if (stage == Stage.VOTING) {
-                long votes = own.votes(id);
-                answered |= votes;
-                stage = HostSet.isSubset(members, votes) ? Stage.DECIDED : stage;
-            }
-            if (stage == Stage.DECIDED && !own.hasVotedFor(id)) {
-                stage = Stage.VOTING;
-                cancel("The new disk could not be activated in time, so the pool was not moved.");
-            } else if (own.hasSwitched() && stage == Stage.DECIDED) {
-                tell(CommandResult.OK);
-            } else if (stage == Stage.DECIDED) {
-                own.activate();
-            }
-        } catch (IOException e) {
-            // Retried in the next cycle. This host's own DiskSwitch reports a failure of the new disk.
+        if (stage == Stage.VOTING) {
+            long votes = own.votes(offer.proposal());
+            answered |= votes;
+            stage = HostSet.isSubset(members, votes) ? Stage.DECIDED : stage;
         }
-        if (nowNanos - request.untilNanos() > 0) {
+        if (stage == Stage.DECIDED && !own.hasVotedFor(offer.proposal())) {
+            stage = Stage.VOTING;
+            cancel("The new disk could not be activated in time, so the pool was not moved.");
+        } else if (stage == Stage.DECIDED && own.switchedTo() != null) {
+            tell(CommandResult.OK);
+        }
+        if (nowNanos - untilNanos > 0 && !told) {
             giveUp();
         }
         if (stage == Stage.ASKING || stage == Stage.VOTING) {
@@ -119,18 +117,14 @@ final class DiskProposal {
         }
     }
 
-    private void begin(long liveset) {
-        members = liveset;
-        stage = Stage.ASKING;
-        long mayForm = running.countedHosts() & ~members & ~own.copy().keptOutBy(members);
-        // Without a copy, this host knows nothing about the hosts outside the liveset, and its DiskSwitch refuses for
-        // that reason.
-        if (mayForm != HostSet.EMPTY && own.copy().hasPartsOf(HostSet.EMPTY) && !request.neverReturns()) {
+    private void requireNoHostOnOldDisk() {
+        long mayForm = running.countedHosts() & ~members & ~own.keptOut();
+        if (mayForm != HostSet.EMPTY && !request.neverReturns()) {
             cancel(hosts(mayForm)
                     + " is down without having left the pool. If it started while it reached the old disk but"
                     + " no other host, it would run the VMs a second time. Make sure that no host can reach the old disk"
                     + " again, and say so: "
-                    + ShellWords.command("ha", "disk", request.place().disk(), "old=gone"));
+                    + ShellWords.command("ha", "disk", offer.text(), "old=gone"));
         }
     }
 
@@ -145,8 +139,7 @@ final class DiskProposal {
             case DECIDED ->
                 tell(new CommandResult(
                         CommandResult.Status.UNKNOWN,
-                        "All hosts have left the old disk, but "
-                                + request.place().disk() + " fails now; they keep trying it."));
+                        "All hosts have left the old disk, but " + offer.text() + " fails now; they keep trying it."));
             case CANCELLED -> {}
         }
     }
@@ -160,17 +153,23 @@ final class DiskProposal {
     }
 
     private void send(Kind kind, long hosts) {
-        StatefilePlace place = request.place();
         for (long rest = hosts; rest != 0; rest &= rest - 1) {
             messages.send(new DiskMessage(
-                    kind, self, HostSet.lowest(rest), id, edition, members, place.maxVms(), place.disk()));
+                    kind,
+                    offer.from(),
+                    HostSet.lowest(rest),
+                    offer.proposal(),
+                    offer.edition(),
+                    members,
+                    offer.maxVms(),
+                    offer.text()));
         }
     }
 
     private void tell(CommandResult result) {
         if (!told) {
             told = true;
-            request.answer().accept(result);
+            effects.add(new Effect.AnswerCommand(request.commandId(), result));
         }
     }
 
