@@ -5,7 +5,7 @@
 #include "common.pml"
 
 mtype = { GRANT_OF_EVERY_MEMBER, LOWER_INDEX_WINS, NO_REQUEST_WHILE_GRANTING, OLD_GRANTS_WITHDRAWN, LATE_GRANTS_AWAITED,
-          GRANTS_ARE_WITHDRAWN };
+          GRANTS_ARE_WITHDRAWN, READ_BEFORE_REVOKING };
 
 #define WRITES_TO_KNOW 3
 
@@ -43,9 +43,11 @@ Lock lock[N];
     }; \
     skip
 
-/* A new incarnation grants the lock to every host. An agent that resumes one keeps the previous agent's grants. */
+/* A new incarnation grants the lock to every host. An agent that resumes one keeps the previous agent's grants. It takes
+ * none of them back before it has read that host's section. */
 inline startAgent(h, given) {
-    lock[h].request = false; lock[h].grants = (given) & ~BIT(h); lock[h].asking = 0; lock[h].granting = 0;
+    lock[h].request = false; lock[h].grants = (given) & ~BIT(h); lock[h].asking = (OFF(READ_BEFORE_REVOKING) -> 0 : lock[h].grants);
+    lock[h].granting = 0;
     AWAIT(h, 0)
 }
 

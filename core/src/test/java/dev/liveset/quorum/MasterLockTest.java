@@ -69,6 +69,19 @@ class MasterLockTest {
         assertEquals(1, lock.holder(), "host 2 is not in the liveset");
     }
 
+    /** The counter-example that lock.pml finds without the rule READ_BEFORE_REVOKING. */
+    @Test
+    void shouldKeepThePreviousAgentsGrantUntilItHasReadItsHolder() {
+        lock.goOn(~state.all | 0b001);
+        lock.advance();
+        assertEquals(0b001, grants());
+
+        others(false, 0, false, 0);
+        lock.advance();
+
+        assertEquals(0, grants());
+    }
+
     @Test
     void shouldKnowAnotherMaster() {
         others(true, 0b001, false, 0b001);

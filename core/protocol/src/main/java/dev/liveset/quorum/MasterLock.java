@@ -44,9 +44,13 @@ final class MasterLock {
         settled = false;
     }
 
-    /** Takes over the grants of this incarnation's previous agent. That agent's request is treated as withdrawn. */
+    /**
+     * Takes over the grants of this incarnation's previous agent. That agent's request is treated as withdrawn. A grant
+     * stands until its holder's section has been read: granted twice, one request could get a grant after its end.
+     */
     void goOn(long formerGrants) {
         grants = formerGrants;
+        seen.lockRequest |= HostSet.without(formerGrants & state.current, state.self);
         late.onRequestTakenBack();
     }
 
