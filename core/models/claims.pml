@@ -9,7 +9,7 @@
 mtype = { PROMISE_IS_KEPT, ALL_PROMISED, CLAIM_BEFORE_START, NO_OTHER_CLAIM, CALL_IS_AWAITED, DISARM_IS_DURABLE,
           DISARM_IS_ANNOUNCED, UNARMED_IS_NOT_FENCED, CLAIMS_ARE_TAKEN_OVER, PERMIT_INCARNATION, ANSWER_IS_FINAL,
           ANSWER_IS_AWAITED, READ_AFTER_LEAVING, OLD_MANIFEST_IS_IGNORED, CONFIRMATION_EXPIRES, WATCHDOG_BEFORE_ARMED,
-          PERMIT_NEVER_EXPIRES, STOP_BEFORE_RELEASE, PAUSE_IS_NOTICED, LEAVE_IS_KEPT };
+          PERMIT_NEVER_EXPIRES, STOP_BEFORE_RELEASE, READ_AFTER_CLAIM, LEAVE_IS_KEPT };
 
 #ifndef TRACE
 #define PERMITS (2 * FAULTS + 3)
@@ -91,6 +91,7 @@ bool member[N], confirmed[N], readSinceLeft[N];
 Table published, late;               /* the table on the disk, and a previous master's write that landed late */
 byte permits;
 bool down[N], watchdog[N];
+bool stillMember[N];                 /* a read has shown it since the claim became durable */
 bool wasArmed[N], unannounced[N];    /* an older manifest says "armed"; the section does not name the newer one yet */
 
 #define SAME_TABLE(a, b) (a.epoch == b.epoch && a.assignment == b.assignment && a.move == b.move)
@@ -102,15 +103,15 @@ bool wasArmed[N], unannounced[N];    /* an older manifest says "armed"; the sect
     a.answer = b.answer; a.armed = b.armed; a.incoming = b.incoming; a.leaving = b.leaving
 #define FORGET(a) a.incarnation = 0; a.promise = 0; a.claim = 0; a.answer = 0; a.armed = 0; a.incoming = 0; a.leaving = 0
 
-/* A host that was removed while it was paused may still finish its writes and calls. It starts no VM, because its
- * clock shows that its deadline has passed (PAUSE_IS_NOTICED). */
+/* A host without a watchdog may be removed while it is paused, and carries on until a read shows that. */
 #define ONLINE (!down[me] && counted[me] == own[me].incarnation)
+#define WOULD_START (ONLINE && MAY_START(me, own[me].claim) && !runs[me])
 #define REFUSES(p) (IS_NEW(me, p) && p != own[me].answer && !ACCEPTS(me, p, HA_OFF))
 #define MUST_LET_GO (own[me].incoming -> followed[me].epoch != 0 && followed[me].move != own[me].claim \
     : own[me].claim != 0 && followed[me].assignment > own[me].claim && HOLDER(followed[me].assignment) != me)
 
 inline follow(t) { own[me].promise = MAX(own[me].promise, t.epoch); COPY_TABLE(followed[me], t) }
-inline claimUnder(p, isIncoming) { own[me].claim = p; own[me].incoming = isIncoming }
+inline claimUnder(p, isIncoming) { own[me].claim = p; own[me].incoming = isIncoming; stillMember[me] = false }
 inline release() { own[me].answer = own[me].claim; claimUnder(0, false) }
 
 /* E8. A new agent on the same boot also lists the running VMs, but cannot see a start that is under way. */
@@ -138,8 +139,8 @@ end:do
     :: d_step { ONLINE && MAY_CLAIM(me, followed[me].move, HA_OFF) -> claimUnder(followed[me].move, true) }
     :: d_step { ONLINE && REFUSES(GIVEN(me)) -> own[me].answer = GIVEN(me) }
     :: d_step { ONLINE && own[me].claim == 0 && REFUSES(followed[me].move) -> own[me].answer = followed[me].move }
-    :: d_step { ONLINE && MAY_START(me, own[me].claim) && !runs[me] && (member[me] || OFF(PAUSE_IS_NOTICED)) ->
-                calling[me] = true }
+    :: d_step { WOULD_START && !watchdog[me] && member[me] && !stillMember[me] -> stillMember[me] = true }
+    :: d_step { WOULD_START && (watchdog[me] || stillMember[me] || OFF(READ_AFTER_CLAIM)) -> calling[me] = true }
     :: d_step { calling[me] -> calling[me] = false; runs[me] = true; assert(INSTANCES == 1) }
     :: d_step { ONLINE && MUST_LET_GO && runs[me] -> runs[me] = false }
     :: d_step { ONLINE && MUST_LET_GO && MAY_RELEASE(me) -> release() }

@@ -15,6 +15,7 @@ final class ClaimLedger {
     private final RunningList list;
     private final VmLocator locator;
     private final VmMonitor monitor;
+    private final WakeTime wake;
     private final ClaimNews news;
     private final PermitIntake permits;
     private final DepartedVms departed;
@@ -35,6 +36,7 @@ final class ClaimLedger {
             VmMonitor monitor,
             WakeTime wake) {
         this.monitor = monitor;
+        this.wake = wake;
         this.locator = locator;
         this.settings = settings;
         this.rules = rules;
@@ -405,7 +407,7 @@ final class ClaimLedger {
         if (!own.isDurable(claim.claimedStamp)) {
             return RuleBranch.E3_START_WAITS_FOR_CLAIM;
         }
-        if (!restart && (!usable || mayBeDeposed(claim, view))) {
+        if (!restart && (!usable || mayBeRemoved(claim, view))) {
             return null;
         }
         if (calls.keepsEnding(claim, record, view, actions) && usable) {
@@ -418,16 +420,20 @@ final class ClaimLedger {
     }
 
     /**
-     * No watchdog resets an unarmed master that was paused and replaced, and no other host has seen the permit that it
-     * gives itself. It therefore reads the statefile once more after its claim is durable. Either that read shows its
-     * removal, or the next master finds the claim.
+     * No watchdog resets an unarmed host that was paused and removed, and the next master may never have seen its
+     * permit. It therefore reads the statefile once more after its claim is durable. Either that read shows its
+     * removal, or the master finds the claim.
      */
-    private boolean mayBeDeposed(LocalClaim claim, RecoveryView view) {
-        if (view.watchdogTimeoutMillis > 0 || Permit.epochMaster(claim.permit.epoch()) != settings.self()) {
+    private boolean mayBeRemoved(LocalClaim claim, RecoveryView view) {
+        if (view.watchdogTimeoutMillis > 0) {
             return false;
         }
         claim.readsWhenDurable = claim.readsWhenDurable < 0 ? view.reads : claim.readsWhenDurable;
-        return claim.readsWhenDurable == view.reads;
+        if (claim.readsWhenDurable != view.reads) {
+            return false;
+        }
+        wake.at(view.nowNanos + view.timings.tickNanos());
+        return true;
     }
 
     private RuleBranch letStayDown(LocalClaim claim, VmRecord record, RecoveryActions actions) {

@@ -86,6 +86,7 @@ class HaOffTest {
                 .withDesired(true)
                 .withAssignment(new Permit(EPOCH, 1, 1, RecoveryFixture.INCARNATION));
         member.follow(0, new PoolTable(EPOCH, 1, !haOff, 1, List.of(), List.of(given), haOff));
+        member.pass(200);
         return member;
     }
 

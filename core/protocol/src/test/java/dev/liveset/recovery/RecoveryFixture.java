@@ -331,6 +331,7 @@ final class RecoveryFixture implements RecoveryActions {
     void pass(long millis) {
         for (long left = millis; left > 0; left -= 250) {
             view.nowNanos += Math.min(left, 250) * 1_000_000L;
+            view.reads += readsHang ? 0 : 1;
             settle();
         }
     }

@@ -28,8 +28,9 @@ class UnarmedHostsTest {
         return fixture;
     }
 
+    /** Without that read, claims.pml finds a run in which a paused host starts a VM after its removal. */
     @Test
-    void shouldStartAVmWithoutAWatchdog() {
+    void shouldStartAVmWithoutAWatchdogOnlyAfterAReadThatFollowsItsClaim() {
         RecoveryFixture fixture = new RecoveryFixture(1, 2, true, RecoveryRules.ALL);
         fixture.peer(0, 5, 1, true, 0, List.of(), List.of());
         fixture.join(0b11);
@@ -38,6 +39,10 @@ class UnarmedHostsTest {
         long epoch = Permit.epoch(1, 0);
         VmRecord assigned = VM.withDesired(true).withAssignment(new Permit(epoch, 1, 1, RecoveryFixture.INCARNATION));
         fixture.follow(0, new PoolTable(epoch, 1, true, 1, List.of(), List.of(assigned)));
+        assertEquals(List.of(), fixture.starts);
+
+        fixture.pass(200);
+
         assertEquals(1, fixture.starts.size());
     }
 
