@@ -106,6 +106,8 @@ public final class SimDisk {
     /** Applies the first {@code length} bytes of a write. */
     public void land(long offset, byte[] written, int length) {
         System.arraycopy(written, 0, bytes, (int) offset, length);
-        bad.removeIf(block -> offset <= block && block + BLOCK_BYTES <= offset + length);
+        if (!bad.isEmpty()) {
+            bad.removeIf(block -> offset <= block && block + BLOCK_BYTES <= offset + length);
+        }
     }
 }

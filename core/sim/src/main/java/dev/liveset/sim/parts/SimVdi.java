@@ -80,6 +80,19 @@ public final class SimVdi implements StatefileVdi {
         return new Part(this, name, name.isEmpty() ? 0 : Long.parseLong(name));
     }
 
+    /** A lost disk fails every access, and a stack trace would cost more than the rest of the cycle. */
+    @SuppressWarnings("serial")
+    private static final class Fault extends IOException {
+        Fault(String message) {
+            super(message);
+        }
+
+        @Override
+        public synchronized Throwable fillInStackTrace() {
+            return this;
+        }
+    }
+
     private record Part(SimVdi whole, String name, long begin) implements StatefileVdi {
         @Override
         public long sizeBytes() {
@@ -101,7 +114,7 @@ public final class SimVdi implements StatefileVdi {
 
         private void requireThere() throws IOException {
             if (whole.meetsBadBlocks && whole.disk.isLost(name)) {
-                throw new IOException("simulated loss of the disk");
+                throw new Fault("simulated loss of the disk");
             }
         }
 
@@ -122,10 +135,10 @@ public final class SimVdi implements StatefileVdi {
     public void read(long offset, ByteBuffer into) throws IOException {
         mayFail("read");
         if (!holds(offset, into.remaining())) {
-            throw new IOException("read beyond the end of the disk at " + offset);
+            throw new Fault("read beyond the end of the disk at " + offset);
         }
         if (meetsBadBlocks && !(disk.gives(offset, into.remaining()) && link.gives(offset, into.remaining()))) {
-            throw new IOException("simulated bad block at " + offset);
+            throw new Fault("simulated bad block at " + offset);
         }
         byte[] stale = showsStale ? link.staleImage() : null;
         if (stale == null || offset >= stale.length) {
@@ -139,17 +152,17 @@ public final class SimVdi implements StatefileVdi {
     public void write(long offset, ByteBuffer from) throws IOException {
         failed = true; // cleared if the write completes
         if (!holds(offset, from.remaining())) {
-            throw new IOException("write beyond the end of the disk at " + offset);
+            throw new Fault("write beyond the end of the disk at " + offset);
         }
         if (meetsBadBlocks && !disk.takes(offset, from.remaining())) {
-            throw new IOException("simulated dead block at " + offset);
+            throw new Fault("simulated dead block at " + offset);
         }
         byte[] bytes = from.remaining() == SPARE_BYTES && !spare.isEmpty() ? spare.pop() : new byte[from.remaining()];
         from.get(bytes);
         collected.add(new DiskWrite(offset, bytes));
         mayFail("write");
         if (writesUntilGivenUp == 0) {
-            throw new IOException("simulated loss of the answer to a write");
+            throw new Fault("simulated loss of the answer to a write");
         }
         writesUntilGivenUp = Math.max(-1, writesUntilGivenUp - 1);
         failed = false;
@@ -164,7 +177,7 @@ public final class SimVdi implements StatefileVdi {
 
     private void mayFail(String what) throws IOException {
         if (accessesUntilFailure == 0) {
-            throw new IOException("simulated " + what + " error");
+            throw new Fault("simulated " + what + " error");
         }
         if (accessesUntilFailure > 0) {
             accessesUntilFailure--;
