@@ -2,6 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.codec.PacketStatus;
 import dev.liveset.codec.PoolCodec;
+import dev.liveset.fencing.Evidence;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -37,6 +38,7 @@ public class AgentStepBenchmark {
     private PoolCodec codec;
     private final HeartbeatMessage decoded = new HeartbeatMessage();
     private final ByteBuffer datagram = ByteBuffer.allocateDirect(PoolCodec.PACKET_BYTES);
+    private Invariants invariants;
     private int peer;
     /** When the next tick is due, and the next heartbeat of a peer. */
     private long tickNanos;
@@ -47,6 +49,7 @@ public class AgentStepBenchmark {
     @Setup
     public void prepare() {
         pool = new SteadyPool(hosts);
+        invariants = new Invariants(pool.pool.timings(), true);
         tickNanos = pool.nowNanos;
         packetNanos = pool.nowNanos;
         codec = new PoolCodec(pool.pool, 0);
@@ -64,6 +67,13 @@ public class AgentStepBenchmark {
     @Benchmark
     public PacketStatus decodeOnly() {
         return codec.decodeHeartbeat(datagram, 1, decoded);
+    }
+
+    /** The most that the invariants add to a step that neither writes a manifest nor starts a VM. */
+    @Benchmark
+    public Evidence invariants() {
+        invariants.onLaterDeadline(tickNanos, packetNanos);
+        return invariants.broken();
     }
 
     @Benchmark
