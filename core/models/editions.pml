@@ -6,8 +6,8 @@
  */
 #include "common.pml"
 
-mtype = { EVERY_MEMBER_PROMISES, PROPOSER_IS_ASKED, LOWER_INDEX_PROPOSES, OLDER_SECTION_IS_IGNORED,
-          FIRST_SECTION_IS_IGNORED, EVERY_MEMBER_HOLDS };
+mtype = { EVERY_MEMBER_PROMISES, LOWER_INDEX_PROPOSES, DECISION_IS_READ_TWICE, EVERY_MEMBER_HOLDS,
+          START_SKIPS_OLDER_SECTION, START_NEEDS_ALL_HOLDERS };
 
 #ifndef CHANGES
 #define CHANGES 2                    /* how many changes operators ask for */
@@ -15,13 +15,10 @@ mtype = { EVERY_MEMBER_PROMISES, PROPOSER_IS_ASKED, LOWER_INDEX_PROPOSES, OLDER_
 #ifndef RESTARTS
 #define RESTARTS 1                   /* how many of the faults may replace an agent */
 #endif
-#ifndef OTHERS
-#define OTHERS FAULTS                /* how many of them may be of another kind */
-#endif
 #ifndef PROPOSERS
 #define PROPOSERS N                  /* on how many hosts the changes are requested */
 #endif
-#define EDITIONS (2 * CHANGES + FAULTS + 2)
+#define EDITIONS (2 * CHANGES + FAULTS + 3)
 
 byte editions;
 byte after[EDITIONS], proposer[EDITIONS];
@@ -30,9 +27,10 @@ byte after[EDITIONS], proposer[EDITIONS];
 
 typedef Record { byte running, held, next, liveset };  /* the configuration record; "next" is 0 if there is none */
 Record own[N], disk[N];
-byte promised[N];                    /* the last promise, on which its proposer may still count */
 bool wish[N];
-byte current[N];                     /* the sections that are newer than its first read, and than any other */
+byte seenHeld[N * N];                /* the edition that each host held in the last section that it read */
+byte moved[N];                       /* the sections that have changed since then */
+byte current[N];                     /* the sections that hold the same edition as the one before */
 byte holders[N];                     /* the members that it has seen holding its decision */
 
 #define PEER(p) (p != me && IN(own[me].liveset, p))
@@ -47,25 +45,26 @@ byte holders[N];                     /* the members that it has seen holding its
 #define IS_PROPOSER (own[me].next != 0 && proposer[own[me].next] == me)
 #define MAY_SWITCH (own[me].held != own[me].running && disk[me].held == own[me].held && ALL(HOLDS))
 
-inline adopt(from) {
-    if
-    :: IS_CURRENT(from) && IS_AFTER(disk[from].held) -> own[me].held = disk[from].held; own[me].next = 0
-    :: else
-    fi
+inline readSections() {
+    for (i : 0 .. N - 1) {
+        if
+        :: IN(moved[me], i) ->
+            PUT(current[me], i, seenHeld[me * N + i] == disk[i].held || OFF(DECISION_IS_READ_TWICE));
+            seenHeld[me * N + i] = disk[i].held
+        :: else
+        fi
+    }
+    moved[me] = 0
 }
 
-/* Step 3 on a member: it copies a decision, but only once the proposer that has its promise no longer proposes. */
+/* Step 3 on a member. */
 inline follow() {
-    j = proposer[promised[me]];
-    if
-    :: promised[me] != 0 && PEER(j) && (disk[j].next == promised[me] || !IS_CURRENT(j)) && !OFF(PROPOSER_IS_ASKED)
-    :: else ->
-        if :: promised[me] != 0 && PEER(j) -> adopt(j) :: else fi;
-        promised[me] = 0;
-        for (i : 0 .. N - 1) {
-            if :: PEER(i) -> adopt(i) :: else fi
-        }
-    fi
+    for (i : 0 .. N - 1) {
+        if
+        :: PEER(i) && IS_CURRENT(i) && IS_AFTER(disk[i].held) -> own[me].held = disk[i].held; own[me].next = 0
+        :: else
+        fi
+    }
 }
 
 inline countHolders() {
@@ -90,7 +89,6 @@ inline choose() {
         fi
     :: else ->
         own[me].next = (j == N -> 0 : disk[j].next);
-        promised[me] = (j == N -> promised[me] : own[me].next);
         wish[me] = false
     fi
 }
@@ -112,14 +110,14 @@ bool writing[N];                     /* the record in memory is on its way to th
 Record late;                         /* a write of an agent that has ended */
 byte lateHost = N;
 byte outdated;                       /* the late writes on the disk that replaced a newer section */
-bool isOvertaken;                    /* the next agent has written since... */
-byte knowBetter;                     /* ...and these hosts have read that */
+bool isOvertaken;                    /* the next agent has written since */
 byte successor[EDITIONS];            /* for the check only: the edition that hosts have switched to from each one... */
 bool missed[EDITIONS];               /* ...which may die with them if another host failed to switch to it */
 
 #define COPY(a, b) a.running = b.running; a.held = b.held; a.next = b.next; a.liveset = b.liveset
 #define UP IN(up, me)
-#define OTHER_FAULT(condition) FAULT(faults - restarts < OTHERS && (condition))
+/* A section that would teach a reader nothing counts as unchanged, which saves states. */
+#define IS_NEWS(h, p) (h != p && IN(up, h) && !(IN(current[h], p) && seenHeld[h * N + p] == disk[p].held))
 #define IS_NEIGHBOR(p) (!IN(up, p) || own[p].running == own[me].running \
     || own[p].running == after[own[me].running] || own[me].running == after[own[p].running])
 #define HOLDS_NO_RIVAL(p) (!IN(up, p) || own[p].held == own[me].held || after[own[p].held] != after[own[me].held] \
@@ -133,12 +131,16 @@ bool missed[EDITIONS];               /* ...which may die with them if another ho
 #define CYCLES UP
 #endif
 
+inline forget() {
+    holders[me] = 0; current[me] = 0; moved[me] = 0;
+    for (j : 0 .. N - 1) { seenHeld[me * N + j] = (UP && j != me -> disk[j].held : 0) }
+    skip
+}
+
 inline startAgent(edition) {
     missed[own[me].held] = missed[own[me].held] || own[me].held > edition;
     own[me].running = edition; own[me].held = edition; own[me].next = 0; wish[me] = false;
-    promised[me] = (IS_AFTER(disk[me].next) && proposer[disk[me].next] != me -> disk[me].next : 0);
-    writing[me] = false; holders[me] = 0; current[me] = (OFF(FIRST_SECTION_IS_IGNORED) -> EVERYONE : 0);
-    PUT(knowBetter, me, isOvertaken);
+    writing[me] = false; forget();
     if
     :: edition != 0 ->
         j = successor[after[edition]];
@@ -154,21 +156,26 @@ inline abandonWrite() {
     writing[me] = false
 }
 
-/* The newest edition that a running member's section holds, or any section if no other host runs (PoolEditions). */
+/* The edition with which a new agent starts (PoolEditions): the newest that a running member's section holds, or any
+ * section if no other host runs. It must be run by one of them, or be held by all. */
 #define ALONE (up == BIT(me))
-#define HELD_BY(p) (PEER(p) && IN(up, p) && !IN(outdated, p) || ALONE -> disk[p].held : 0)
+#define COUNTS(p) (PEER(p) && IN(up, p) && !IN(outdated, p))
+#define HELD_BY(p) (COUNTS(p) || ALONE -> disk[p].held : 0)
 #define NEWEST MAX(MAX(HELD_BY(0), HELD_BY(1)), HELD_BY(N - 1))
+#define RUNS_NEWEST(p) (COUNTS(p) && disk[p].running == NEWEST)
+#define HOLDS_NEWEST(p) (!PEER(p) || !IN(up, p) || (COUNTS(p) -> disk[p].held : own[p].held) == NEWEST)
+#define IS_CERTAIN (ANY(RUNS_NEWEST) || ALL(HOLDS_NEWEST) || OFF(START_NEEDS_ALL_HOLDERS))
 
 proctype agent(byte me) {
 end:do
     :: d_step { CYCLES && !writing[me] ->
-                follow();
+                readSections(); follow();
                 if :: ALL(AGREES_ON_LIVESET) -> choose(); decide() :: else fi;
                 countHolders(); assert(ALL(HOLDS_NO_RIVAL));
-                PUT(knowBetter, me, isOvertaken); writing[me] = true }
+                writing[me] = true }
     :: d_step { UP && writing[me] -> COPY(disk[me], own[me]); writing[me] = false;
                 isOvertaken = isOvertaken || lateHost == me; PUT(outdated, me, false);
-                for (i : 0 .. N - 1) { PUT(current[i], me, true) }
+                for (i : 0 .. N - 1) { PUT(moved[i], me, IS_NEWS(i, me)) }
                 skip }
     :: d_step { UP && MAY_SWITCH && !writing[me] -> i = own[me].held; startAgent(i) }
     :: d_step { UP && !writing[me] && REMOVABLE != 0 -> own[me].liveset = own[me].liveset & ~REMOVABLE }
@@ -176,12 +183,13 @@ end:do
     :: d_step { UP && me < PROPOSERS && changes < CHANGES && !wish[me] && own[me].held == own[me].running -> changes++; wish[me] = true }
 
     /* A request times out, the agent is replaced without a reboot, or the machine dies. */
-    :: d_step { OTHER_FAULT(UP && wish[me] && !writing[me]); wish[me] = false; own[me].next = (IS_PROPOSER -> 0 : own[me].next) }
+    :: d_step { FAULT(UP && wish[me] && !writing[me]); wish[me] = false; own[me].next = (IS_PROPOSER -> 0 : own[me].next) }
     :: d_step { FAULT(UP && restarts < RESTARTS && (!ALONE || NEWEST <= own[me].running));
                 restarts++; abandonWrite(); i = own[me].running; startAgent(i) }
-    :: d_step { FAULT(UP && restarts < RESTARTS && NEWEST != 0 && after[NEWEST] == own[me].running);
+    :: d_step { FAULT(UP && restarts < RESTARTS && NEWEST != 0 && after[NEWEST] == own[me].running && IS_CERTAIN);
                 restarts++; abandonWrite(); i = NEWEST; startAgent(i) }
-    :: d_step { OTHER_FAULT(UP && up != BIT(me)); abandonWrite(); PUT(up, me, false); wish[me] = false; promised[me] = 0 }
+    :: d_step { FAULT(UP && up != BIT(me)); abandonWrite(); PUT(up, me, false);
+                wish[me] = false; own[me].next = 0; forget() }
     od
 }
 
@@ -189,16 +197,21 @@ proctype storage() {
 end:do
     :: d_step { lateHost < N -> COPY(disk[lateHost], late);
                 for (i : 0 .. N - 1) {
-                    PUT(current[i], lateHost, !IN(knowBetter, i) || OFF(OLDER_SECTION_IS_IGNORED))
+                    PUT(moved[i], lateHost, IS_NEWS(i, lateHost))
                 }
-                PUT(outdated, lateHost, isOvertaken && !OFF(OLDER_SECTION_IS_IGNORED)); isOvertaken = false; knowBetter = 0;
+                PUT(outdated, lateHost, isOvertaken && !OFF(START_SKIPS_OLDER_SECTION)); isOvertaken = false;
                 late.running = 0; late.held = 0; late.next = 0; late.liveset = 0; lateHost = N }
     od
 }
 
 init {
     atomic {
-        for (i : 0 .. N - 1) { own[i].liveset = EVERYONE; disk[i].liveset = EVERYONE; current[i] = EVERYONE; run agent(i) }
+        for (i : 0 .. N - 1) { own[i].liveset = EVERYONE; disk[i].liveset = EVERYONE; current[i] = EVERYONE & ~BIT(i); run agent(i) }
+#ifdef FORGOTTEN
+        /* Two faults have happened already. The first and the last host held a decision when their agents were replaced
+         * by ones that run the old edition, and the last host's write of that decision is still on its way. */
+        editions = 1; missed[1] = true; disk[N - 1].next = 1; lateHost = N - 1; late.held = 1; late.liveset = EVERYONE;
+#endif
         run storage()
     }
 }

@@ -44,7 +44,7 @@ class EditionVoteTest {
 
         words[2] = new PoolWord(0, second, null, 0);
 
-        assertEquals(second, cycle().held());
+        assertEquals(second, cycles().held());
     }
 
     @Test
@@ -53,10 +53,9 @@ class EditionVoteTest {
 
         words[2] = null;
 
-        assertEquals(first, cycle().held());
+        assertEquals(first, cycles().held());
     }
 
-    /** The counter-example that editions.pml finds without the rule OLDER_SECTION_IS_IGNORED. */
     @Test
     void shouldKeepItsPromiseWhenTheProposersOwnLateWriteShowsAnotherDecision() {
         snapshot.section[2].longSequence = 20;
@@ -66,34 +65,24 @@ class EditionVoteTest {
 
         snapshot.section[2].longSequence = 10;
         words[2] = new PoolWord(0, first, null, 0);
-        cycle();
+        cycles();
         assertEquals(pool, vote.held());
 
         snapshot.section[2].longSequence = 30;
         words[2] = new PoolWord(0, second, null, 0);
-        assertEquals(second, cycle().held());
+        assertEquals(second, cycles().held());
     }
 
-    /** The counter-example that editions.pml finds without the rule FIRST_SECTION_IS_IGNORED. */
+    /** The counter-example that editions.pml finds without the rule DECISION_IS_READ_TWICE. */
     @Test
-    void shouldNotFollowALateWriteThatIsTheFirstSectionItReads() {
+    void shouldNotFollowADecisionThatOnlyOneSectionShows() {
+        cycles();
         words[2] = new PoolWord(0, first, null, 0);
         cycle();
         assertEquals(pool, vote.held());
 
         words[2] = new PoolWord(0, second, null, 0);
-        assertEquals(second, cycle().held());
-    }
-
-    @Test
-    void shouldKeepThePromiseOfThePreviousAgent() {
-        words[0] = new PoolWord(0, pool, second, OF_HOST_2);
-        words[2] = words[0];
-        cycle();
-
-        words[1] = new PoolWord(0, first, null, 0);
-
-        assertEquals(pool, cycle().held());
+        assertEquals(second, cycles().held());
     }
 
     /** The counter-example that editions.pml finds without the rule EVERY_MEMBER_HOLDS. */
@@ -101,13 +90,13 @@ class EditionVoteTest {
     void shouldSwitchOnlyWhenEveryMemberHoldsTheDecision() {
         cycle();
         words[2] = new PoolWord(0, first, null, 0);
-        cycle();
+        cycles();
         cycle();
         assertTrue(vote.isAhead());
         assertFalse(vote.isDue());
 
         words[1] = words[2];
-        cycle();
+        cycles();
 
         assertTrue(vote.isDue());
     }
@@ -127,7 +116,13 @@ class EditionVoteTest {
         words[2] = new PoolWord(0, pool, second, OF_HOST_2);
         assertEquals(second, cycle().next());
         words[1] = new PoolWord(0, first, null, 0);
-        assertEquals(pool, cycle().held());
+        assertEquals(pool, cycles().held());
+    }
+
+    /** A decision counts when two sections have shown it. */
+    private PoolWord cycles() {
+        cycle();
+        return cycle();
     }
 
     private PoolWord cycle() {

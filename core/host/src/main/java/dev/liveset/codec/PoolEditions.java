@@ -155,15 +155,32 @@ public final class PoolEditions {
     }
 
     /**
-     * Like {@link #newest}, for the hosts that have written since an earlier read. If a late write has replaced a
-     * section meanwhile, the earlier read counts for that host.
+     * Like {@link #newest}, for the hosts that have written since an earlier read. A late write can show a decision
+     * that the pool has dropped. Of each host's two sections the newer therefore counts, and a configuration counts
+     * only if one of these hosts runs it or all of them hold it.
      */
     public PoolConfig newestSince(PoolEditions earlier) {
         PoolConfig[] latest = held.clone();
-        for (long rest = behind(earlier); rest != 0; rest &= rest - 1) {
-            latest[HostSet.lowest(rest)] = earlier.held[HostSet.lowest(rest)];
+        long behind = behind(earlier);
+        long online = movedSince(earlier) & members;
+        long run = 0;
+        long heldByAll = Long.MAX_VALUE;
+        for (long rest = online; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            PoolEditions read = HostSet.contains(behind, host) ? earlier : this;
+            latest[host] = read.held[host];
+            run = Math.max(run, read.words[host] == null ? 0 : read.words[host].running());
+            heldByAll = Math.min(heldByAll, number(latest[host]));
         }
-        return newest(latest, movedSince(earlier));
+        for (long rest = online; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            latest[host] = number(latest[host]) > Math.max(run, heldByAll) ? null : latest[host];
+        }
+        return newest(latest, online);
+    }
+
+    private static long number(PoolConfig pool) {
+        return pool == null ? 0 : pool.edition().number();
     }
 
     private PoolConfig newest(PoolConfig[] ofHosts, long living) {

@@ -157,7 +157,7 @@ public final class EditionVote {
     }
 
     /** Returns whether the statefile shows that this host holds the {@link #held} configuration. */
-    private boolean isShown() {
+    public boolean isShown() {
         PoolWord shown = words == null ? null : words[self];
         return shown != null && number(shown.held()) == number(held);
     }
@@ -250,7 +250,11 @@ public final class EditionVote {
         }
         read = snapshot;
         words = wordsOfHosts;
-        order.read(snapshot, members);
+        order.read(snapshot, wordsOfHosts, members);
+        countHolders();
+    }
+
+    private void countHolders() {
         for (long rest = held == running ? HostSet.EMPTY : members; rest != 0; rest &= rest - 1) {
             PoolWord word = words[HostSet.lowest(rest)];
             holders |= word != null && number(word.held()) == number(held) ? Long.lowestOneBit(rest) : 0;
@@ -261,11 +265,6 @@ public final class EditionVote {
     private void resume(PoolWord[] found) {
         if (found[self] != null && isAfter(found[self].held())) {
             failed = number(found[self].held());
-        }
-        PoolWord own = found[self];
-        if (own != null && own.next() != null && isAfter(own.next()) && (own.proposal() & 63) != self) {
-            promisedProposal = own.proposal();
-            promisedEdition = own.next();
         }
         for (int host = 0; host < running.hostCount() && before == null; host++) {
             if (found[host] != null && number(found[host].held()) == number(running)) {
@@ -285,6 +284,7 @@ public final class EditionVote {
             choose(section.incarnation);
             decide();
         }
+        countHolders();
         return word();
     }
 

@@ -2,25 +2,31 @@ package dev.liveset.quorum;
 
 import dev.liveset.HostSet;
 import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
+import java.util.Arrays;
 
 /**
- * Tells {@link EditionVote} which sections are current. A late write can show a decision that its host's present agent
- * knows nothing about. Such a write is older than a section that was read before, unless it is the first one read.
+ * Tells {@link EditionVote} which sections it may act on. A late write can show a decision that its host's present
+ * agent knows nothing about. That host's next section then no longer shows it.
  */
 final class SectionOrder {
     private final long[] incarnations;
     private final long[] sequences;
-    private long seen;
+    /** The edition that each host's newest section holds; -1 before the first. */
+    private final long[] held;
+
     private long current;
 
     SectionOrder(int hostCount) {
         incarnations = new long[hostCount];
         sequences = new long[hostCount];
+        held = new long[hostCount];
+        Arrays.fill(held, -1);
     }
 
-    /** Returns the hosts whose last valid section is newer than the first one, and not older than any other. */
+    /** Returns the hosts whose last valid section is their newest, and holds the same edition as the one before. */
     long current() {
         return current;
     }
@@ -28,7 +34,7 @@ final class SectionOrder {
     /**
      * @param members the hosts whose order is kept. Any other may yet join with a lower incarnation
      */
-    void read(StatefileSnapshot snapshot, long members) {
+    void read(StatefileSnapshot snapshot, PoolWord[] words, long members) {
         for (int host = 0; host < sequences.length; host++) {
             if (snapshot.status[host] != SectionStatus.VALID) {
                 continue;
@@ -37,14 +43,17 @@ final class SectionOrder {
             int order = section.incarnation == incarnations[host]
                     ? Long.compare(section.longSequence, sequences[host])
                     : Long.compare(section.incarnation, incarnations[host]);
+            long edition =
+                    words[host] == null ? 0 : words[host].held().edition().number();
             if (order != 0) {
-                current = order > 0 ? current | seen & HostSet.of(host) : HostSet.without(current, host);
+                boolean isCurrent = order > 0 && edition == held[host];
+                current = isCurrent ? HostSet.with(current, host) : HostSet.without(current, host);
             }
             if (order > 0 || !HostSet.contains(members, host)) {
                 incarnations[host] = section.incarnation;
                 sequences[host] = section.longSequence;
+                held[host] = edition;
             }
-            seen = HostSet.with(seen, host);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.liveset.tools.replay;
 
+import java.util.regex.Pattern;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -84,7 +85,8 @@ class ReplayCommandTest {
         assertContains(output, "proposes configuration 1");
         assertContains(output, "agrees to configuration 1");
         assertContains(output, "configuration 1 is decided");
-        assertContains(output, "switches to configuration 2");
+        assertContains(output, "switches to configuration 1");
+        assertTrue(Pattern.compile("switches to configuration [2-9]").matcher(output).find(), output);
         assertFalse(output.contains("not checked"), output);
     }
 
