@@ -1,6 +1,5 @@
 package dev.liveset.tools.replay;
 
-import java.util.regex.Pattern;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,7 +86,11 @@ class ReplayCommandTest {
         assertContains(output, "agrees to configuration 1");
         assertContains(output, "configuration 1 is decided");
         assertContains(output, "switches to configuration 1");
-        assertTrue(Pattern.compile("switches to configuration [2-9]").matcher(output).find(), output);
+        assertTrue(
+                Pattern.compile("switches to configuration [2-9]")
+                        .matcher(output)
+                        .find(),
+                output);
         assertFalse(output.contains("not checked"), output);
     }
 
