@@ -50,7 +50,7 @@ final class MasterLock {
      */
     void goOn(long formerGrants) {
         grants = formerGrants;
-        seen.lockRequest |= HostSet.without(formerGrants & state.current, state.self);
+        seen.lockRequest |= HostSet.without(formerGrants & state.all, state.self);
         late.onRequestTakenBack();
     }
 
