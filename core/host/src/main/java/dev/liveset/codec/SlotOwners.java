@@ -42,11 +42,18 @@ final class SlotOwners {
     }
 
     /**
-     * Returns whether a section with an unexpected id is a late write by a host that has since been removed.
+     * Returns whether a section with an unexpected id is a late write by a host that has since been removed. If that
+     * write was torn, the record after it is still that of the slot's present owner.
      *
      * @param word the section's configuration record, or null
      */
     static boolean isOfRemovedHost(PoolIds ids, int slot, PoolWord word) {
-        return ids.isHost(slot) && (word == null ? 0 : word.running()) < ids.edition;
+        if (!ids.isHost(slot)) {
+            return false;
+        }
+        boolean isTorn = word != null
+                && slot < word.held().hostCount()
+                && ids.host(slot).isSame(word.held().idOf(slot).value());
+        return isTorn || (word == null ? 0 : word.running()) < ids.edition;
     }
 }

@@ -15,6 +15,7 @@ import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,6 +99,19 @@ class SlotOwnersTest {
         assertEquals(SectionStatus.CORRUPT, read(reused, 2).status[2]);
         assertEquals(0, read(reused, 2).unarmedStrangers);
         assertEquals(RegionStatus.NO_VALID_SLOT, manifest(reused).status());
+    }
+
+    @Test
+    void shouldNotTakeATornLateWriteOfTheRemovedHostForAnUnarmedMember() throws IOException {
+        int at = HostSectionLayout.offset(2);
+        byte[] head = Arrays.copyOfRange(disk.bytes, at, at + 1024);
+        handOver(reused);
+        write(reused, 2);
+
+        System.arraycopy(head, 0, disk.bytes, at, head.length);
+
+        assertEquals(first.idOf(2).toString(), read(reused, 2).strangers[2]);
+        assertEquals(0, read(reused, 2).unarmedStrangers);
     }
 
     @Test
