@@ -13,7 +13,10 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.sim.models.Lines.Wide;
 import dev.liveset.statefile.HostSection;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /** The actions of claims.pml on the master: the agent reads manifests and assigns VMs. */
@@ -27,6 +30,9 @@ final class AssignmentMapping {
     private final QuorumView quorum;
     private final Consumer<Consumer<VmLines>> actions;
     private final Manifest[] known = new Manifest[SLOTS];
+    /** The manifests that were known at some time since the last write of the table. */
+    private final List<Manifest> recent = new ArrayList<>();
+
     private final Host[] told = new Host[SLOTS];
     private final long[] incarnation = new long[SLOTS];
     private final long[] leftNanos = new long[SLOTS];
@@ -93,6 +99,7 @@ final class AssignmentMapping {
 
     private void know(Manifest manifest) {
         known[manifest.host()] = manifest;
+        recent.add(manifest);
         changed = true;
         actions.accept(out -> {
             // A note that the VM was migrated away under an earlier incarnation is not a claim to run it.
@@ -138,12 +145,16 @@ final class AssignmentMapping {
     private void onTable(PoolTable next) {
         PoolTable last = table;
         Manifest[] manifests = known.clone();
+        List<Manifest> before = List.copyOf(recent);
+        recent.clear();
+        Arrays.stream(known).filter(Objects::nonNull).forEach(recent::add);
         table = next;
         changed = true;
         tellChanges(); // One write may carry a confirmation and the permits that rely on it.
         actions.accept(out -> {
             // The first table of an epoch is a copy.
-            if (next.epoch() == last.epoch() && isAssigned(out, last.find(out.vm), next.find(out.vm), manifests)) {
+            if (next.epoch() == last.epoch()
+                    && isAssigned(out, last.find(out.vm), next.find(out.vm), manifests, before)) {
                 out.lines.add("ASSIGN", out.id(next.find(out.vm).assignment()));
             }
             out.table("table", next);
@@ -153,9 +164,10 @@ final class AssignmentMapping {
 
     /**
      * Whether the VM has a new permit to start. The model has no VMs that other tools have moved or lost, so a permit
-     * for a host that reports such a VM is left out.
+     * for a host that reports such a VM is left out. The permit may have been issued before the host's last manifest.
      */
-    private static boolean isAssigned(VmLines out, VmRecord before, VmRecord after, Manifest[] manifests) {
+    private static boolean isAssigned(
+            VmLines out, VmRecord before, VmRecord after, Manifest[] manifests, List<Manifest> recent) {
         Permit permit = after == null ? null : after.assignment();
         if (permit == null || permit.equals(after.move()) || !after.desiredRunning()) {
             return false;
@@ -164,7 +176,12 @@ final class AssignmentMapping {
             return false;
         }
         Claim claim = manifests[permit.host()] == null ? null : out.claim(manifests[permit.host()]);
-        return claim == null || claim.permit().epoch() != 0 && claim.state() != ClaimState.UNKNOWN;
+        return claim == null
+                || recent.stream()
+                        .filter(manifest -> manifest.host() == permit.host())
+                        .map(out::claim)
+                        .filter(Objects::nonNull)
+                        .allMatch(seen -> seen.permit().epoch() != 0 && seen.state() != ClaimState.UNKNOWN);
     }
 
     private static boolean isAtLeast(Permit permit, Permit other) {
