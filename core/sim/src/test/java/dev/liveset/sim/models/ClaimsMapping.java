@@ -6,14 +6,18 @@ import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.recovery.CallOutcome;
+import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RegionKind;
+import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmRecovery;
 import dev.liveset.recovery.VmState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -30,6 +34,8 @@ final class ClaimsMapping implements Mapping {
     private final List<Consumer<VmLines>> actions = new ArrayList<>();
 
     private final Set<VmId> vms = new TreeSet<>();
+    /** The permits under which this agent has recorded a running VM. */
+    private final Set<Permit> ran = new HashSet<>();
     /** The previous agent's manifest, until this agent has written its own. */
     private Manifest former;
 
@@ -57,11 +63,22 @@ final class ClaimsMapping implements Mapping {
             } else if (effect instanceof Effect.WriteTable write) {
                 write.table().vms().forEach(record -> vms.add(record.vm()));
             } else if (effect instanceof Effect.StartVm start) {
-                add(start.vm().vm(), out -> out.lines.add("START", out.id(start.permit())));
+                if (!hasArrivedLive(start)) {
+                    add(start.vm().vm(), out -> out.lines.add("START", out.id(start.permit())));
+                }
             } else if (effect instanceof Effect.DisarmWatchdog && own != null) {
                 actions.add(out -> out.lines.add("DISARM"));
             }
         }
+    }
+
+    /** The model has no live migration. A VM that has arrived by one may restart here before the move has ended. */
+    private boolean hasArrivedLive(Effect.StartVm start) {
+        VmRecord record = followed == null ? null : followed.find(start.vm().vm());
+        return settings.movesRunningVms()
+                && record != null
+                && start.permit().equals(record.move())
+                && ran.contains(start.permit());
     }
 
     private void onEvent(Event event) {
@@ -96,6 +113,10 @@ final class ClaimsMapping implements Mapping {
 
     private void onWrite(Manifest manifest) {
         writing = manifest;
+        manifest.claims().stream()
+                .filter(claim -> claim.state() == ClaimState.RUNNING)
+                .map(Claim::permit)
+                .forEach(ran::add);
         if (own != null) {
             return;
         }
