@@ -69,7 +69,10 @@ inline follow() {
 
 inline countHolders() {
     for (i : 0 .. N - 1) {
-        if :: PEER(i) && own[me].held != own[me].running && disk[i].held == own[me].held -> PUT(holders[me], i, true) :: else fi
+        if
+        :: PEER(i) && own[me].held != own[me].running && disk[i].held == own[me].held -> PUT(holders[me], i, true)
+        :: else
+        fi
     }
 }
 
@@ -180,7 +183,8 @@ end:do
     :: d_step { UP && MAY_SWITCH && !writing[me] -> i = own[me].held; startAgent(i) }
     :: d_step { UP && !writing[me] && REMOVABLE != 0 -> own[me].liveset = own[me].liveset & ~REMOVABLE }
 
-    :: d_step { UP && me < PROPOSERS && changes < CHANGES && !wish[me] && own[me].held == own[me].running -> changes++; wish[me] = true }
+    :: d_step { UP && me < PROPOSERS && changes < CHANGES && !wish[me] && own[me].held == own[me].running ->
+                changes++; wish[me] = true }
 
     /* A request times out, the agent is replaced without a reboot, or the machine dies. */
     :: d_step { FAULT(UP && wish[me] && !writing[me]); wish[me] = false; own[me].next = (IS_PROPOSER -> 0 : own[me].next) }
@@ -196,9 +200,7 @@ end:do
 proctype storage() {
 end:do
     :: d_step { lateHost < N -> COPY(disk[lateHost], late);
-                for (i : 0 .. N - 1) {
-                    PUT(moved[i], lateHost, IS_NEWS(i, lateHost))
-                }
+                for (i : 0 .. N - 1) { PUT(moved[i], lateHost, IS_NEWS(i, lateHost)) }
                 PUT(outdated, lateHost, isOvertaken && !OFF(START_SKIPS_OLDER_SECTION)); isOvertaken = false;
                 late.running = 0; late.held = 0; late.next = 0; late.liveset = 0; lateHost = N }
     od
@@ -206,7 +208,9 @@ end:do
 
 init {
     atomic {
-        for (i : 0 .. N - 1) { own[i].liveset = EVERYONE; disk[i].liveset = EVERYONE; current[i] = EVERYONE & ~BIT(i); run agent(i) }
+        for (i : 0 .. N - 1) {
+            own[i].liveset = EVERYONE; disk[i].liveset = EVERYONE; current[i] = EVERYONE & ~BIT(i); run agent(i)
+        }
 #ifdef FORGOTTEN
         /* Two faults have happened already. The first and the last host held a decision when their agents were replaced
          * by ones that run the old edition, and the last host's write of that decision is still on its way. */
