@@ -159,7 +159,8 @@ final class DiskSwitch {
         }
         Step step = switch (stage) {
             case IDLE, READY, SWITCHED -> null;
-            case CHECKING -> passesDryRun() && withoutDisk == offer.members() ? Step.CHECK : null;
+            // A host may miss the cancellation. Its dry runs must not displace those of later changes.
+            case CHECKING -> withoutDisk == offer.members() && passesDryRun() ? Step.CHECK : null;
             case COPYING -> Step.COPY;
             case VOTED -> nowNanos - waitsUntilNanos >= 0 ? Step.ABANDON : activates ? Step.ACTIVATE : Step.LOOK;
             case DECIDED -> Step.USE;
