@@ -193,6 +193,20 @@ class HostDisksTest {
     }
 
     @Test
+    void shouldFindTheNewDiskAfterALateWriteOfTheOldHeader() throws IOException {
+        int header = 65 * 4096;
+        byte[] before = former.bytes.clone();
+        PoolConfig second = pool.withEdition(turned.following(pool, 2));
+        assertFalse(disks(second).prepare(steps.get(2).edition(), 1, 1));
+
+        System.arraycopy(before, header, former.bytes, header, 4096);
+
+        assertEquals(
+                second.edition(),
+                PoolEditions.read(former, pool, KEYS).newest(0).edition());
+    }
+
+    @Test
     void shouldNoticeWhileItStartsThatThePoolLeavesTheDisk() throws IOException {
         StatefileSnapshot snapshot = new StatefileSnapshot();
         try (StatefileStore starting = new StatefileStore(new PoolCodec(pool, 0), 7, former)) {

@@ -122,11 +122,11 @@ public final class MirroredVdi implements StatefileVdi {
     }
 
     /**
-     * Writes the pool's edition to the mirror's header. Call this repeatedly until it returns true, which means that
-     * the header was read back.
+     * Writes the pool's edition to the mirror as a forwarding address. Call this repeatedly until it returns true, which
+     * means that the address was read back.
      */
     public boolean signpostMirror() throws IOException {
-        return StatefileMove.signpost(mirror, pool, keys);
+        return StatefileMove.signpostLeft(mirror, pool, keys);
     }
 
     private void addPieces(int host) {

@@ -147,14 +147,30 @@ public final class StatefileMove {
     }
 
     static boolean signpost(StatefileVdi disk, PoolConfig pool, PoolWordCodec codec) throws IOException {
+        return signpost(disk, Geometry.AREA, pool, codec);
+    }
+
+    /**
+     * Like {@link #signpost}, for a disk that the pool leaves for good. The last slot gets a copy unless it belongs to a
+     * host, because no write of a key change can be on its way there.
+     */
+    static boolean signpostLeft(StatefileVdi disk, PoolConfig pool, PoolKeys keys) throws IOException {
+        PoolWordCodec codec = new PoolWordCodec(new Seal(keys));
+        int last = HostSet.MAX_HOSTS - 1;
+        boolean hasHeader = signpost(disk, pool, codec);
+        return (pool.hostCount() > last || signpost(disk, HostSectionLayout.offset(last), pool, codec)) && hasHeader;
+    }
+
+    private static boolean signpost(StatefileVdi disk, int offset, PoolConfig pool, PoolWordCodec codec)
+            throws IOException {
         try (CheckedMemory page = CheckedMemory.allocate(SECTION)) {
-            disk.read(Geometry.AREA, page.buffer(0, SECTION));
+            disk.read(offset, page.buffer(0, SECTION));
             PoolWord there = codec.decode(page, 0);
             if (there != null && there.running() >= pool.edition().number()) {
                 return true;
             }
             codec.encode(new PoolWord(pool.edition().number(), pool, null, 0), page, 0);
-            disk.write(Geometry.AREA, page.buffer(0, SECTION));
+            disk.write(offset, page.buffer(0, SECTION));
             return false;
         }
     }
