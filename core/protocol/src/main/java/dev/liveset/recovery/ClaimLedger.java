@@ -115,7 +115,11 @@ final class ClaimLedger {
         news.reportSight(claim, record, actions);
         claim.mayHaveCome &= record == null || record.hasMoveTurned() || !claim.permit.equals(record.move());
         if (claim.mayHaveCome && claim.state == ClaimState.INCOMING && usable && list.reportsMigration(claim.vm)) {
-            claim.mayHaveCome = !locator.wasLostWithItsSource(claim, view, actions);
+            int there = locator.ofExpected(claim, view, actions);
+            if (there == VmLocator.UNKNOWN) {
+                return null; // A new permit would end the search.
+            }
+            claim.mayHaveCome = there != VmLocator.NOWHERE;
         }
         claim.mayBePoolMove &=
                 record == null || record.hasMoveTurned() && record.move().host() != settings.self();

@@ -180,28 +180,38 @@ final class VmLocator {
     }
 
     /**
-     * Whether a VM that was expected here never left its source: this agent has seen a host removed, no member has the
-     * VM, and no host has recorded that it let the VM go.
+     * Returns {@link #NOWHERE} if a VM that was expected here never left its source: this agent has seen a host removed,
+     * no member has the VM unless it started there at boot, and no host has recorded that it let the VM go. Returns
+     * {@link #UNKNOWN} while the manifests are read just after a removal, and otherwise {@link #OUTSIDE}.
      */
-    boolean wasLostWithItsSource(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
+    int ofExpected(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
         boolean isAnyLost = false;
+        boolean isJustLost = false;
+        boolean isRead = true;
         boolean isUnmoved = true;
         for (long rest = HostSet.without(view.countedHosts(), settings.self()); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             boolean isMember = HostSet.contains(view.liveset, host);
-            if (!isMember && view.removedIncarnation[host] == 0) {
+            boolean isLost = view.removedIncarnation[host] != 0;
+            if (!isMember && !isLost) {
                 continue; // Its manifest is about earlier runs of the VM.
             }
-            isAnyLost |= view.removedIncarnation[host] != 0;
+            isAnyLost |= isLost;
+            isJustLost |= isLost && view.nowNanos - view.leftNanos[host] < ARRIVAL_NANOS;
             if (isMember ? regionCache.isManifestBehind(host) : !regionCache.isReadSinceLeft(host, view)) {
                 regionCache.wantManifest(host, view, actions);
-                isUnmoved = false;
+                isRead = false;
             } else {
                 KnownManifest known = regionCache.manifest(host);
-                isUnmoved &= !known.showsDeparture(claim.vm) && !(isMember && known.claim(claim.vm) != null);
+                boolean hasIt = isMember && known.claim(claim.vm) != null && !known.mayHaveStartedAtBoot(claim.vm);
+                isUnmoved &= !known.showsDeparture(claim.vm) && !hasIt;
             }
         }
-        return isAnyLost && isUnmoved;
+        if (isUnmoved && !isRead && isJustLost) {
+            wake.at(view.nowNanos + LOOK_AGAIN_NANOS);
+            return UNKNOWN;
+        }
+        return isAnyLost && isRead && isUnmoved ? NOWHERE : OUTSIDE;
     }
 
     /** Returns the host that still has a VM that was expected here, {@link #NOWHERE} or {@link #UNKNOWN}. */
