@@ -13,6 +13,7 @@ import java.util.zip.CRC32C;
  */
 abstract sealed class CheckedMemory implements AutoCloseable permits ChronicleMemory, BufferMemory {
     static final int PAGE_BYTES = 4096;
+    private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
     /** Owns the memory. Every view keeps it alive, so the bytes of a hung write are never freed. */
     private final ByteBuffer owner;
@@ -140,13 +141,8 @@ abstract sealed class CheckedMemory implements AutoCloseable permits ChronicleMe
 
     final void zero(int offset, int length) {
         check(offset, length);
-        int end = offset + length;
-        int at = offset;
-        for (; at <= end - Long.BYTES; at += Long.BYTES) {
-            putLong(at, 0);
-        }
-        for (; at < end; at++) {
-            putByte(at, (byte) 0);
+        for (int done = 0; done < length; done += ZEROS.length) {
+            putBytes(offset + done, ZEROS, 0, Math.min(ZEROS.length, length - done));
         }
     }
 
