@@ -559,7 +559,17 @@ public enum PlantedBug {
     COMMANDS_OVERTAKE(edit(
             "agent/CommandSender",
             "passed.isUnderWay && passed.to == master",
-            "passed.mayBeBegun && passed.to == master"));
+            "passed.mayBeBegun && passed.to == master")),
+    /**
+     * A host without a watchdog starts a VM as soon as its claim is durable. It should first read the statefile again,
+     * because it may have been paused and removed.
+     */
+    UNARMED_START_WITHOUT_A_READ(edit("recovery/ClaimLedger", "!usable || mayBeRemoved(claim, view)", "!usable")),
+    /**
+     * A host follows a decided configuration that a single section shows. It should wait for that member's next section,
+     * because the first may be a late write.
+     */
+    DECISION_READ_ONCE(edit("quorum/SectionOrder", "order > 0 && edition == held[host]", "true"));
 
     private static final class Original {
         /** A host is removed a fixed time after the verdict, and each round waits for equal views. */
