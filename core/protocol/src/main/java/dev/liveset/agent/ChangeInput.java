@@ -8,8 +8,8 @@ import dev.liveset.statefile.PoolWord;
 import java.util.Map;
 
 /**
- * An input about a change of the configuration or the agent. It reaches the agent in an {@link Event.CommandGiven}. Whatever a statefile
- * access reports here must arrive before the result of that access.
+ * An input that leads to the replacement of this agent, such as a change of the configuration. It reaches the agent in
+ * an {@link Event.CommandGiven}. Whatever a statefile access reports here must arrive before the result of that access.
  *
  * @hidden
  */

@@ -163,8 +163,8 @@ public final class EditionVote {
     }
 
     /**
-     * Returns whether the statefile has shown that every member holds the {@link #held} configuration. From then on, no
-     * late write and no death can make the pool forget the decision.
+     * Returns whether the statefile has shown that every member holds the {@link #held} configuration. From then on, the
+     * pool forgets the decision only if a host fails to switch to it, and all hosts that have switched die.
      */
     public boolean isHeldByAll() {
         return isShown() && HostSet.isSubset(members, holders);

@@ -94,6 +94,14 @@ class ReplayCommandTest {
         assertFalse(output.contains("not checked"), output);
     }
 
+    @Test
+    void shouldRepeatTheReplacementOfALostStatefile() {
+        record("9 enable-ha", "12 lose-statefile for 20");
+        String output = replay(directory.resolve("h1"));
+        assertContains(output, "replaces the lost statefile with ");
+        assertFalse(output.contains("not checked"), output);
+    }
+
     /** Runs three simulated hosts for 25 s. Each records into a directory that has its name. */
     private void record(String... lines) {
         List<String> timeline = new ArrayList<>(List.of("0 power-on h1", "1 power-on h2", "1 power-on h3"));
