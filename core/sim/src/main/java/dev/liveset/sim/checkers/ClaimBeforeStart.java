@@ -40,7 +40,8 @@ final class ClaimBeforeStart extends Checker {
             Manifest former = durable[host.index()];
             boolean isSameLife =
                     former != null && former.incarnation() == write.manifest().incarnation();
-            if (isSameLife && write.manifest().sequence() < former.sequence()) {
+            boolean isOfEarlierLife = former != null && write.manifest().incarnation() < former.incarnation();
+            if (isOfEarlierLife || isSameLife && write.manifest().sequence() < former.sequence()) {
                 return; // An earlier process wrote this before the newer manifest, so no reader accepts it (Freshness).
             }
             durable[host.index()] = write.manifest();
