@@ -92,8 +92,13 @@ public final class Convergence {
         return pool.statefileSwap().wasRestored()
                 && pool.hosts().stream()
                         .filter(host -> HostSet.contains(pool.editions().hosts(), host.index()))
-                        .allMatch(host ->
-                                host.waitsInMaintenance() && pool.changes().isInMaintenance(host));
+                        .allMatch(host -> host.waitsInMaintenance()
+                                && (pool.changes().isInMaintenance(host) || hasForgottenHostOn(host)));
+    }
+
+    /** Only its state directory can tell a host that the maintenance on a restored statefile has ended. */
+    private boolean hasForgottenHostOn(SimHost host) {
+        return host.wasReinstalled() && pool.diskView().newestTable().intent().isInMaintenance(host.index());
     }
 
     /** Whether the statefile was damaged before any host used it. It holds nothing, and must be formatted again. */

@@ -1,5 +1,6 @@
 package dev.liveset.sim.parts;
 
+import dev.liveset.recovery.PoolTable;
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
@@ -167,6 +168,19 @@ public final class DiskView implements AutoCloseable {
         vdi.begin(-1);
         RegionContent region = store.readRegion(host, RegionKind.MANIFEST);
         return region.status().isValid() ? (Manifest) region.content() : null;
+    }
+
+    /** Returns the newest pool table that is readable in any host's region. */
+    public PoolTable newestTable() {
+        vdi.begin(-1);
+        PoolTable newest = PoolTable.EMPTY;
+        for (int host = 0; host < hosts; host++) {
+            if (store.readRegion(host, RegionKind.MASTER).content() instanceof PoolTable table
+                    && table.sequence() > newest.sequence()) {
+                newest = table;
+            }
+        }
+        return newest;
     }
 
     /** The hosts that this host's section lists as excluded. */

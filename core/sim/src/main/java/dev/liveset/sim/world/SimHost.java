@@ -62,6 +62,7 @@ public final class SimHost {
     private boolean hasEnded;
 
     private boolean waitsInMaintenance;
+    private boolean wasReinstalled;
 
     /** The newest manifest written to disk since the machine booted; null before the first. */
     private Manifest manifest;
@@ -301,9 +302,14 @@ public final class SimHost {
     /** Reinstalls the machine. It boots without its state directory, and with a clock that is behind. */
     public void reinstall() {
         files.wipe();
+        wasReinstalled = true;
         pool.editions().onReinstall(this);
         boots.loseAnHour();
         die("reset");
+    }
+
+    public boolean wasReinstalled() {
+        return wasReinstalled;
     }
 
     /** Hangs the machine with its VMs, and boots a clone with a copy of its disk in its place. */
