@@ -1,5 +1,6 @@
 package dev.liveset.sim.stories;
 
+import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.agent.Command;
 import dev.liveset.recovery.PoolCommand;
@@ -178,7 +179,7 @@ final class Interventions {
         for (VmRecord vm : pool.changes().table().vms()) {
             boolean hasVanished = vm.desiredRunning() && pool.reports().isMissing(vm.vm()) && isAnyOutUnarmed();
             boolean isNowhere = !pool.departures().runsOutside(vm.vm())
-                    && pool.hosts().stream().noneMatch(host -> host.hypervisor().runs(vm.vm()));
+                    && pool.hosts().stream().noneMatch(host -> host.hypervisor().runs(vm.vm()) || mayRunOn(host, vm));
             if ((vm.gone() || hasVanished) && isNowhere && pool.operator().isDone() && started.add(vm.vm())) {
                 pool.tally().count("VMs started by people after they had gone");
                 if (hasVanished) {
@@ -187,6 +188,17 @@ final class Interventions {
                 pool.operator().give(new PoolCommand.StartVm(vm.vm(), -1), Long.MAX_VALUE);
             }
         }
+    }
+
+    /** Whether a removed host still claims the VM. The pool's advice is then to wait until that host is off. */
+    private boolean mayRunOn(SimHost host, VmRecord vm) {
+        return vm.gone()
+                && host.isUp()
+                && !host.isOnline()
+                && HostSet.contains(pool.editions().removed(), host.index())
+                && host.durableManifest() != null
+                && host.durableManifest().claims().stream()
+                        .anyMatch(claim -> claim.vm().equals(vm.vm()));
     }
 
     private boolean isAnyOutUnarmed() {
