@@ -43,7 +43,9 @@ final class RemovalCheck {
         }
         if (last.watchdogTimeoutMillis == 0) {
             // This agent may have read no table yet, because the master is waiting for the same host.
-            boolean mayRunVms = table.epoch() == 0 || hasPermit(table, permit -> permit.host() == host);
+            // Another tool may have migrated any VM to a member, which gets no permit while it is unarmed.
+            boolean wasMember = HostSet.contains(last.currentLiveset, host);
+            boolean mayRunVms = table.epoch() == 0 || hasPermit(table, permit -> wasMember || permit.host() == host);
             return mayRunVms ? " was last seen without an armed watchdog" : null;
         }
         // An agent that has taken over its predecessor's VMs disarms the watchdog again if it cannot join.

@@ -46,6 +46,11 @@ final class MigrationWatch {
             markGoneWithRemovedHost(record, given.host(), actions);
             return;
         }
+        int removed = removedHostThatReceived(record, view);
+        if (removed >= 0) {
+            markGoneWithRemovedHost(record.withMove(null), removed, actions);
+            return;
+        }
         int source = record.hasMoveTurned() ? assignmentFacts.claimer(record.vm(), view) : given.host();
         if (source < 0) {
             markIfGoneDuringItsMove(record, view, actions);
@@ -73,6 +78,25 @@ final class MigrationWatch {
         } else if (!isMember && !isSeenOnMember(record, view)) {
             markMigrated(record, source, view, actions);
         }
+    }
+
+    /**
+     * Returns the removed host to which another tool has migrated the VM, or -1. The pool never adopts a VM on an
+     * unarmed host, so no permit names that host. A permit from after the removal means that an operator has decided.
+     */
+    private int removedHostThatReceived(VmRecord record, RecoveryView view) {
+        for (long rest = view.vacant; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            Claim claim = assignmentFacts.lastClaim(host, record.vm(), view);
+            if (assignmentFacts.isClaimedByRemovedHost(host, record.vm(), view)
+                    && claim.permit().epoch() == 0
+                    && claim.arrived()
+                    && assignmentFacts.lastPromise(host) >= record.assignment().epoch()
+                    && assignmentFacts.claimer(record.vm(), view) < 0) {
+                return host;
+            }
+        }
+        return -1;
     }
 
     /** A claim may also record a migration that the operator has overruled since, by starting the VM again. */
