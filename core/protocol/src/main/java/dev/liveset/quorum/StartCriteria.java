@@ -313,11 +313,28 @@ final class StartCriteria {
         if (isAnyWritingAsEarlierIncarnation()) {
             return fail(RuleBranch.START_FAILED_FORMING, Code.BOOTJOIN_TIMEOUT);
         }
-        if (!missing.haveExpired() || !silence.mayFormWithout(absent) || !word.mayForm(present)) {
+        if (!missing.haveExpired()
+                || !silence.mayFormWithout(absent)
+                || !word.mayForm(present)
+                || !areHeardSinceConfirmation(present)) {
             return null;
         }
         enterLiveset(present);
         return RuleBranch.START_FORMED_WITHOUT_MISSING;
+    }
+
+    /**
+     * An operator often confirms because another host's start has just failed. A liveset with that host would lose it
+     * at once, and perhaps its majority too.
+     */
+    private boolean areHeardSinceConfirmation(long present) {
+        long others = confirmedNanos == Sightings.NEVER ? HostSet.EMPTY : HostSet.without(present, state.self);
+        for (long rest = others; rest != 0; rest &= rest - 1) {
+            if (seen.heardNanos[HostSet.lowest(rest)] - confirmedNanos < timings.heartbeatIntervalNanos()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
