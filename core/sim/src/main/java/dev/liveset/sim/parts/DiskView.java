@@ -1,6 +1,5 @@
 package dev.liveset.sim.parts;
 
-import dev.liveset.recovery.PoolTable;
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
@@ -11,6 +10,7 @@ import dev.liveset.codec.RegionContent;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileStore;
 import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.RegionStatus;
 import dev.liveset.statefile.GlobalSection;
