@@ -176,7 +176,21 @@ final class StartCriteria {
 
     /** See {@link LivesetQuorum#running}. */
     long running() {
-        return state.sfdomain & ~seen.starting & ~HostSet.of(state.self);
+        long writing = stage == Stage.NOT_BEGUN ? seenWriting() : state.sfdomain;
+        return writing & ~seen.starting & ~HostSet.of(state.self);
+    }
+
+    /** The statefile domain is empty until the start begins, although the host reads the statefile before that. */
+    private long seenWriting() {
+        long writing = HostSet.EMPTY;
+        for (int host = 0; host < seen.hostCount; host++) {
+            long movedNanos = seen.movedNanos[host];
+            if (movedNanos != Sightings.NEVER
+                    && seen.observedNanos[host] - movedNanos < timings.statefileTimeoutNanos()) {
+                writing = HostSet.with(writing, host);
+            }
+        }
+        return writing;
     }
 
     private RuleBranch choose(long elapsed) {
@@ -402,12 +416,13 @@ final class StartCriteria {
             return RuleBranch.START_JOINED;
         }
         // The members already count this host. If it kept waiting, it would look silent and be removed too.
-        return !besideXhad && takenByLowest(running) ? RuleBranch.START_TAKEN_BY_LOWEST : null;
+        boolean isTaken = !besideXhad && (takenByLowest(running) || isTakenDespiteSilentMember(running));
+        return isTaken ? RuleBranch.START_TAKEN_BY_LOWEST : null;
     }
 
     /**
-     * A member may fall silent after its acceptance has reached another member, but not this host. That other member
-     * counts this host already, and would lose it in the coming round if it kept waiting.
+     * A member may fall silent after its acceptance has reached another member. That other member counts this host
+     * already, and would lose it in the coming round if it kept waiting for the silent one.
      */
     private boolean isTakenDespiteSilentMember(long running) {
         long heard = 0;
