@@ -275,7 +275,9 @@ final class ClaimLedger {
             return moving && isArmedOrNeedNotBe(view.watchdogTimeoutMillis > 0) ? Wish.STAY : Wish.DROP;
         }
         if (!record.isToRunNow()) {
-            return claim.isFound() && !isShutDownSinceFound(claim, record) ? Wish.STAY : Wish.STOP;
+            // If stopped before it has arrived, the VM would keep running on its source, or arrive all the same.
+            boolean isArriving = claim.isHere && claim.seen == VmState.ARRIVING;
+            return isArriving || claim.isFound() && !isShutDownSinceFound(claim, record) ? Wish.STAY : Wish.STOP;
         }
         if (claim.isFound() || record.assignment() == null) {
             return Wish.STAY;
