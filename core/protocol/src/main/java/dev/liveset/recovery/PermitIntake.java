@@ -86,6 +86,9 @@ final class PermitIntake {
             own.answer(record.vm(), permit, Answer.Kind.REFUSED);
             return null;
         }
+        if (!list.hasListed()) {
+            return null;
+        }
         LocalClaim taken = new LocalClaim(record.vm(), permit, state);
         taken.migrationIsNews = !list.mayReportMigration(record.vm());
         Long left = wandered.remove(record.vm());

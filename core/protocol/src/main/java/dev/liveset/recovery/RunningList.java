@@ -96,6 +96,11 @@ final class RunningList {
         return reportsMigration(vm) || ended.containsKey(vm);
     }
 
+    /** Whether this agent has received a listing. Until then, it cannot tell a new end of a VM from an old one. */
+    boolean hasListed() {
+        return hasListed;
+    }
+
     /** Whether the last listing reported that the VM was migrated away. */
     boolean reportsMigration(VmId vm) {
         return state(vm) == VmState.MIGRATED;
