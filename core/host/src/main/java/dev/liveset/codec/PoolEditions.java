@@ -3,6 +3,7 @@ package dev.liveset.codec;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
+import dev.liveset.StatefilePlace;
 import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -89,8 +90,8 @@ public final class PoolEditions {
     public static PoolConfig follow(PoolConfig known, Function<String, PoolConfig> newestOn) {
         PoolConfig found = known;
         Set<String> seen = new HashSet<>();
-        while (seen.add(found.edition().statefile().disk())) {
-            PoolConfig there = newestOn.apply(found.edition().statefile().disk());
+        while (seen.add(disk(found))) {
+            PoolConfig there = newestOn.apply(disk(found));
             if (there != null
                     && (seen.size() == 1
                             || there.edition().number() > found.edition().number())) {
@@ -177,6 +178,27 @@ public final class PoolEditions {
             latest[host] = number(latest[host]) > Math.max(run, heldByAll) ? null : latest[host];
         }
         return newest(latest, online);
+    }
+
+    /**
+     * Returns the forwarding address of a move instead of {@code found}, if the pool has stayed away from this disk.
+     * After a restore, the pool uses edition numbers again, so a late write can leave a higher number here than the
+     * address has. A pool that has turned back does too, but then the other disk says so.
+     *
+     * @param found the newest configuration on this disk
+     * @param newestOn as for {@link #follow}
+     */
+    public PoolConfig unlessMoved(PoolConfig found, Function<String, PoolConfig> newestOn) {
+        StatefilePlace here = signpost == null ? null : signpost.edition().mirror();
+        if (here == null || areSame() || disk(found).equals(disk(signpost))) {
+            return found;
+        }
+        PoolConfig there = newestOn.apply(disk(signpost));
+        return number(there) >= number(signpost) && !disk(there).equals(here.disk()) ? signpost : found;
+    }
+
+    private static String disk(PoolConfig pool) {
+        return pool.edition().statefile().disk();
     }
 
     private static long number(PoolConfig pool) {

@@ -2,10 +2,12 @@ package dev.liveset.codec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.liveset.Edition;
 import dev.liveset.Generation;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
+import dev.liveset.StatefilePlace;
 import dev.liveset.TimingPresets;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.PoolWord;
@@ -63,6 +65,28 @@ class PoolEditionsTest {
         write(0, 5, new PoolWord(0, next, null, 0));
 
         assertEquals(first.edition(), read().newestSince(earlier).edition());
+    }
+
+    @Test
+    void shouldFollowAForwardingAddressUnlessTheMoveWasTurnedBack() throws IOException {
+        StatefilePlace other = new StatefilePlace("other", 8);
+        PoolConfig moved = edition(2, other, StatefilePlace.GIVEN);
+        PoolConfig back = edition(3, StatefilePlace.GIVEN, other);
+        write(0, 1, new PoolWord(2, moved, null, 0));
+        write(1, 1, new PoolWord(6, edition(6, StatefilePlace.GIVEN, null), null, 0));
+        StatefileMove.signpostLeft(disk, moved, KEYS);
+        PoolEditions editions = read();
+        PoolConfig found = editions.newest(0);
+
+        assertEquals(
+                moved.edition(),
+                editions.unlessMoved(found, name -> edition(3, other, null)).edition());
+        assertEquals(6, editions.unlessMoved(found, name -> back).edition().number());
+        assertEquals(6, editions.unlessMoved(found, name -> null).edition().number());
+    }
+
+    private PoolConfig edition(long number, StatefilePlace statefile, StatefilePlace mirror) {
+        return first.withEdition(new Edition(number, number - 1, 0, null, false, statefile, mirror));
     }
 
     private PoolEditions read() throws IOException {

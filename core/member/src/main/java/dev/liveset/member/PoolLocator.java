@@ -155,7 +155,7 @@ final class PoolLocator {
                 PoolEditions now = PoolEditions.read(disk, first, settings.keys());
                 PoolEditions before = earlier.get(name);
                 if (before != null || now.areSame()) {
-                    return before == null ? now.newest(0) : now.newestSince(before);
+                    return before == null ? now.newest(0) : now.unlessMoved(now.newestSince(before), this::lookAt);
                 }
                 earlier.put(name, now); // Only the hosts that are still writing count.
                 waitNanos = 2 * now.newest(0).timings().statefileIntervalNanos() + WRITE_NANOS;
@@ -163,6 +163,15 @@ final class PoolLocator {
                 unreadable = true; // The start fails for the same reason, and reports it.
             }
             return null;
+        }
+
+        /** Reads a disk that the pool may have stopped using. Returns null if it is gone. */
+        private PoolConfig lookAt(String name) {
+            try (StatefileVdi disk = settings.open(world, name)) {
+                return PoolEditions.read(disk, first, settings.keys()).newest(0);
+            } catch (IOException | RuntimeException e) {
+                return null;
+            }
         }
     }
 }

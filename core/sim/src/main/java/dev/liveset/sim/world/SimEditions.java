@@ -234,15 +234,21 @@ public final class SimEditions {
                 written = edition.number() > written.edition().number() ? other.config() : written;
             }
         }
+        PoolEditions editions = read(name);
+        PoolConfig found = editions.newest(living);
+        // If the sections differ, a Member reads them again after the running hosts have replaced any late write.
+        boolean isLate = !editions.areSame()
+                && written.edition().number() > found.edition().number();
+        return editions.unlessMoved(
+                isLate ? written : found,
+                other -> pool.disk().isLost(other) ? null : read(other).newest(0));
+    }
+
+    private PoolEditions read(String name) {
         SimVdi vdi = new SimVdi(pool.disk());
         vdi.begin(-1);
         try {
-            PoolEditions editions = PoolEditions.read(vdi.open(name), first, PoolKeys.none());
-            PoolConfig found = editions.newest(living);
-            // If the sections differ, a Member reads them again after the running hosts have replaced any late write.
-            boolean isLate = !editions.areSame()
-                    && written.edition().number() > found.edition().number();
-            return isLate ? written : found;
+            return PoolEditions.read(vdi.open(name), first, PoolKeys.none());
         } catch (IOException e) {
             throw new IllegalStateException("a simulated disk that works cannot fail", e);
         }
