@@ -22,8 +22,16 @@ import java.util.function.BooleanSupplier;
 public final class MirroredVdi implements StatefileVdi {
     private static final int SECTION = GlobalSectionLayout.SECTION_BYTES;
 
-    /** A section or a slot, with its offset on each disk. */
-    private record Piece(long offset, long mirrorOffset, int bytes) {}
+    /**
+     * A section or a slot, with its offset on each disk.
+     *
+     * @param kind the region to which a slot belongs; null for a section
+     */
+    private record Piece(long offset, long mirrorOffset, int bytes, int host, RegionKind kind) {
+        static Piece section(long offset) {
+            return new Piece(offset, offset, SECTION, -1, null);
+        }
+    }
 
     private final PoolConfig pool;
     private final PoolKeys keys;
@@ -106,7 +114,7 @@ public final class MirroredVdi implements StatefileVdi {
     public boolean copy(long hosts, BooleanSupplier hasTime) throws IOException {
         findGeometry();
         if (copiedHosts == 0) {
-            toCopy.add(new Piece(0, 0, SECTION));
+            toCopy.add(Piece.section(0));
         }
         for (long rest = hosts & ~copiedHosts; rest != 0; rest &= rest - 1) {
             addPieces(HostSet.lowest(rest));
@@ -130,12 +138,16 @@ public final class MirroredVdi implements StatefileVdi {
     }
 
     private void addPieces(int host) {
-        toCopy.add(new Piece(HostSectionLayout.offset(host), HostSectionLayout.offset(host), SECTION));
+        toCopy.add(Piece.section(HostSectionLayout.offset(host)));
         for (RegionKind kind : RegionKind.values()) {
             int bytes = Math.min(geometry.slotBytes(kind), mirrorGeometry.slotBytes(kind));
             for (int slot = 0; slot < Geometry.SLOTS; slot++) {
                 toCopy.add(new Piece(
-                        geometry.slotOffset(host, kind, slot), mirrorGeometry.slotOffset(host, kind, slot), bytes));
+                        geometry.slotOffset(host, kind, slot),
+                        mirrorGeometry.slotOffset(host, kind, slot),
+                        bytes,
+                        host,
+                        kind));
             }
         }
     }
@@ -145,11 +157,24 @@ public final class MirroredVdi implements StatefileVdi {
                 CheckedMemory there = CheckedMemory.allocate(piece.bytes)) {
             mirror.read(piece.mirrorOffset, there.buffer(0, piece.bytes));
             disk.read(piece.offset, here.buffer(0, piece.bytes));
+            if (piece.kind != null && piece.kind != RegionKind.LAST_WORDS && here.getLong(SlotLayout.MAGIC) == 0) {
+                fillBlankSlot(piece, here);
+            }
             if (here.buffer(0, piece.bytes).equals(there.buffer(0, piece.bytes))) {
                 return false;
             }
             mirror.write(piece.mirrorOffset, here.buffer(0, piece.bytes));
             return true;
+        }
+    }
+
+    private void fillBlankSlot(Piece piece, CheckedMemory slot) throws IOException {
+        try (PoolCodec codec = new PoolCodec(pool, 0, keys);
+                RegionStore regions = new RegionStore(codec, disk)) {
+            byte[] newest = regions.newestSlot(piece.host, piece.kind);
+            if (newest != null) {
+                slot.putBytes(0, newest, 0, piece.bytes);
+            }
         }
     }
 

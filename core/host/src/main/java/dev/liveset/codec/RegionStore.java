@@ -85,7 +85,9 @@ final class RegionStore implements AutoCloseable {
     }
 
     /**
-     * Returns the bytes of a region's newest valid slot, or null if it has none. Throws if that cannot be determined.
+     * Returns the bytes of the newest valid slot of a manifest or master region, or null if it has none. Throws if that
+     * cannot be determined. A region that was not created yields its initial slot, because another disk may have been
+     * formatted with its host, and a blank region would count as damaged there.
      */
     byte[] newestSlot(int host, RegionKind kind) throws IOException {
         if (!findGeometry()) {
@@ -96,8 +98,12 @@ final class RegionStore implements AutoCloseable {
         if (valid == 0 && readable != BOTH_SLOTS) {
             throw new IOException("the region cannot be read");
         }
-        if (valid == 0) {
+        if (valid == 0 && !isNotCreated(host, kind)) {
             return null;
+        }
+        if (valid == 0) {
+            StatefileFormat.putInitialSlot(codec, host, kind, memory);
+            valid = 1;
         }
         byte[] slot = new byte[geometry.slotBytes(kind)];
         memory.getBytes(newestOf(kind, valid) * slot.length, slot, 0, slot.length);

@@ -130,14 +130,19 @@ public final class StatefileFormat {
 
     private static void formatRegions(
             StatefileVdi vdi, PoolCodec codec, Geometry geometry, int host, CheckedMemory memory) throws IOException {
-        int manifest = ManifestCodec.encode(Manifest.initial(host), memory, SlotLayout.CONTENT);
-        int bytes = codec.slot.close(memory, 0, RegionKind.MANIFEST, host, 0, 0, manifest);
-        writeBothSlots(vdi, geometry, host, RegionKind.MANIFEST, memory, bytes);
-        int table = PoolTableCodec.encode(PoolTable.EMPTY, memory, SlotLayout.CONTENT);
-        bytes = codec.slot.close(memory, 0, RegionKind.MASTER, host, 0, 0, table);
-        writeBothSlots(vdi, geometry, host, RegionKind.MASTER, memory, bytes);
+        for (RegionKind kind : List.of(RegionKind.MANIFEST, RegionKind.MASTER)) {
+            writeBothSlots(vdi, geometry, host, kind, memory, putInitialSlot(codec, host, kind, memory));
+        }
         memory.zero(0, memory.sizeBytes());
         writeBothSlots(vdi, geometry, host, RegionKind.LAST_WORDS, memory, memory.sizeBytes());
+    }
+
+    /** Encodes the slot of a newly created manifest or master region, and returns its length. */
+    static int putInitialSlot(PoolCodec codec, int host, RegionKind kind, CheckedMemory memory) {
+        int content = kind == RegionKind.MANIFEST
+                ? ManifestCodec.encode(Manifest.initial(host), memory, SlotLayout.CONTENT)
+                : PoolTableCodec.encode(PoolTable.EMPTY, memory, SlotLayout.CONTENT);
+        return codec.slot.close(memory, 0, kind, host, 0, 0, content);
     }
 
     private static void writeBothSlots(

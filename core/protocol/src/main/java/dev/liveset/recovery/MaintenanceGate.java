@@ -27,6 +27,9 @@ final class MaintenanceGate {
     private PoolTable newest = PoolTable.EMPTY;
     private long newestSequence = Long.MAX_VALUE;
     private boolean hasMissedTable;
+    /** Whether this host's own table is destroyed. No new master acts until this host has written another (E1). */
+    private boolean hasLostTable;
+
     private Manifest former;
     private long tablesUnderWay;
     private long manifestsUnderWay;
@@ -85,6 +88,7 @@ final class MaintenanceGate {
             boolean isNeeded = letIn
                     || hasPoolVm
                     || hasLostManifest(view)
+                    || hasLostTable
                     || remembersHostOn()
                     || mayHoldUpVms()
                     || waits && mayHoldUpForming(view);
@@ -211,6 +215,7 @@ final class MaintenanceGate {
     /** @param table null if it is unreadable */
     void onTable(int host, RegionStatus status, PoolTable table) {
         hasMissedTable |= status == RegionStatus.UNREADABLE;
+        hasLostTable = host == settings.self() ? status == RegionStatus.NO_VALID_SLOT : hasLostTable;
         tablesUnderWay = HostSet.without(tablesUnderWay, host);
         if (table != null && table.sequence() > newest.sequence()) {
             newest = table;
