@@ -27,7 +27,7 @@ final class MaintenanceGate {
     private PoolTable newest = PoolTable.EMPTY;
     private long newestSequence = Long.MAX_VALUE;
     private boolean hasMissedTable;
-    /** Whether this host's own table is destroyed. No new master acts until this host has written another (E1). */
+    /** Whether this host's own table is destroyed. If the host has ever promised, new masters wait for it (E1). */
     private boolean hasLostTable;
 
     private Manifest former;
@@ -88,7 +88,7 @@ final class MaintenanceGate {
             boolean isNeeded = letIn
                     || hasPoolVm
                     || hasLostManifest(view)
-                    || hasLostTable
+                    || hasLostTable && former.promisedEpoch() > 0
                     || remembersHostOn()
                     || mayHoldUpVms()
                     || waits && mayHoldUpForming(view);

@@ -237,6 +237,22 @@ class MaintenanceTest {
         assertTrue(fixture.recovery.readyToJoin());
     }
 
+    @Test
+    void shouldJoinOnceWhenItsOwnTableIsLost() {
+        RecoveryFixture fixture = startingInMaintenance();
+        fixture.ownTable = PoolTable.EMPTY;
+        fixture.own = new Manifest(
+                1, 4, 1, 0, 1, false, 0, 64, 4096, List.of(), List.of(), RecoveryFixture.MACHINE, false, true);
+        fixture.pass(10_000);
+        assertFalse(fixture.recovery.readyToJoin());
+
+        fixture.ownTable = null;
+        fixture.pass(10_000);
+
+        assertTrue(fixture.recovery.readyToJoin());
+        assertEquals(PoolTable.EMPTY, fixture.ownTable);
+    }
+
     private static RecoveryFixture startingInMaintenance() {
         RecoveryFixture fixture = new RecoveryFixture(1, 3, false, RecoveryRules.ALL, true);
         fixture.tables.put(0, table(7, new PoolIntent(HostSet.of(1), 0, 0, 0, false)));

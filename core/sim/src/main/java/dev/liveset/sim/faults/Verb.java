@@ -112,7 +112,7 @@ public enum Verb {
      * used in random schedules.
      */
     BLIND(Shape.HOST_HOST_TIME),
-    /** {@code rot-region h1}: a bit flips in the newer slot of the host's manifest or master region. */
+    /** {@code rot-region h1}: a bit flips in one of the manifest or table slots that the host has written. */
     ROT_REGION(Shape.HOST),
     /** {@code rot-global}: a bit of the global section flips on the disk. */
     ROT_GLOBAL(Shape.NOTHING),
