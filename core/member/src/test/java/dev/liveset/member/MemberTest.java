@@ -7,19 +7,32 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.Edition;
+import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
+import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
+import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.PoolWords;
+import dev.liveset.codec.StatefileStore;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmSpec;
+import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.PoolOrders;
+import dev.liveset.runtime.UdpHeartbeatChannel;
+import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.PoolWord;
+import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +42,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -142,6 +157,72 @@ class MemberTest {
                     files.filter(file -> file.getFileName().toString().startsWith("."))
                             .toList());
         }
+    }
+
+    /** The counter-example that editions.pml finds without the rule START_SKIPS_OLDER_SECTION. */
+    @Test
+    @Tag("slow")
+    void shouldNotStartWithADecisionThatOnlyALateWriteShows() {
+        TestMachine a = machine("a", 1);
+        TestMachine b = machine("b", 2);
+        TestMachine c = machine("c", 3);
+        Member first = start(creating(a)).joined().join();
+        PoolConfig formatted = first.config();
+        done(first.orders().enableHa(true));
+        first.admit(b.id, b.name, b.address).join();
+        start(b.builder()).joined().join().leave().join();
+        await(() -> first.live().equals(Set.of(a.id)));
+        first.admit(c.id, c.name, c.address).join();
+        await(() -> first.config().hostCount() == 3);
+        PoolConfig current = first.config();
+
+        // The section of b has an older edition, so c reads the statefile twice in each search.
+        AtomicInteger opened = new AtomicInteger();
+        List<Edition> built = new CopyOnWriteArrayList<>();
+        start(c.builder()
+                        .pool(formatted)
+                        .statefiles(place -> built.isEmpty() && opened.incrementAndGet() % 2 == 0
+                                ? copyWithLateDecision(Path.of(place), current)
+                                : FileStatefileVdi.open(Path.of(place)))
+                        .heartbeat(pool -> {
+                            built.add(pool.edition());
+                            return UdpHeartbeatChannel.open(pool, 2);
+                        }))
+                .joined()
+                .join();
+
+        assertEquals(current.edition(), built.get(0));
+    }
+
+    /** Returns the statefile as it is when an old write of the first host lands, with a decision that was dropped. */
+    private StatefileVdi copyWithLateDecision(Path statefile, PoolConfig pool) {
+        long running = pool.edition().number();
+        PoolWord decision =
+                new PoolWord(running, pool.withEdition(pool.edition().following(pool, running + 1)), null, 0);
+        HostSection section = new HostSection();
+        section.trailer = true;
+        section.incarnation = 1;
+        section.currentLiveset = HostSet.of(0);
+        Path copy = root.resolve("late");
+        try {
+            Files.copy(statefile, copy, StandardCopyOption.REPLACE_EXISTING);
+            try (StatefileVdi disk = FileStatefileVdi.open(copy);
+                    StatefileStore store = new StatefileStore(new PoolCodec(pool, 0), 1, disk)) {
+                store.talkOfPool(new PoolWords() {
+                    @Override
+                    public void read(StatefileSnapshot snapshot, PoolWord[] words) {}
+
+                    @Override
+                    public PoolWord say(HostSection written) {
+                        return decision;
+                    }
+                });
+                store.writeSection(section);
+            }
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+        return FileStatefileVdi.open(copy);
     }
 
     @Test
