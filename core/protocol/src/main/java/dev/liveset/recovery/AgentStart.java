@@ -369,7 +369,7 @@ final class AgentStart {
             if (own.claim(vm) == null) {
                 LocalClaim found = LocalClaim.found(vm, settings);
                 found.inherited = true;
-                // A live migration can outlast a reset of its destination, unless the VM had arrived before it.
+                // A live migration can outlast a reset of its destination. One that was already complete cannot.
                 Claim before = former.claim(vm);
                 boolean wasExpected = before != null && before.state() == ClaimState.INCOMING && !before.arrived();
                 found.arrived = sameBoot || arriving.contains(vm) || wasExpected;

@@ -81,8 +81,8 @@ final class MigrationWatch {
     }
 
     /**
-     * Returns the removed host to which another tool has migrated the VM, or -1. While HA is on, the pool adopts no
-     * VM on an unarmed host, so no permit names that host. A permit from after the removal means that an operator has decided.
+     * Returns the removed host to which another tool has migrated the VM, or -1. With HA on, no permit names that host,
+     * because an unarmed host gets none. A permit from after the removal means that an operator has decided.
      */
     private int removedHostThatReceived(VmRecord record, RecoveryView view) {
         for (long rest = view.vacant; rest != 0; rest &= rest - 1) {
