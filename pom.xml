@@ -49,6 +49,7 @@
         <logback.version>1.5.18</logback.version>
         <chronicle-bytes.version>2026.4</chronicle-bytes.version>
         <jna.version>5.19.1</jna.version>
+        <jspecify.version>1.0.0</jspecify.version>
         <jackson.version>2.22.4</jackson.version>
         <picocli.version>4.7.7</picocli.version>
         <fastexcel.version>0.20.2</fastexcel.version>
@@ -147,6 +148,11 @@
                 <version>${jackson.version}</version>
             </dependency>
             <dependency>
+                <groupId>org.jspecify</groupId>
+                <artifactId>jspecify</artifactId>
+                <version>${jspecify.version}</version>
+            </dependency>
+            <dependency>
                 <groupId>org.slf4j</groupId>
                 <artifactId>slf4j-api</artifactId>
                 <version>${slf4j.version}</version>
@@ -214,6 +220,12 @@
     </dependencyManagement>
 
     <dependencies>
+        <!-- Only compilers read the nullness annotations, so an application needs no further jar. -->
+        <dependency>
+            <groupId>org.jspecify</groupId>
+            <artifactId>jspecify</artifactId>
+            <scope>provided</scope>
+        </dependency>
         <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
@@ -468,6 +480,11 @@
                             </dependency>
                             <!-- What the modules require. -->
                             <dependency>
+                                <groupId>org.jspecify</groupId>
+                                <artifactId>jspecify</artifactId>
+                                <version>${jspecify.version}</version>
+                            </dependency>
+                            <dependency>
                                 <groupId>org.slf4j</groupId>
                                 <artifactId>slf4j-api</artifactId>
                                 <version>${slf4j.version}</version>
@@ -592,7 +609,8 @@
                             <showWarnings>true</showWarnings>
                             <failOnWarning>true</failOnWarning>
                             <compilerArgs>
-                                <arg>-Xlint:all,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic,-processing,-serial,-try,-classfile</arg>
+                                <!-- "exports" would make JSpecify a module that every application must have. -->
+                                <arg>-Xlint:all,-exports,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic,-processing,-serial,-try,-classfile</arg>
                                 <arg>-XDcompilePolicy=simple</arg>
                                 <arg>-XDstringConcat=inline</arg>
                                 <arg>--should-stop=ifError=FLOW</arg>

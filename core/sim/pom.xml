@@ -18,6 +18,11 @@
             <groupId>dev.liveset</groupId>
             <artifactId>liveset-member</artifactId>
         </dependency>
+        <!-- A planted bug is compiled at run time, from annotated sources. -->
+        <dependency>
+            <groupId>org.jspecify</groupId>
+            <artifactId>jspecify</artifactId>
+        </dependency>
         <dependency>
             <groupId>net.jqwik</groupId>
             <artifactId>jqwik</artifactId>

@@ -16,7 +16,7 @@
     <dependencies>
         <dependency>
             <groupId>dev.liveset</groupId>
-            <artifactId>liveset-host</artifactId>
+            <artifactId>liveset-member</artifactId>
         </dependency>
         <dependency>
             <groupId>net.java.dev.jna</groupId>

@@ -5,6 +5,7 @@ module dev.liveset.host {
     requires java.logging; // Only to keep Chronicle quiet while it starts.
     requires static jdk.jfr;
     requires org.slf4j;
+    requires static org.jspecify;
     requires chronicle.bytes;
     requires chronicle.core;
     requires jdk.unsupported; // Chronicle Bytes is an automatic module and cannot ask for it itself.

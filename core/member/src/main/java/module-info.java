@@ -2,6 +2,7 @@
 module dev.liveset.member {
     requires transitive dev.liveset.host;
     requires org.slf4j;
+    requires static org.jspecify;
 
     exports dev.liveset.member;
 }

@@ -2,6 +2,7 @@
 @SuppressWarnings("module") // dev.liveset.host is compiled later.
 module dev.liveset.protocol {
     requires transitive dev.liveset.planner;
+    requires static org.jspecify;
 
     exports dev.liveset;
     exports dev.liveset.heartbeat;

@@ -1,6 +1,9 @@
 /** Adapters for Linux: block devices without the page cache, watchdogs, process groups and libvirt. */
 module dev.liveset.linux {
     requires transitive dev.liveset.host;
+    requires transitive dev.liveset.member;
+    requires org.slf4j;
+    requires static org.jspecify;
     requires com.sun.jna;
     requires java.xml;
 
