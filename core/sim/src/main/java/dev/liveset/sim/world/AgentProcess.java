@@ -512,6 +512,9 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
         if (given.movesRunningVms()) {
             pool.otherHands().moveLive();
         }
+        if (given instanceof PlaceholderPorts) {
+            return hypervisor();
+        }
         ofApplication.callThrough(given);
         return ofApplication;
     }

@@ -6,6 +6,7 @@ import dev.liveset.agent.HostAgent;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.quorum.QuorumRules;
+import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.LivesetOnlyRecovery;
 import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
@@ -31,6 +32,7 @@ public final class ProcessFactory {
     private final SimPool pool;
     private boolean looksAfterManagement;
     private boolean hasOwnScheduler;
+    private boolean keepsProductionSettings;
     private RecoveryRules recoveryRules = RecoveryRules.ALL;
     /** Null if the hosts call no scheduler. */
     private Function<SimHost, Scheduler> schedulers;
@@ -44,6 +46,16 @@ public final class ProcessFactory {
     /** Hosts that start from now on check the health of their management agents. */
     public void lookAfterManagement() {
         looksAfterManagement = true;
+    }
+
+    /** Hosts that start from now on keep their application's deadlines, and nobody lifts their quarantine. */
+    public void keepProductionSettings() {
+        keepsProductionSettings = true;
+    }
+
+    /** Returns a hypervisor that stands for the machine's own, which migrates live and sees the faults of guests. */
+    public Hypervisor hypervisorOf(SimHost host) {
+        return new PlaceholderPorts(true, host);
     }
 
     /** Hosts that start from now on wait for their planner as they do in a large pool. */
@@ -104,8 +116,10 @@ public final class ProcessFactory {
     /** Adds the settings that follow from the simulated conditions. */
     LivesetHost.Builder equip(LivesetHost.Builder builder) {
         PlaceholderPorts ports = new PlaceholderPorts(false, null);
-        builder.vmDeadlines(VmDeadlines.ofAll(pool.settings().callDeadline()))
-                .letIn(); // an operator deals with a host that resets repeatedly
+        if (!keepsProductionSettings) {
+            builder.vmDeadlines(VmDeadlines.ofAll(pool.settings().callDeadline()))
+                    .letIn(); // an operator deals with a host that resets repeatedly
+        }
         if (looksAfterManagement) {
             builder.health(ports, SimHealth.SETTINGS);
         }

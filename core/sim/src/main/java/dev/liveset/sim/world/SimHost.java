@@ -52,6 +52,8 @@ public final class SimHost {
     /** Counts boots and deaths. Actions scheduled under an earlier count are dropped. */
     private int life;
 
+    private long extraBootNanos;
+
     /** The cause of the last death: a verdict code, watchdog, power or reset. Empty before the first. */
     private String lastDeath = "";
 
@@ -505,10 +507,15 @@ public final class SimHost {
         }
     }
 
+    /** Makes every further boot take this much longer. */
+    public void slowDownBoots(long nanos) {
+        extraBootNanos = nanos;
+    }
+
     private void planBoot() {
         int planned = ++life;
         long delay = random.between(500_000_000L, pool.settings().bootDelay().toNanos());
-        pool.queue().after(delay, () -> {
+        pool.queue().after(extraBootNanos + delay, () -> {
             if (planned == life && plugged && !up) {
                 boot();
             }

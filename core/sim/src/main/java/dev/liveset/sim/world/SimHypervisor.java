@@ -67,6 +67,8 @@ public final class SimHypervisor implements AsyncHypervisor {
     private int slow;
     private int failures;
     private int lostAnswers;
+    /** How long a live migration copies memory over the network. At 0 it needs no network. */
+    private long copyNanos;
 
     SimHypervisor(EventQueue queue, SimRandom random, Conditions settings, SimHost host) {
         this.queue = queue;
@@ -102,6 +104,11 @@ public final class SimHypervisor implements AsyncHypervisor {
     /** Starts or ends a fault in which every call takes nearly as long as its deadline allows. */
     public void slow(int change) {
         slow = Math.max(0, slow + change);
+    }
+
+    /** Makes every further live migration copy memory for this long, and fail if the network is down by then. */
+    public void slowDownMigrations(long nanos) {
+        copyNanos = nanos;
     }
 
     /** Starts or ends a fault in which every call fails. */
@@ -380,8 +387,11 @@ public final class SimHypervisor implements AsyncHypervisor {
                                     ? new VmNotStartedException("simulated failure")
                                     : new IllegalStateException("simulated failure")));
         } else {
-            call.schedule(random.between(latency / 2, latency), call::takeEffect);
-            call.schedule(latency, () -> call.finish(call.failed ? new IllegalStateException("it stayed here") : null));
+            long copy = call.to == null ? 0 : copyNanos;
+            call.schedule(copy + random.between(latency / 2, latency), call::takeEffect);
+            call.schedule(
+                    copy + latency,
+                    () -> call.finish(call.failed ? new IllegalStateException("it stayed here") : null));
         }
     }
 
@@ -459,6 +469,7 @@ public final class SimHypervisor implements AsyncHypervisor {
             }
             if (to != null) {
                 failed = !to.isUp()
+                        || copyNanos > 0 && !host.pool().network().reaches(host.index(), to.index())
                         || !to.hypervisor().isArriving(vm)
                         || to.hypervisor().runs(vm)
                         || !runs(vm)

@@ -73,6 +73,11 @@ public final class SimKeys {
         return isDroppedUnread;
     }
 
+    /** Installs the next of the three key files, and leaves it to the caller to restart the agents. */
+    public void installNextFile() {
+        stage++;
+    }
+
     /** Starts changing the key, unless the pool has none or the change has already started. */
     public void change() {
         if (used && !changing) {
