@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A program may list all kinds of a sealed type in one switch, and must still compile with a later release. So none of these
- * ever gets another kind: what is new is told by {@code PoolNews}, or by one more component of a kind that is there.
+ * ever gets another kind: what is new is told by {@code PoolNews}.
  */
 class SealedKindsTest {
     private static final Map<Class<?>, String> RELEASED = Map.of(

@@ -5,12 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.liveset.contract.ReleasedSignatures;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs that were built with the last release run with this one. What is new passes. */
+/** Programs that were built with an earlier release run with this one. What is new passes. */
 class ReleasedSignaturesTest {
+    /** Each list holds the lines that the earlier lists lack. */
+    @ParameterizedTest
+    @ValueSource(strings = {"api-0.1.0.txt", "api-0.2.0.txt"})
+    void shouldKeepEveryReleasedSignature(String release) throws Exception {
+        assertEquals(List.of(), ReleasedSignatures.missing(LivesetException.class, release));
+    }
+
     @Test
-    void shouldKeepEveryReleasedSignature() throws Exception {
-        assertEquals(List.of(), ReleasedSignatures.missing(LivesetException.class, "api-0.1.0.txt"));
+    void shouldNoticeANewRecordComponent() {
+        record Start(int vm, int host) {}
+        String before = Start.class.getName() + ": record(vm)";
+        String now = Start.class.getName() + ": record(vm, host)";
+
+        assertEquals(
+                List.of(before),
+                ReleasedSignatures.missing(List.of(before, now), ReleasedSignatures.closedParts(Start.class)));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
 /**
  * Compares the public and protected signatures of built classes with those of a release. A resource lists these as
  * {@code javap -protected} shows them: a line for each type, and one for each member behind the name of its type.
+ * Further lines list a record's components and a sealed type's subtypes, because adding one breaks patterns and switches.
  */
 public final class ReleasedSignatures {
     private static final Pattern TYPE = Pattern.compile(
@@ -32,6 +34,11 @@ public final class ReleasedSignatures {
     private static final Pattern MEMBER = Pattern.compile("([\\w.$]+): .*");
 
     private ReleasedSignatures() {}
+
+    /** Prints the lines for a new release, given the binary names of its public types. */
+    public static void main(String[] types) throws Exception {
+        new TreeSet<>(present(ReleasedSignatures.class, Set.of(types))).forEach(System.out::println);
+    }
 
     /** Returns the released signatures that the class path no longer has. The resource is in the package of the anchor. */
     public static List<String> missing(Class<?> anchor, String resource) throws Exception {
@@ -69,14 +76,35 @@ public final class ReleasedSignatures {
         Optional<ToolProvider> javap = ToolProvider.findFirst("javap");
         assumeTrue(javap.isPresent(), "this Java has no javap");
         List<String> arguments = new ArrayList<>(List.of("-protected", "-cp", System.getProperty("java.class.path")));
-        types.stream()
-                .filter(type -> anchor.getResource("/" + type.replace('.', '/') + ".class") != null)
-                .forEach(arguments::add);
+        List<String> lines = new ArrayList<>();
+        for (String type : types) {
+            if (anchor.getResource("/" + type.replace('.', '/') + ".class") != null) {
+                arguments.add(type);
+                lines.addAll(closedParts(Class.forName(type, false, anchor.getClassLoader())));
+            }
+        }
         StringWriter shown = new StringWriter();
         StringWriter errors = new StringWriter();
         int status = javap.get().run(new PrintWriter(shown), new PrintWriter(errors), arguments.toArray(String[]::new));
         assertEquals(0, status, errors::toString);
-        return lines(shown.toString());
+        lines.addAll(lines(shown.toString()));
+        return lines;
+    }
+
+    /** Returns the line for the components of a record or the subtypes of a sealed type. Other types have none. */
+    public static List<String> closedParts(Class<?> type) {
+        if (type.isRecord()) {
+            return List.of(Arrays.stream(type.getRecordComponents())
+                    .map(RecordComponent::getName)
+                    .collect(Collectors.joining(", ", type.getName() + ": record(", ")")));
+        }
+        if (type.isSealed() && !type.isEnum()) {
+            return List.of(Arrays.stream(type.getPermittedSubclasses())
+                    .map(Class::getSimpleName)
+                    .sorted()
+                    .collect(Collectors.joining(", ", type.getName() + ": permits ", "")));
+        }
+        return List.of();
     }
 
     private static List<String> lines(String shown) {
