@@ -44,6 +44,12 @@
 
         <!-- The README's test command leaves out the tests with this tag; -Pfull runs them too. -->
         <excludedGroups>slow</excludedGroups>
+        <!-- Test classes share no port and no file, so they can run in several JVMs at once. -->
+        <forkCount>2</forkCount>
+        <!-- Quick tests end before the optimizing compiler pays off. -->
+        <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+        <!-- Tests provoke errors on purpose. Their output goes to target/*-reports. -->
+        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
         <slf4j.version>2.0.20</slf4j.version>
         <logback.version>1.5.18</logback.version>
@@ -311,8 +317,7 @@
                         <!-- Tests run as an embedder without modules would; the module path has a test of its own. -->
                         <useModulePath>false</useModulePath>
                         <trimStackTrace>false</trimStackTrace>
-                        <!-- With its usual inlining, the JIT compiler keeps one of two cores busy for minutes on the simulator. -->
-                        <argLine>-Xmx1g -XX:+UseSerialGC -XX:MaxInlineLevel=3 -XX:InlineSmallCode=500 -XX:FreqInlineSize=60</argLine>
+                        <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit}</argLine>
                         <properties>
                             <!-- jqwik prints a failing seed, which then goes into a test; it keeps no database beside the sources. -->
                             <configurationParameters>
@@ -328,6 +333,7 @@
                     <configuration>
                         <useModulePath>false</useModulePath>
                         <trimStackTrace>false</trimStackTrace>
+                        <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
                         <skipTests>${skipTests}</skipTests>
                     </configuration>
                     <executions>
@@ -408,14 +414,6 @@
                         <endWithNewline/>
                     </java>
                 </configuration>
-                <executions>
-                    <execution>
-                        <goals>
-                            <goal>check</goal>
-                        </goals>
-                        <phase>verify</phase>
-                    </execution>
-                </executions>
             </plugin>
         </plugins>
     </build>
@@ -425,6 +423,8 @@
             <id>full</id>
             <properties>
                 <excludedGroups/>
+                <!-- With its usual inlining, the JIT compiler keeps one of two cores busy for minutes on the simulator. -->
+                <test.jit>-XX:MaxInlineLevel=3 -XX:InlineSmallCode=500 -XX:FreqInlineSize=60</test.jit>
             </properties>
         </profile>
         <!--
@@ -590,19 +590,25 @@
             </build>
         </profile>
         <!--
-          Warnings are errors on the reference JDK; a newer compiler's new warnings must not stop a user's build.
-          Error Prone triples the time of the compiler, so a build without tests goes without it.
+          The formatter's check, Error Prone, and warnings as errors; needs JDK 17. Error Prone triples the time of the
+          compiler, and a newer compiler's new warnings must not stop a user's build, so only ".ci/run lint" uses it.
         -->
         <profile>
-            <id>strict</id>
-            <activation>
-                <jdk>[17,18)</jdk>
-                <property>
-                    <name>!skipTests</name>
-                </property>
-            </activation>
+            <id>lint</id>
             <build>
                 <plugins>
+                    <plugin>
+                        <groupId>com.diffplug.spotless</groupId>
+                        <artifactId>spotless-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <goals>
+                                    <goal>check</goal>
+                                </goals>
+                                <phase>verify</phase>
+                            </execution>
+                        </executions>
+                    </plugin>
                     <plugin>
                         <artifactId>maven-compiler-plugin</artifactId>
                         <configuration>

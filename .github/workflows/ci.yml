@@ -15,11 +15,20 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 100
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [quick, lint, simulations, processes, jdk25, machines]
     # .ci/run installs what it needs on Debian 12. Some tests create network namespaces and loop devices.
     container:
       image: debian:12
       options: --privileged --init
     steps:
       - uses: actions/checkout@v4
-      - run: .ci/run
+      - if: matrix.stage == 'jdk25'
+        uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: .ci/run ${{ matrix.stage }}

@@ -15,6 +15,7 @@
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
         <excludedGroups>slow</excludedGroups>
+        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
         <spring-boot.version>3.5.16</spring-boot.version>
     </properties>
 

@@ -142,7 +142,14 @@ class ManualTest {
 
     /** Returns the citations in a file as {@code PAGE:name}. An empty page means that any page may have the name. */
     private static List<String> cited(Path file, String content) {
-        String text = content.replaceAll("\"\\s*\\+\\s*\"", "").replaceAll("\\s*\\n\\s*(?:\\* |// )?\\s*", " ");
+        String text = content.replaceAll("\"\\s*\\+\\s*\"", "")
+                .lines()
+                .map(String::strip)
+                .map(line -> line.startsWith("* ") || line.startsWith("// ")
+                        ? line.substring(2).strip()
+                        : line)
+                .filter(line -> !line.isEmpty() && !line.startsWith("import "))
+                .collect(Collectors.joining(" "));
         List<String> cited = citedWithPage(text);
         boolean isPlanner =
                 file.toString().contains("failover") || file.toString().contains("PLANNER");

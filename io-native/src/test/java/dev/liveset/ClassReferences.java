@@ -1,5 +1,6 @@
 package dev.liveset;
 
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ record ClassReferences(Set<String> classes, Set<String> methods) {
     private static final int MAGIC = 0xCAFEBABE;
 
     static ClassReferences of(Path classFile) throws IOException {
-        try (DataInputStream in = new DataInputStream(Files.newInputStream(classFile))) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(Files.readAllBytes(classFile)))) {
             if (in.readInt() != MAGIC) {
                 throw new IOException("not a class file: " + classFile);
             }

@@ -2,6 +2,7 @@ package dev.liveset.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.liveset.daemon.admin.PackagedTool;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,11 +11,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /** Hosts on this machine that a test works by what it types into a shell. */
 final class CliPool {
     private static final long PATIENCE_SECONDS = 120;
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
 
     private final Path directory;
     private final List<String> shell;
@@ -29,11 +32,7 @@ final class CliPool {
     CliPool(Path directory, List<String> shell) throws IOException {
         this.directory = directory;
         this.shell = shell;
-        program(
-                "liveset",
-                "#!/bin/sh\nexec '" + Path.of(System.getProperty("java.home"), "bin", "java")
-                        + "' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx64m -jar '"
-                        + Path.of("target", "liveset.jar").toAbsolutePath() + "' \"$@\"\n");
+        program("liveset", "#!/bin/sh\nexec '" + String.join("' '", PackagedTool.command(64)) + "' \"$@\"\n");
     }
 
     void program(String name, String text) throws IOException {
@@ -55,6 +54,8 @@ final class CliPool {
             if (fits.test(last)) {
                 return last;
             }
+            // Each question starts a JVM. Without a pause, the questions would take a whole core from the hosts.
+            LockSupport.parkNanos(POLL_NANOS);
         }
         throw new AssertionError("'" + question + "' still says:\n" + last + logs());
     }

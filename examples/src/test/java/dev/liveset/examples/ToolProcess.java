@@ -1,5 +1,6 @@
 package dev.liveset.examples;
 
+import dev.liveset.daemon.admin.PackagedTool;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,7 +8,6 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -41,8 +41,7 @@ final class ToolProcess implements AutoCloseable {
     private static ToolProcess start(boolean readErrors, String... arguments) throws IOException {
         // A shell without job control starts what runs in the background with SIGINT ignored, and that is inherited.
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx64m", "-jar", "target/liveset.jar"));
+        command.addAll(PackagedTool.command(64));
         command.addAll(List.of(arguments));
         return new ToolProcess(new ProcessBuilder(command).start(), readErrors);
     }

@@ -1,6 +1,7 @@
 package dev.liveset.examples.soak;
 
 import dev.liveset.LivesetException;
+import dev.liveset.daemon.admin.PackagedTool;
 import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,14 +34,7 @@ final class SoakHost {
     }
 
     static ProcessBuilder liveset(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-XX:-UsePerfData",
-                "-Xmx128m",
-                "-jar",
-                Path.of("target", "liveset.jar").toAbsolutePath().toString()));
+        List<String> command = PackagedTool.command(128);
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)
                 .redirectInput(Path.of("/dev/null").toFile())
