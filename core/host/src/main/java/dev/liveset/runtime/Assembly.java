@@ -46,6 +46,7 @@ import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.IncarnationFile;
 import dev.liveset.runtime.state.NewerIncarnationWatch;
 import dev.liveset.runtime.state.SavedRegions;
+import dev.liveset.runtime.support.ApplicationErrors;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.runtime.support.EventQueue;
 import dev.liveset.runtime.verdicts.EventLog;
@@ -73,6 +74,8 @@ final class Assembly {
     private static final int DISK_PROBES = 4;
 
     final BoundedLog log;
+    final ApplicationErrors errors;
+    final ChildVms children;
     final VerdictStore verdicts;
     final VmHistory vms;
     final AgentDuty duty;
@@ -89,6 +92,7 @@ final class Assembly {
     private final StartOrResume startOrResume;
     private final IncarnationFile.Start start;
     private final ListenerThread listener;
+    private final ObservedPorts ports;
     private final ResetGuard guard;
     private final EmbedderCalls calls;
     private final HealthCalls health;
@@ -138,25 +142,34 @@ final class Assembly {
         log = machine.log(pool.name(), name);
         HostContext hostContext = new HostContext(machine, spec.clock(), log, figures);
 
+        EventLog eventLog = new EventLog(pool, log);
+
         // The embedder's ports.
+        errors = new ApplicationErrors(log, spec.clock());
+        log.observeErrors(errors::logged);
+        ports = new ObservedPorts(spec, errors);
         listener = new ListenerThread(
                 spec.listener()::onEvent,
                 spec.listener()::onNews,
                 LISTENER_DEADLINE_NANOS,
                 log,
                 thread("liveset-listener-"));
+        spec.warnings().forEach(text -> warn(eventLog, text));
+        children = new ChildVms(spec.hypervisor(), files, text -> warn(eventLog, text), () -> {
+            var unused = requests.submitHere(new Command.Disarm());
+        });
+        children.guardedBy(spec.watchdog());
+        fates.qualifyWhen(children::isUnstated);
         guard = guard();
         calls = hypervisorCalls();
-        health = new HealthCalls(spec.healthProbe(), queue::put, thread("liveset-health-"));
+        health = new HealthCalls(ports, queue::put, thread("liveset-health-"));
         probes = probeCalls();
-        power = new PowerCalls(
-                pool.hosts(), spec.powerFencer(), queue::put, machine.threads("liveset-power-" + name, hosts, hosts));
+        power = new PowerCalls(pool.hosts(), ports, queue::put, machine.threads("liveset-power-" + name, hosts, hosts));
         scheduler = schedulerCalls();
 
         // The statefile.
         codec = new PoolCodec(pool, self, spec.keys());
         StatefileStore store = new StatefileStore(codec.forHost(self), start.incarnation(), disks.statefile());
-        EventLog eventLog = new EventLog(pool, log);
         statefile = statefileWork(store, disks, eventLog, figures);
         kept = new SavedRegions(
                 files,
@@ -226,7 +239,7 @@ final class Assembly {
                 changes);
         observers = observerQuestions();
         duty = new AgentDuty(
-                agent(new ReplacedModules(spec, machine, requests, text -> warn(eventLog, text))),
+                agent(new ReplacedModules(spec, machine, requests, text -> warn(eventLog, text), errors)),
                 observers.channel(spec.heartbeat()),
                 new DatagramReader(
                         codec, log, figures, spec.clock(), pool.timings().heartbeatIntervalNanos()),
@@ -264,6 +277,7 @@ final class Assembly {
         listener.close();
         verdicts.close();
         codec.close();
+        machine.release();
         log.close();
     }
 
@@ -291,11 +305,7 @@ final class Assembly {
     }
 
     private ResetGuard guard() {
-        ResetGuard made = new ResetGuard(
-                spec.watchdog(),
-                spec.clock(),
-                machine::nanoTime,
-                spec.hypervisor().runsVmsAsChildren());
+        ResetGuard made = new ResetGuard(spec.watchdog(), spec.clock(), machine::nanoTime, children::areChildren);
         if (startOrResume.goesOn()) {
             made.goOn(
                     startOrResume.former().deadlineNanos, spec.pool().timings().watchdogTimeoutNanos());
@@ -305,8 +315,9 @@ final class Assembly {
 
     private EmbedderCalls hypervisorCalls() {
         VmDeadlines deadlines = spec.vmDeadlines();
+        HypervisorPort hypervisor = new ObservedHypervisor(machine.hypervisor(spec.hypervisor()), errors, children);
         return new EmbedderCalls(
-                spec.readiness() == null ? machine.hypervisor(spec.hypervisor()) : readyStarts(),
+                spec.readiness() == null ? hypervisor : readyStarts(hypervisor),
                 new CallDeadlines(deadlines.look(), deadlines.start(), deadlines.stop(), deadlines.move()),
                 spec.readiness() == null ? Duration.ZERO : spec.readyLimit(),
                 spec.pool().hosts(),
@@ -335,7 +346,7 @@ final class Assembly {
             return null;
         }
         return new SchedulerCalls(
-                spec.scheduler()::restartVmsOf,
+                ports::restartVmsOf,
                 fates,
                 spec.vmDeadlines().start().toNanos(),
                 machine.threads(
@@ -348,7 +359,7 @@ final class Assembly {
 
     private ProbeCalls probeCalls() {
         return new ProbeCalls(
-                probe -> spec.monitoring().run(probe, spec.hypervisor()),
+                ports::run,
                 thread("liveset-host-check-"),
                 machine.threads("liveset-liveness-" + name, LIVENESS_PROBES, EmbedderCalls.MAX_PENDING),
                 machine.threads("liveset-vm-disks-" + name, DISK_PROBES, EmbedderCalls.MAX_PENDING),
@@ -402,10 +413,10 @@ final class Assembly {
                         text -> news.accept(new PoolEvent.Warning(text)));
     }
 
-    private HypervisorPort readyStarts() {
+    private HypervisorPort readyStarts(HypervisorPort hypervisor) {
         return new ReadinessGate(
-                machine.hypervisor(spec.hypervisor()),
-                spec.readiness()::isReady,
+                hypervisor,
+                ports::isReady,
                 spec.readyLimit().toNanos(),
                 this::isToRunHere,
                 task -> machine.repeat("liveset-ready-" + name, ReadinessGate.LOOK_MILLIS, task),

@@ -7,12 +7,15 @@ import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.fencing.Watchdog;
+import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.disk.HostDisks;
 import dev.liveset.runtime.fate.FateAnswers;
 import dev.liveset.runtime.metrics.Metrics;
 import dev.liveset.runtime.support.EventQueue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -45,8 +48,7 @@ final class HostParts {
         this.self = self;
         name = spec.pool().host(self).name();
         queue = new EventQueue(spec.heartbeat()::wakeup);
-        futures = new PendingFutures(
-                machine.threads("liveset-continuation-" + name, PendingFutures.THREADS, PendingFutures.MAX_WAITING));
+        futures = new PendingFutures(machine.callbacks("liveset-continuation-" + name));
         boolean isReal = machine instanceof RealMachine;
         resumes = isReal && StartOrResume.expectsResume(spec, machine);
         disks = new HostDisks(spec.ports(), isReal, resumes);
@@ -118,6 +120,17 @@ final class HostParts {
     /** Queues an event for the agent. */
     void tell(Event event) {
         queue.put(event);
+    }
+
+    CompletableFuture<CommandResult> arm(Watchdog watchdog) {
+        if (assembly != null) {
+            assembly.children.guardedBy(watchdog);
+        }
+        return requests.armFromShadow(watchdog);
+    }
+
+    Optional<String> problem() {
+        return assembly == null ? Optional.empty() : assembly.errors.recent();
     }
 
     FateAnswers fates() {
@@ -205,5 +218,6 @@ final class HostParts {
             spec.watchdog().close();
         }
         disks.close();
+        machine.release();
     }
 }

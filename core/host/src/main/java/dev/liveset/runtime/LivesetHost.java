@@ -33,8 +33,10 @@ import dev.liveset.statefile.StatefileVdi;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -102,8 +104,8 @@ public final class LivesetHost implements AutoCloseable {
 
     /**
      * Submits a command. The future completes when the requested change is durable or has definitely not been made. The
-     * command is refused immediately if 1000 other commands are pending. A command stays pending until the callbacks on
-     * its future have returned.
+     * command is refused immediately if 1000 other commands are pending, or the callbacks of as many have not returned.
+     * A callback may wait for another command.
      *
      * <p>A command for the whole pool, such as starting a VM, may be submitted on any host, which forwards it to the
      * master. If no master accepts it within 30 s, the result is {@code NOT_MASTER}. If the master accepts it but is
@@ -180,7 +182,7 @@ public final class LivesetHost implements AutoCloseable {
      * liveset, has no access to the statefile, or cannot arm the watchdog.
      */
     public CompletableFuture<CommandResult> arm(Watchdog watchdog) {
-        return parts.requests().armFromShadow(Objects.requireNonNull(watchdog, "watchdog"));
+        return parts.arm(Objects.requireNonNull(watchdog, "watchdog"));
     }
 
     /**
@@ -257,6 +259,11 @@ public final class LivesetHost implements AutoCloseable {
      */
     public Fate fate(UUID host, long incarnation) {
         return parts.fates().of(Objects.requireNonNull(host, "host"), incarnation);
+    }
+
+    /** Describes the exceptions that your code has thrown within the last minute, with their causes. */
+    public Optional<String> problem() {
+        return parts.problem();
     }
 
     /** Returns the latest status of this host and the pool, or null if there is none yet. */
@@ -411,6 +418,8 @@ public final class LivesetHost implements AutoCloseable {
         private Duration readyLimit = Duration.ZERO;
         private Monitoring monitoring = Monitoring.DEFAULTS;
         private HostRecorder.Mode recorder = HostRecorder.Mode.WITHOUT_NAMES;
+        private final List<String> warnings = new ArrayList<>();
+        private boolean assumesNothing;
 
         private Builder() {}
 
@@ -804,6 +813,28 @@ public final class LivesetHost implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Adds a warning about the settings, which the log and the listener get at the start.
+         *
+         * @hidden
+         */
+        @Internal
+        public Builder warning(String sentence) {
+            warnings.add(sentence);
+            return this;
+        }
+
+        /**
+         * Refuses to build a host whose fencing rests on the default of {@link Hypervisor#runsVmsAsChildren}.
+         *
+         * @hidden
+         */
+        @Internal
+        public Builder assumeNothing() {
+            assumesNothing = true;
+            return this;
+        }
+
         private static long atLeast(long least, long value, String what) {
             if (value < least) {
                 throw new IllegalArgumentException(what + " is at least " + least + ", but it is " + value);
@@ -833,6 +864,9 @@ public final class LivesetHost implements AutoCloseable {
                         "A pool with XenServer's daemon in it waits as long as that does; leave the power fencer out.");
             }
             Objects.requireNonNull(hypervisor, "hypervisor");
+            if (assumesNothing && ChildVms.needsStatement(watchdog, hypervisor)) {
+                throw new LivesetException(Code.INVALID_CONFIG, ChildVms.UNSTATED);
+            }
             Objects.requireNonNull(stateDirectory, "stateDirectory");
             if (nextPool != null && resumeDirectory == null) {
                 throw new IllegalStateException("a host that takes part in changes of its pool must be able to go on");
@@ -880,7 +914,8 @@ public final class LivesetHost implements AutoCloseable {
                     readiness,
                     readyLimit,
                     monitoring,
-                    recorder);
+                    recorder,
+                    List.copyOf(warnings));
         }
     }
 }

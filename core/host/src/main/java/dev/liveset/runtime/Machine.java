@@ -13,6 +13,7 @@ import dev.liveset.runtime.support.DaemonThreads;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 
@@ -53,6 +54,14 @@ interface Machine {
 
     /** Returns a pool of up to {@code most} threads, with a queue for {@code waiting} tasks. */
     ExecutorService threads(String name, int most, int waiting);
+
+    /** Returns threads for the application's callbacks, which may wait for each other. */
+    default Executor callbacks(String name) {
+        return threads(name, 1, PendingFutures.MAX_WAITING);
+    }
+
+    /** Lets every thread end as soon as it is idle. Tasks that come later still run. */
+    default void release() {}
 
     /** Runs the task in the background, with a pause after each run, until it returns false. */
     default void repeat(String name, long pauseMillis, BooleanSupplier task) {

@@ -11,18 +11,21 @@ import dev.liveset.recovery.CommandResult;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
  * The futures that the embedder waits on: the start, the end, and the results of commands and reports. They are
  * completed on separate threads, which also run the embedder's continuations. A command counts as pending until one of
- * those threads picks up its result. If continuations block forever, at most {@link #MAX_COMMANDS} commands and as many
- * reports are pending, and the rest are refused.
+ * those threads picks up its result. While {@link #MAX_COMMANDS} continuations have not returned, further commands and
+ * reports are refused, which bounds the number of threads.
  */
 final class PendingFutures {
     /** How many commands may wait for an answer at once. */
@@ -30,9 +33,6 @@ final class PendingFutures {
 
     /** Room for all commands and reports, the three stages of the start, and the end. */
     static final int MAX_WAITING = 2 * MAX_COMMANDS + 4;
-
-    /** How many continuations may run at once. */
-    static final int THREADS = 4;
 
     /**
      * @param ifEnded the result to use if the host ends before the command is answered
@@ -51,6 +51,7 @@ final class PendingFutures {
     private final AtomicBoolean startReported = new AtomicBoolean();
     private final AtomicBoolean wantsWhole = new AtomicBoolean();
     private final AtomicLong lastCommand = new AtomicLong();
+    private final AtomicInteger continuations = new AtomicInteger();
     private final Executor completer;
     private volatile PoolStatus status;
     private volatile boolean over;
@@ -60,7 +61,14 @@ final class PendingFutures {
      * @param completer runs the embedder's continuations; must be able to queue {@link #MAX_WAITING} tasks
      */
     PendingFutures(Executor completer) {
-        this.completer = completer;
+        this.completer = task -> completer.execute(() -> {
+            continuations.incrementAndGet();
+            try {
+                task.run();
+            } finally {
+                continuations.decrementAndGet();
+            }
+        });
     }
 
     CompletableFuture<StartResult> started() {
@@ -74,10 +82,17 @@ final class PendingFutures {
     CompletableFuture<StartResult> startedWhole(long limitMillis) {
         wantsWhole.set(true);
         return started.thenCompose(result -> result instanceof StartResult.Joined joined
-                ? whole.<StartResult>thenApply(StartResult.Joined::new)
-                        .completeOnTimeout(joined, limitMillis, TimeUnit.MILLISECONDS)
-                        .thenApplyAsync(told -> told, completer)
+                ? CompletableFuture.supplyAsync(() -> awaitWhole(joined, limitMillis), completer)
                 : CompletableFuture.completedFuture(result));
+    }
+
+    /** Waits on a thread of this host, because the JDK's shared timer thread would keep our class loader alive. */
+    private StartResult awaitWhole(StartResult.Joined joined, long limitMillis) {
+        try {
+            return new StartResult.Joined(whole.get(limitMillis, TimeUnit.MILLISECONDS));
+        } catch (TimeoutException | ExecutionException | InterruptedException e) {
+            return joined;
+        }
     }
 
     CompletableFuture<HostEnd> ended() {
@@ -99,7 +114,7 @@ final class PendingFutures {
      * @param ifEnded the result to use if the host ends first
      */
     long newCommand(CompletableFuture<CommandResult> answer, CommandResult ifEnded) {
-        if (!commandsLeft.tryAcquire()) {
+        if (continuations.get() >= MAX_COMMANDS || !commandsLeft.tryAcquire()) {
             return -1;
         }
         long id = newId();
@@ -124,7 +139,7 @@ final class PendingFutures {
 
     /** Returns the id of a new report request, or -1 if too many are pending. */
     long newReport(CompletableFuture<LivesetReport> wish) {
-        if (!reportsLeft.tryAcquire()) {
+        if (continuations.get() >= MAX_COMMANDS || !reportsLeft.tryAcquire()) {
             return -1;
         }
         long id = newId();
@@ -154,7 +169,7 @@ final class PendingFutures {
                 reportStart(new StartResult.Joined(status));
             }
             if (online && status.master() >= 0 && status.table().epoch() > 0 && wantsWhole.getAndSet(false)) {
-                whole.completeAsync(changed::status, completer);
+                whole.complete(changed.status());
             }
         }
     }
@@ -169,6 +184,7 @@ final class PendingFutures {
         how = end;
         over = true;
         reportStart(failure(end));
+        whole.completeExceptionally(notRunning());
         abandonCommands();
     }
 

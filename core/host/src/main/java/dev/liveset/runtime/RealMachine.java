@@ -20,17 +20,22 @@ import dev.liveset.runtime.state.MachineBoot;
 import dev.liveset.runtime.state.ResumeNotes;
 import dev.liveset.runtime.state.StateDirectory;
 import dev.liveset.runtime.support.BoundedLog;
+import dev.liveset.runtime.support.CallbackThreads;
 import dev.liveset.runtime.support.DaemonThreads;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** The machine that this JVM runs on. */
 final class RealMachine implements Machine {
     private final HostSpec spec;
     private final ResumeNotes resumeNotes = new ResumeNotes();
+    private final List<ThreadPoolExecutor> pools = new CopyOnWriteArrayList<>();
     private StateDirectory directory;
     private BoundedLog log;
     /** Null if the host does not record. */
@@ -91,7 +96,22 @@ final class RealMachine implements Machine {
 
     @Override
     public ExecutorService threads(String name, int most, int waiting) {
-        return DaemonThreads.pool(name, most, waiting);
+        return own(DaemonThreads.pool(name, most, waiting));
+    }
+
+    @Override
+    public Executor callbacks(String name) {
+        return new CallbackThreads(own(DaemonThreads.growing(name)));
+    }
+
+    private ExecutorService own(ThreadPoolExecutor pool) {
+        pools.add(pool);
+        return pool;
+    }
+
+    @Override
+    public void release() {
+        pools.forEach(pool -> pool.setKeepAliveTime(1, TimeUnit.NANOSECONDS));
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.liveset.runtime.calls.AdvisorCalls;
 import dev.liveset.runtime.calls.BoundedCall;
 import dev.liveset.runtime.calls.GuardedPlanner;
 import dev.liveset.runtime.calls.GuardedPolicy;
+import dev.liveset.runtime.support.ApplicationErrors;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -23,10 +24,17 @@ final class ReplacedModules {
     private final Machine machine;
     private final HostRequests requests;
     private final Consumer<String> failures;
+    private final ApplicationErrors errors;
     /** Null if the host has no advisor. */
     private final AdvisorCalls advisor;
 
-    ReplacedModules(HostSpec spec, Machine machine, HostRequests requests, Consumer<String> warnings) {
+    ReplacedModules(
+            HostSpec spec,
+            Machine machine,
+            HostRequests requests,
+            Consumer<String> warnings,
+            ApplicationErrors errors) {
+        this.errors = errors;
         this.spec = spec;
         this.machine = machine;
         this.requests = requests;
@@ -34,14 +42,20 @@ final class ReplacedModules {
         FailoverPlanner given = spec.planner();
         planner = given instanceof SearchingPlanner || given instanceof WorstFitPlanner
                 ? given
-                : new GuardedPlanner(given, calls("planner"), calls("guarantee"));
+                : new GuardedPlanner(given, calls("planner", "The planner"), calls("guarantee", "The planner"));
         FencingPolicy ofPool = FencingPolicy.of(spec.pool().policy());
         policy = spec.fencingPolicy() == null
                 ? ofPool
-                : new GuardedPolicy(spec.fencingPolicy(), ofPool, calls("policy"), warnings);
+                : new GuardedPolicy(spec.fencingPolicy(), ofPool, calls("policy", "The fencing policy"), warnings);
         advisor = spec.quorum() == null
                 ? null
-                : new AdvisorCalls(spec.quorum(), spec.asksForMaster(), thread("advisor"), this::submit, failures);
+                : new AdvisorCalls(
+                        spec.quorum(),
+                        spec.asksForMaster(),
+                        thread("advisor"),
+                        this::submit,
+                        failures,
+                        thrown -> errors.threw("The quorum advisor", thrown));
     }
 
     /** Called on the agent's thread before each step. */
@@ -56,11 +70,12 @@ final class ReplacedModules {
         return result.getNow(CommandResult.OK).status() == CommandResult.Status.DONE;
     }
 
-    private BoundedCall calls(String task) {
-        return new BoundedCall(thread(task), spec.pool().timings(), spec.clock(), failures);
+    private BoundedCall calls(String task, String module) {
+        return new BoundedCall(
+                thread(task), spec.pool().timings(), spec.clock(), failures, thrown -> errors.threw(module, thrown));
     }
 
-    /** The thread ends when it is idle, so nothing has to close it. */
+    /** The thread ends when it is idle, or when the machine is released. */
     private ExecutorService thread(String task) {
         String host = spec.pool().host(spec.pool().indexOf(spec.self())).name();
         return machine.threads("liveset-" + task + "-" + host, 1, 1);

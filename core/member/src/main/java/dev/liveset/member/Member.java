@@ -13,6 +13,7 @@ import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
+import dev.liveset.member.Contradictions.Setting;
 import dev.liveset.observer.Fate;
 import dev.liveset.quorum.QuorumAdvisor;
 import dev.liveset.recovery.Hypervisor;
@@ -39,6 +40,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Keeps this host in its pool for the life of the process. A member creates or joins the pool, tries again after a
@@ -90,9 +92,15 @@ public final class Member implements AutoCloseable {
         return tasks.publish(supervisor.ended());
     }
 
-    /** Returns why the last attempt to join failed, or empty if none has failed since this host last joined. */
+    /**
+     * Returns why the last attempt to join failed, unless this host has joined since, and the exceptions that your code
+     * has thrown within the last minute, with their causes.
+     */
     public Optional<String> problem() {
-        return Optional.ofNullable(supervisor.failure()).map(LivesetException::getMessage);
+        Optional<String> start = Optional.ofNullable(supervisor.failure()).map(LivesetException::getMessage);
+        Optional<String> thrown = Optional.ofNullable(supervisor.agent())
+                .flatMap(agent -> agent.host().problem());
+        return Stream.concat(start.stream(), thrown.stream()).reduce((first, second) -> first + " " + second);
     }
 
     /** Returns all hosts of the pool, whether they are running or not. It is empty until the statefile has been read. */
@@ -273,6 +281,7 @@ public final class Member implements AutoCloseable {
     public static final class Builder {
         private static final int USUAL_MAX_VMS = 1000;
 
+        private final Contradictions contradictions = new Contradictions();
         private String place;
         private Function<String, StatefileVdi> opener;
         private HostConfig self;
@@ -388,6 +397,7 @@ public final class Member implements AutoCloseable {
         public Builder watchdog(Supplier<Watchdog> open) {
             watchdog = Objects.requireNonNull(open, "open");
             shadow = false;
+            contradictions.note(Setting.WATCHDOG);
             return this;
         }
 
@@ -398,6 +408,7 @@ public final class Member implements AutoCloseable {
         public Builder shadow() {
             watchdog = null;
             shadow = true;
+            contradictions.note(Setting.SHADOW);
             return this;
         }
 
@@ -408,6 +419,7 @@ public final class Member implements AutoCloseable {
                 throw new IllegalArgumentException("the memory for VMs cannot be negative: " + memoryMib);
             }
             knowsVms = true;
+            contradictions.note(Setting.VMS);
             return customize(host -> host.hypervisor(hypervisor, memoryMib));
         }
 
@@ -424,12 +436,14 @@ public final class Member implements AutoCloseable {
         public Builder livesetOnly(BooleanSupplier hasVmsHere) {
             hasVms = Objects.requireNonNull(hasVmsHere, "hasVmsHere");
             knowsVms = true;
+            contradictions.note(Setting.OWN_SCHEDULER);
             return customize(LivesetHost.Builder::livesetOnly);
         }
 
         /** Sets the listener for the pool's events, for logs and monitoring. By default there is none. */
         public Builder listener(PoolListener listener) {
             Objects.requireNonNull(listener, "listener");
+            contradictions.note(Setting.LISTENER);
             return customize(host -> host.listener(listener));
         }
 
@@ -446,6 +460,7 @@ public final class Member implements AutoCloseable {
         /** Replaces the planner, which chooses hosts for VMs; see {@link LivesetHost.Builder#planner}. */
         public Builder planner(FailoverPlanner planner) {
             Objects.requireNonNull(planner, "planner");
+            contradictions.note(Setting.PLANNER);
             return customize(host -> host.planner(planner));
         }
 
@@ -518,6 +533,9 @@ public final class Member implements AutoCloseable {
             if (pool != null && newPool != null && world == null) {
                 throw new IllegalStateException("a member takes either pool(...) or createIfMissing(...), not both");
             }
+            // A simulated world replaces some of the application's settings on purpose.
+            List<String> warnings = world == null ? contradictions.warnings() : List.of();
+            Consumer<LivesetHost.Builder> all = custom.andThen(host -> warnings.forEach(host::warning));
             MemberSettings settings = new MemberSettings(
                     place,
                     opener,
@@ -530,7 +548,7 @@ public final class Member implements AutoCloseable {
                     watchdog,
                     heartbeat,
                     hasVms,
-                    shadow ? custom.andThen(host -> host.shadow().acceptsUnarmed(true)) : custom);
+                    shadow ? all.andThen(host -> host.shadow().acceptsUnarmed(true)) : all);
             Member member = new Member(
                     settings, world == null ? new RealWorld() : world, hooks == null ? new RetryPolicy(self) : hooks);
             member.supervisor.start();

@@ -38,6 +38,7 @@ final class TestMachine implements Hypervisor {
     final List<String> history = new CopyOnWriteArrayList<>();
 
     volatile boolean armed;
+    volatile boolean killsOnlyItsGroup;
 
     private final Path root;
 
@@ -111,6 +112,11 @@ final class TestMachine implements Hypervisor {
         @Override
         public void reset(String reason) {
             history.add("reset: " + reason);
+        }
+
+        @Override
+        public boolean reachesOtherProcesses() {
+            return !killsOnlyItsGroup;
         }
 
         @Override

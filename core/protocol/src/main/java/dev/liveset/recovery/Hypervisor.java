@@ -1,5 +1,6 @@
 package dev.liveset.recovery;
 
+import dev.liveset.Internal;
 import dev.liveset.VmId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -72,9 +73,27 @@ public interface Hypervisor {
      * Returns whether all VMs are child processes of this process. If a separate service runs them, a software watchdog
      * that kills only this process would leave them running. The host then counts as having no armed watchdog, unless
      * the watchdog kills the VMs too.
+     *
+     * <p><b>Override this method if you use a software watchdog.</b> Return true only if every VM stays in this
+     * process's group, which a daemonized process leaves. The default is true for the sake of existing programs, and a
+     * host that relies on it warns.
      */
     default boolean runsVmsAsChildren() {
         return true;
+    }
+
+    /**
+     * Returns whether {@link #runsVmsAsChildren} is the application's own answer rather than the default.
+     *
+     * @hidden
+     */
+    @Internal
+    default boolean statesWhereVmsRun() {
+        try {
+            return getClass().getMethod("runsVmsAsChildren").getDeclaringClass() != Hypervisor.class;
+        } catch (NoSuchMethodException e) {
+            return false;
+        }
     }
 
     /**

@@ -159,6 +159,11 @@ public final class ReservingHypervisor implements Hypervisor {
     }
 
     @Override
+    public boolean statesWhereVmsRun() {
+        return hypervisor.statesWhereVmsRun();
+    }
+
+    @Override
     public boolean runsVmsAsChildren() {
         return hypervisor.runsVmsAsChildren();
     }

@@ -18,6 +18,7 @@ public final class AdvisorCalls {
     private final Executor thread;
     private final Predicate<Command> agent;
     private final Consumer<String> warnings;
+    private final Consumer<Throwable> errors;
     private final Runnable ask = this::ask;
     private final AtomicBoolean reported = new AtomicBoolean();
     private volatile boolean busy;
@@ -40,7 +41,9 @@ public final class AdvisorCalls {
             boolean mayBeMaster,
             Executor thread,
             Predicate<Command> agent,
-            Consumer<String> warnings) {
+            Consumer<String> warnings,
+            Consumer<Throwable> errors) {
+        this.errors = errors;
         this.advisor = advisor;
         this.mayBeMaster = mayBeMaster;
         this.thread = thread;
@@ -74,6 +77,7 @@ public final class AdvisorCalls {
             }
             reported.set(false);
         } catch (Exception | Error e) {
+            errors.accept(e);
             report("threw " + Failures.reason(e));
         } finally {
             busy = false;

@@ -27,6 +27,7 @@ public final class BoundedCall {
     private final ExecutorService thread;
     private final LongSupplier clock;
     private final Consumer<String> warnings;
+    private final Consumer<Throwable> errors;
     private final long limitNanos;
     private long allowanceNanos;
     private long lastWaitEndNanos;
@@ -35,7 +36,13 @@ public final class BoundedCall {
     private Future<?> last;
 
     /** @param warnings receives sentences for the operator; must not block */
-    public BoundedCall(ExecutorService thread, Timings timings, LongSupplier clock, Consumer<String> warnings) {
+    public BoundedCall(
+            ExecutorService thread,
+            Timings timings,
+            LongSupplier clock,
+            Consumer<String> warnings,
+            Consumer<Throwable> errors) {
+        this.errors = errors;
         this.thread = thread;
         this.clock = clock;
         this.warnings = warnings;
@@ -63,6 +70,7 @@ public final class BoundedCall {
         } catch (TimeoutException e) {
             throw new NoAnswer("did not answer within " + allowanceNanos / 1_000_000 + " ms");
         } catch (ExecutionException e) {
+            errors.accept(e.getCause());
             throw new NoAnswer("threw " + Failures.reason(e.getCause()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 /**
  * Calls the embedder's {@link dev.liveset.recovery.Hypervisor} on worker threads. Each VM has one call at a time, the
  * total is limited, and each call has a deadline. Calls are never interrupted. Listing the VMs, which the agent does
- * once a second, allocates nothing.
+ * once a second, allocates nothing on the agent's thread.
  *
  * <p>A call that is still running at its deadline is answered with TIMED_OUT, and with RETURNED_LATE when it finally
  * returns. A call that has not started by its deadline is dropped and answered with FAILED.

@@ -35,6 +35,7 @@ public final class BoundedLog implements AutoCloseable {
     /** Null unless the log has no thread. */
     private final BiConsumer<String, Throwable> problems;
 
+    private volatile BiConsumer<String, Throwable> errors = (text, trouble) -> {};
     private volatile CountDownLatch written;
     private volatile boolean closing;
 
@@ -64,7 +65,7 @@ public final class BoundedLog implements AutoCloseable {
         return unread((text, trouble) -> {});
     }
 
-    /** A log that writes nothing, but passes each warning and error, and its exception or null, to the caller. */
+    /** A log that writes nothing, but passes each warning, and each error with its exception, to the caller. */
     public static BoundedLog unread(BiConsumer<String, Throwable> problems) {
         return new BoundedLog(problems);
     }
@@ -86,7 +87,20 @@ public final class BoundedLog implements AutoCloseable {
         offer(new Line(Level.WARN, text, null));
     }
 
+    /** @param trouble null to log no stack trace */
+    public void warn(String text, Throwable trouble) {
+        offer(new Line(Level.WARN, text, trouble));
+    }
+
+    /** Also passes each error that has an exception to this observer, on the caller's thread. */
+    public void observeErrors(BiConsumer<String, Throwable> observer) {
+        errors = observer;
+    }
+
     public void error(String text, Throwable trouble) {
+        if (trouble != null) {
+            errors.accept(text, trouble);
+        }
         offer(new Line(Level.ERROR, text, trouble));
     }
 
@@ -117,7 +131,7 @@ public final class BoundedLog implements AutoCloseable {
         if (thread != null && !lines.offer(line)) {
             dropped.incrementAndGet();
         } else if (thread == null && (line.level == Level.WARN || line.level == Level.ERROR)) {
-            problems.accept(line.text, line.trouble);
+            problems.accept(line.text, line.level == Level.ERROR ? line.trouble : null);
         }
     }
 
@@ -159,7 +173,7 @@ public final class BoundedLog implements AutoCloseable {
             // Only methods that SLF4J 1.7 has too, because the application chooses the version.
             switch (line.level) {
                 case ERROR -> logger.error(line.text, line.trouble);
-                case WARN -> logger.warn(line.text);
+                case WARN -> logger.warn(line.text, line.trouble);
                 case INFO -> logger.info(line.text);
                 default -> logger.debug(line.text);
             }

@@ -2,6 +2,7 @@ package dev.liveset.runtime.support;
 
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -15,11 +16,17 @@ public final class DaemonThreads {
     private DaemonThreads() {}
 
     /** Returns a pool of up to {@code most} threads, which end when idle, with a queue for {@code waiting} tasks. */
-    public static ExecutorService pool(String name, int most, int waiting) {
+    public static ThreadPoolExecutor pool(String name, int most, int waiting) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 most, most, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(waiting), named(name));
         threads.allowCoreThreadTimeOut(true);
         return threads;
+    }
+
+    /** Returns a pool that starts a thread whenever none is idle. The caller must bound the number of its tasks. */
+    public static ThreadPoolExecutor growing(String name) {
+        return new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), named(name));
     }
 
     public static Thread start(String name, Runnable body) {

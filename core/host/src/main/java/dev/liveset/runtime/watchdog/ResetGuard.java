@@ -3,6 +3,7 @@ package dev.liveset.runtime.watchdog;
 import dev.liveset.LivesetException;
 import dev.liveset.agent.Event;
 import dev.liveset.fencing.Watchdog;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -18,13 +19,14 @@ public final class ResetGuard {
 
     private long timeoutNanos;
 
-    private final boolean vmsAreChildren;
+    private final BooleanSupplier vmsAreChildren;
 
     /**
      * @param port the watchdog, null for shadow mode
      * @param vmsAreChildren whether a watchdog that kills this process and its children stops all VMs
      */
-    public ResetGuard(Watchdog port, LongSupplier machineClock, LongSupplier nanoClock, boolean vmsAreChildren) {
+    public ResetGuard(
+            Watchdog port, LongSupplier machineClock, LongSupplier nanoClock, BooleanSupplier vmsAreChildren) {
         this.vmsAreChildren = vmsAreChildren;
         this.machineClock = machineClock;
         this.nanoClock = nanoClock;
@@ -66,7 +68,8 @@ public final class ResetGuard {
 
     private Event.WatchdogArmed arm(DeadlineWatch armed) {
         long readBack = armed.arm(timeoutNanos);
-        boolean reachesVms = armed.guaranteesAllVms() && (vmsAreChildren || armed.reachesOtherProcesses());
+        boolean reachesVms =
+                armed.guaranteesAllVms() && (armed.reachesOtherProcesses() || vmsAreChildren.getAsBoolean());
         return new Event.WatchdogArmed(readBack, armed.granularityNanos(), reachesVms, "");
     }
 

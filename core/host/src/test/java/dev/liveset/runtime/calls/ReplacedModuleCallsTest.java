@@ -45,7 +45,7 @@ class ReplacedModuleCallsTest {
     private long now;
 
     private BoundedCall calls(ExecutorService thread) {
-        return new BoundedCall(thread, TimingPresets.fast(), () -> now, warnings::add);
+        return new BoundedCall(thread, TimingPresets.fast(), () -> now, warnings::add, thrown -> {});
     }
 
     private FailoverPlanner guarded(FailoverPlanner own) {
@@ -196,7 +196,7 @@ class ReplacedModuleCallsTest {
                 return weights.remove(0);
             }
         };
-        AdvisorCalls calls = new AdvisorCalls(advisor, true, thread::add, commands::add, warnings::add);
+        AdvisorCalls calls = new AdvisorCalls(advisor, true, thread::add, commands::add, warnings::add, thrown -> {});
         for (int second = 0; second < 5; second++) {
             calls.poll(second * SECOND);
             thread.remove(0).run();

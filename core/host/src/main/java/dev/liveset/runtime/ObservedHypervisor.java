@@ -1,0 +1,63 @@
+package dev.liveset.runtime;
+
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmMove;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSight;
+import dev.liveset.recovery.VmStop;
+import dev.liveset.runtime.calls.HypervisorPort;
+import dev.liveset.runtime.support.ApplicationErrors;
+import java.util.Collection;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Reports a hypervisor's exceptions, and has each start checked for a VM that the watchdog cannot stop. */
+final class ObservedHypervisor implements HypervisorPort {
+    private static final String LISTING = "Listing the hypervisor's VMs";
+
+    private final HypervisorPort behind;
+    private final ApplicationErrors errors;
+    private final ChildVms children;
+
+    ObservedHypervisor(HypervisorPort behind, ApplicationErrors errors, ChildVms children) {
+        this.behind = behind;
+        this.errors = errors;
+        this.children = children;
+    }
+
+    @Override
+    public void start(VmRecord vm, Permit permit, Consumer<Throwable> end) {
+        behind.start(vm, permit, reporting("Starting a VM", children.checking(vm, end)));
+    }
+
+    @Override
+    public void stop(VmStop order, Consumer<Throwable> end) {
+        behind.stop(order, reporting("Stopping a VM", end));
+    }
+
+    @Override
+    public void move(VmMove order, Consumer<Throwable> end) {
+        behind.move(order, reporting("Migrating a VM", end));
+    }
+
+    @Override
+    public void look(BiConsumer<Collection<VmSight>, Throwable> end) {
+        behind.look((sights, thrown) -> {
+            if (thrown != null) {
+                errors.threw(LISTING, thrown);
+            } else {
+                errors.recovered(LISTING);
+            }
+            end.accept(sights, thrown);
+        });
+    }
+
+    private Consumer<Throwable> reporting(String call, Consumer<Throwable> end) {
+        return thrown -> {
+            if (thrown != null) {
+                errors.threw(call, thrown);
+            }
+            end.accept(thrown);
+        };
+    }
+}

@@ -1,0 +1,43 @@
+package dev.liveset.runtime.support;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+
+/**
+ * Runs tasks that may wait for each other, so no task ever queues behind a running one. Each thread calls in the next
+ * before it runs its task. The agent therefore starts at most one thread for a burst of tasks.
+ */
+public final class CallbackThreads implements Executor {
+    private final Executor threads;
+    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+
+    /** @param threads must start a thread whenever none is idle */
+    public CallbackThreads(Executor threads) {
+        this.threads = threads;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        boolean isFirst;
+        synchronized (this) {
+            isFirst = waiting.isEmpty();
+            waiting.addLast(task);
+        }
+        if (isFirst) {
+            threads.execute(this::runFirst);
+        }
+    }
+
+    private void runFirst() {
+        Runnable task;
+        boolean hasMore;
+        synchronized (this) {
+            task = waiting.removeFirst();
+            hasMore = !waiting.isEmpty();
+        }
+        if (hasMore) {
+            threads.execute(this::runFirst);
+        }
+        task.run();
+    }
+}
