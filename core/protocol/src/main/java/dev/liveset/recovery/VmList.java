@@ -245,6 +245,9 @@ public final class VmList {
     }
 
     private static Set<HostId> hosts(String names, PoolConfig pool) {
+        if (names.isEmpty()) {
+            throw invalid("It names no host, as happens when all of a VM's hosts were removed; name at least one.");
+        }
         Set<HostId> hosts = new LinkedHashSet<>();
         for (String name : names.split(",", -1)) {
             hosts.add(pool.hosts().stream()

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * @param protection when the pool restarts the VM
  * @param order the restart order; lower numbers start first, and negative numbers start last
  * @param startDelay how long VMs later in the restart order wait after this one is running
- * @param allowedHosts the hosts on which the VM may run; empty means any host
+ * @param allowedHosts the hosts on which the VM may run; empty means any host, and {@link #NO_HOST} none
  * @param group the anti-affinity group, or 0 for none
  * @param hardGroup whether VMs in the group must never share a host
  * @param haltedStaysDown whether the VM stays down after the guest or an administrator shuts it down
@@ -44,6 +44,9 @@ public record VmSpec(
         boolean hardGroup,
         boolean haltedStaysDown,
         Map<Attribute, String> attributes) {
+    /** The allowed hosts of a VM whose hosts have all been removed from the pool. An empty set would allow any host. */
+    public static final Set<HostId> NO_HOST = Set.of(new HostId("dead".repeat(8)));
+
     private static final int MAX_NAME_BYTES = 63;
 
     /**
@@ -102,12 +105,10 @@ public record VmSpec(
 
     /** Extracts a VM's settings from its record in the {@link PoolTable}. */
     public static VmSpec of(VmRecord record, PoolConfig pool) {
-        Set<HostId> allowed = new LinkedHashSet<>();
-        boolean isAgile = HostSet.isSubset(pool.countedHosts(), record.allowedHosts());
-        for (int host = 0; host < pool.hostCount() && !isAgile; host++) {
-            if (HostSet.contains(record.allowedHosts(), host)) {
-                allowed.add(pool.host(host).id());
-            }
+        Set<HostId> allowed = Set.of();
+        if (record.allowedHosts() != -1L) { // A list of all present hosts still excludes a host that is added later.
+            long present = record.allowedHosts() & pool.countedHosts();
+            allowed = present == HostSet.EMPTY ? NO_HOST : Set.copyOf(pool.idsOf(present));
         }
         Attributes stored = record.attributes().withoutHosts(~pool.countedHosts());
         Map<Attribute, String> attributes = Stream.of(Attribute.values())
@@ -138,7 +139,7 @@ public record VmSpec(
     public VmRecord record(PoolConfig pool) {
         long allowed = allowedHosts.isEmpty() ? -1L : HostSet.EMPTY;
         for (HostId host : allowedHosts) {
-            allowed = HostSet.with(allowed, pool.indexOf(host));
+            allowed |= NO_HOST.contains(host) ? HostSet.EMPTY : HostSet.of(pool.indexOf(host));
         }
         return new VmRecord(
                         vm,

@@ -56,6 +56,23 @@ class VmListTest {
     }
 
     @Test
+    void shouldNeverReadARestrictedVmBackAsUnrestricted() {
+        PoolConfig smaller = POOL.withoutHost(POOL.idOf(0));
+        VmSpec.Builder vm = VmSpec.builder(new VmId(1, 1), "db").memoryMib(64);
+        for (PoolConfig pool : List.of(POOL, smaller)) {
+            VmSpec onAll = vm.allowedHosts(Set.copyOf(pool.idsOf(pool.countedHosts()))).build();
+            assertEquals(onAll, VmSpec.of(onAll.record(pool), pool));
+        }
+
+        VmRecord onRemoved = vm.allowedHosts(Set.of(POOL.idOf(0))).build().record(POOL);
+        VmRecord cleared = VmSpec.of(onRemoved, smaller).record(smaller);
+        assertEquals(0, cleared.allowedHosts());
+        assertEquals(VmSpec.NO_HOST, VmSpec.of(cleared, smaller).allowedHosts());
+        String text = VmList.write(new PoolTable(1, 1, true, 1, List.of(), List.of(cleared)), smaller);
+        assertThrows(LivesetException.class, () -> VmList.read(text.lines().toList(), smaller));
+    }
+
+    @Test
     void shouldReadTheLongestDelayAndRefuseAnOrderThatIsNoInt() {
         String vm = new VmId(1, 1) + " memory=5 ";
         assertEquals(
