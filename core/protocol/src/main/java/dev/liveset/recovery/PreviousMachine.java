@@ -131,9 +131,17 @@ final class PreviousMachine {
         }
         boolean isOfEarlierAgent = isLost && last.incarnation() < view.incarnation[settings.self()];
         if (last.machine() == 0 || settings.machine() == 0 || isOfEarlierAgent) {
-            return !view.hardwareUnknown && !view.onOtherMachine;
+            return !view.onOtherMachine && (!view.hardwareUnknown || !isLost && trustsItsBootId(last));
         }
         return last.machine() == settings.machine() && !(view.hardwareUnknown && last.armed());
+    }
+
+    /**
+     * Whether the application supplies the boot id, accepts unarmed hosts, and last ran a release that recorded no
+     * machine id for it. Only such an application has a machine id although its hardware is unknown.
+     */
+    private boolean trustsItsBootId(Manifest last) {
+        return settings.acceptsUnarmed() && settings.machine() != 0 && last.machine() == 0 && !last.armed();
     }
 
     private boolean isOtherMachine(Manifest manifest) {

@@ -110,6 +110,19 @@ class AgentStartTest {
     }
 
     @Test
+    void shouldTrustTheBootIdOfAnUnarmedEmbedderWhoseReleaseRecordedNoMachine() {
+        for (int machine : new int[] {0, RecoveryFixture.MACHINE + 1}) {
+            RecoveryFixture fixture = new RecoveryFixture(1, 2, true, RecoveryRules.ALL);
+            List<Claim> claims = List.of(new Claim(ONE, PERMIT, ClaimState.RUNNING));
+            fixture.own = new Manifest(
+                    1, 9, 7, 0, RecoveryFixture.BOOT - 1, false, 0, 0, 4096, claims, List.of(), machine, true, false);
+            fixture.view.hardwareUnknown = true;
+            fixture.pass(5000);
+            assertEquals(machine == 0, fixture.recovery.readyToJoin());
+        }
+    }
+
+    @Test
     void shouldWaitUntilAWatchdogHasEndedItsFormerMachine() {
         RecoveryFixture fixture = fixture(RecoveryFixture.BOOT - 1, true, new Claim(ONE, PERMIT, ClaimState.RUNNING));
         fixture.view.onOtherMachine = true;
