@@ -6,8 +6,8 @@ module dev.liveset.host {
     requires static jdk.jfr;
     requires org.slf4j;
     requires static org.jspecify;
-    requires chronicle.bytes;
-    requires chronicle.core;
+    requires static chronicle.bytes; // Optional, because jlink cannot link automatic modules.
+    requires static chronicle.core;
     requires jdk.unsupported; // Chronicle Bytes is an automatic module and cannot ask for it itself.
 
     exports dev.liveset.runtime;

@@ -60,7 +60,8 @@ class VmListTest {
         PoolConfig smaller = POOL.withoutHost(POOL.idOf(0));
         VmSpec.Builder vm = VmSpec.builder(new VmId(1, 1), "db").memoryMib(64);
         for (PoolConfig pool : List.of(POOL, smaller)) {
-            VmSpec onAll = vm.allowedHosts(Set.copyOf(pool.idsOf(pool.countedHosts()))).build();
+            VmSpec onAll =
+                    vm.allowedHosts(Set.copyOf(pool.idsOf(pool.countedHosts()))).build();
             assertEquals(onAll, VmSpec.of(onAll.record(pool), pool));
         }
 
