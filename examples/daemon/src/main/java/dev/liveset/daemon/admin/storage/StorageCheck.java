@@ -41,10 +41,11 @@ final class StorageCheck {
             throws Exception {
         try (StatefileVdi vdi = storage.call()) {
             CheckParticipant participant = new CheckParticipant(vdi, place, runId, System::nanoTime);
-            while (System.nanoTime() - end < 0) {
+            // At least one round, even if opening the storage has taken all of the time.
+do {
                 participant.step();
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-            }
+            } while (System.nanoTime() - end < 0);
             return participant;
         }
     }
