@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A signed heartbeat disk on which a person restores an older state, so that all seals are valid. */
@@ -113,6 +114,7 @@ class RestoredDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellOfADiskThatWasFormattedAnewForTheSamePool() throws IOException {
         beat(5, 8);
         StatefileFormat.format(vdi, pool, 1, KEYS);

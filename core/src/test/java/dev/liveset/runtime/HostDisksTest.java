@@ -31,6 +31,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A statefile for 10 VMs moves to a disk for 200, where every region lies elsewhere. */
@@ -221,6 +222,7 @@ class HostDisksTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSendHostsOnFromAFormerDiskThatIsFormattedAgain() throws IOException {
         PoolConfig moved = pool.withEdition(steps.get(2).edition().following(pool, 3));
         write(next, 0);

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class HostIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldLeaveCleanlyOnSigtermWhenNoVmRuns() throws Exception {
         try (ToolProcess host = ToolProcess.start(pool.host())) {
             awaitMaster(host);
@@ -54,6 +56,7 @@ class HostIT {
 
     /** So systemd stops the unit. The answer comes before the agent has let go of its disk and its watchdog. */
     @Test
+    @Tag("slow")
     void shouldEndOnASigtermThatFollowsItsLeaveAtOnce() throws Exception {
         try (ToolProcess host = ToolProcess.start(pool.host())) {
             awaitMaster(host);
@@ -102,6 +105,7 @@ class HostIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldRunVmsWithItsStatefileInEtcd() throws Exception {
         String endpoint = "http://127.0.0.1:" + freePort();
         String peers = "http://127.0.0.1:" + freePort();
@@ -159,6 +163,7 @@ class HostIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotBeDelayedByALogThatNobodyReads() throws Exception {
         try (ToolProcess host = ToolProcess.startWithStoppedErrors(pool.host("-v"));
                 DatagramSocket stranger = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
@@ -204,6 +209,7 @@ class HostIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldKnowAVmThatAnEarlierLineOfTheSameInputHasAdded() throws Exception {
         try (ToolProcess host = ToolProcess.start(pool.host("--plain"))) {
             host.awaitLine(line -> line.contains("master lab1"), 40);

@@ -104,6 +104,7 @@ class PlannerSessionTest {
     }
 
     @Property(tries = 60)
+    @net.jqwik.api.Tag("slow")
     void shouldGiveTheVerdictOfTheWholePlannerWhateverChangedBefore(@ForAll long seed) {
         Random random = new Random(seed);
         PlannerPool pool = seed % 3 == 0 ? RandomPools.plain(seed, 6, 20, 12) : wide(random);

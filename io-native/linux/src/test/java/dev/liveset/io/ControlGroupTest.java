@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ class ControlGroupTest {
     Path directory;
 
     @Test
+    @Tag("slow")
     void shouldFindAVmWhileTheGroupsOfOtherVmsComeAndGo() throws Exception {
         Path slice = Files.createDirectories(directory.resolve("cgroup/machine.slice"));
         Files.createFile(slice.resolve("cgroup.procs"));

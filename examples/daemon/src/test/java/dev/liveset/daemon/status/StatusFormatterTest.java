@@ -30,6 +30,7 @@ import dev.liveset.runtime.ToldVerdict;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a person reads of a pool of three hosts with 1 GiB each. */
@@ -288,6 +289,7 @@ class StatusFormatterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFitATerminalWhenAThousandVmsAreDown() {
         for (int vm = 1; vm <= 1_000; vm++) {
             vm(new VmId(1, vm), "vm" + vm, 2_048, -1);

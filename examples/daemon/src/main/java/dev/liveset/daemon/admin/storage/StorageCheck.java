@@ -42,7 +42,7 @@ final class StorageCheck {
         try (StatefileVdi vdi = storage.call()) {
             CheckParticipant participant = new CheckParticipant(vdi, place, runId, System::nanoTime);
             // At least one round, even if opening the storage has taken all of the time.
-do {
+            do {
                 participant.step();
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             } while (System.nanoTime() - end < 0);
