@@ -36,8 +36,11 @@
     </dependencies>
 
     <build>
-        <!-- The simulator plants a bug by editing a copy of these sources. Under META-INF, no compiler picks them up. -->
         <resources>
+            <resource>
+                <directory>src/main/resources</directory>
+            </resource>
+            <!-- The simulator plants a bug by editing a copy of these sources. Under META-INF, no compiler picks them up. -->
             <resource>
                 <directory>../protocol/src/main/java</directory>
                 <targetPath>META-INF/sources</targetPath>

@@ -107,6 +107,7 @@ class ArchitectureTest {
             Map.entry("sim.faults", Set.of("", "sim.parts")),
             Map.entry("sim.checkers", and(A_HOST, "sim.parts", "sim.world", "sim.faults")),
             Map.entry("sim.stories", and(A_HOST, "sim.xhad", "sim.parts", "sim.world", "sim.faults", "sim.checkers")),
+            Map.entry("sim.pairs", and(A_HOST, "member", "sim.parts", "sim.world", "sim.faults", "sim.stories")),
             Map.entry(
                     "sim",
                     and(
@@ -117,7 +118,8 @@ class ArchitectureTest {
                             "sim.world",
                             "sim.faults",
                             "sim.checkers",
-                            "sim.stories")));
+                            "sim.stories",
+                            "sim.pairs")));
 
     private static final Set<String> PURE =
             Set.of("", "heartbeat", "statefile", "quorum", "quorum.roles", "fencing", "failover", "recovery", "agent");

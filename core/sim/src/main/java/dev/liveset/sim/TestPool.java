@@ -2,6 +2,7 @@ package dev.liveset.sim;
 
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
+import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.member.Member;
 import dev.liveset.observer.Fate;
@@ -11,6 +12,7 @@ import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.world.ApplicationHost;
 import dev.liveset.sim.world.SimHost;
+import dev.liveset.sim.world.SimPool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -48,7 +50,7 @@ import java.util.function.Consumer;
  * the same run every time. See <a href="{@docRoot}/manual/SIMULATING.html">SIMULATING</a>.
  */
 public final class TestPool implements AutoCloseable {
-    private static final long HOST_MEMORY_MIB = 65_536;
+    static final long HOST_MEMORY_MIB = 65_536;
     private static final long VM_MEMORY_MIB = 1_024;
     private static final Duration USUAL_LIMIT = Duration.ofMinutes(5);
 
@@ -59,6 +61,7 @@ public final class TestPool implements AutoCloseable {
     private final Set<UUID> expected = new LinkedHashSet<>();
 
     private BiConsumer<TestHost, Member.Builder> setUp = (host, member) -> {};
+    private Consumer<TestHost> evacuation = host -> {};
     private boolean started;
     private int vms;
 
@@ -90,7 +93,25 @@ public final class TestPool implements AutoCloseable {
      * @param config a configuration from {@link SimPools}, which names the hosts as timelines do
      */
     public static TestPool of(PoolConfig config, SimSettings settings) {
-        return new TestPool(new TestRun(config, settings, 1));
+        return of(config, settings, 1);
+    }
+
+    static TestPool of(PoolConfig config, SimSettings settings, long seed) {
+        return new TestPool(new TestRun(config, settings, seed));
+    }
+
+    SimPool world() {
+        return run.pool();
+    }
+
+    /**
+     * Returns the matrix in which every operation meets every single fault, for your timings and code. Run a part of it
+     * with {@code pairs(timings, setUp).sample(200).run().check()}.
+     *
+     * @param setUp see {@link PairMatrix#withSetUp}
+     */
+    public static PairMatrix pairs(Timings timings, Consumer<TestPool> setUp) {
+        return PairMatrix.of(timings).withSetUp(setUp);
     }
 
     private static PoolConfig config(int hosts) {
@@ -179,6 +200,19 @@ public final class TestPool implements AutoCloseable {
     }
 
     /**
+     * Sets how your own scheduler moves its VMs off a host. The {@linkplain #pairs matrix} calls this before it shuts the
+     * host down, because a host that still has VMs refuses to leave.
+     */
+    public TestPool beforeShutdown(Consumer<TestHost> evacuate) {
+        evacuation = Objects.requireNonNull(evacuate, "evacuate");
+        return this;
+    }
+
+    void evacuate(TestHost host) {
+        evacuation.accept(host);
+    }
+
+    /**
      * Stops checking that each fault resets no more hosts than it must. Use this if your fencing policy or quorum
      * advisor gives up more hosts on purpose.
      */
@@ -222,7 +256,7 @@ public final class TestPool implements AutoCloseable {
                 .orElse("");
     }
 
-    private boolean managesVms() {
+    boolean managesVms() {
         return !run.pool().births().hasOwnScheduler();
     }
 

@@ -6,7 +6,8 @@
  * <a href="{@docRoot}/manual/SIMULATING.html">SIMULATING</a> is the guide.
  *
  * <p>This package is the API. Its internal subpackages are {@code parts} (time, randomness, disk, network),
- * {@code world} (the machines), {@code faults} (what can go wrong), {@code checkers} (the invariants) and
- * {@code stories} (the course of a run). Each depends only on those listed before it.
+ * {@code world} (the machines), {@code faults} (what can go wrong), {@code checkers} (the invariants),
+ * {@code stories} (the course of a run) and {@code pairs} (the matrix of ordinary life).
+ * Each depends only on those listed before it.
  */
 package dev.liveset.sim;

@@ -11,7 +11,7 @@ import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 
 /** Starts ({@code +1}) and ends ({@code -1}) the faults that have a duration. */
-final class TransientFaults {
+public final class TransientFaults {
     private static final long MILLI = 1_000_000L;
     private static final long KIB = 1024L;
 
@@ -23,12 +23,12 @@ final class TransientFaults {
     private final SimPool pool;
     private final SimNetwork network;
 
-    TransientFaults(SimPool pool) {
+    public TransientFaults(SimPool pool) {
         this.pool = pool;
         this.network = pool.network();
     }
 
-    void change(SimAction action, int change) {
+    public void change(SimAction action, int change) {
         if (action.verb().isGuestFault()) {
             VmId vm = action.verb().shape().number ? SimAction.vm(action.number()) : null;
             pool.guests().change(SimGuests.Kind.valueOf(action.verb().name()), vm, action.host(), change);

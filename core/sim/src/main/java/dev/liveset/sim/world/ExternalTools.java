@@ -36,7 +36,7 @@ public final class ExternalTools {
     }
 
     /** Whether the hypervisors support live migration. */
-    boolean movesLive() {
+    public boolean movesLive() {
         return movesLive;
     }
 

@@ -381,7 +381,8 @@ public final class SimEditions {
         want(wanted.withStatefile(format(Math.max(SimPool.MAX_VMS, room) + moreVms)));
     }
 
-    private StatefilePlace format(int room) {
+    /** Formats a new disk with room for this many VMs. */
+    public StatefilePlace format(int room) {
         String name = Long.toString(pool.disk().grow(StatefileFormat.sizeBytes(pool.config(), room)));
         SimVdi vdi = new SimVdi(pool.disk());
         formattedWith = pool.keys().current();

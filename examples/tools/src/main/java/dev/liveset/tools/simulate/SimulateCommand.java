@@ -191,9 +191,15 @@ public final class SimulateCommand implements Callable<Integer> {
                     + " of the only schedule with --schedules 1.")
     private Path timeline;
 
+    @Mixin
+    private PairOptions pairs = new PairOptions();
+
     @Override
     public Integer call() throws InterruptedException, IOException {
         log.apply();
+        if (pairs.isGiven()) {
+            return pairs.run(command.commandLine(), pool, seed, workers());
+        }
         List<Incident> incidents = new ArrayList<>();
         if (scenario != null) {
             int failed =
@@ -290,8 +296,12 @@ public final class SimulateCommand implements Callable<Integer> {
         return ran >= CoverageGoals.LONG_RUN && sizes.most() >= CoverageGoals.HOSTS_FOR_ALL;
     }
 
+    private int workers() {
+        return threads == null ? Runtime.getRuntime().availableProcessors() : threads;
+    }
+
     private CampaignTotals run(CampaignPlan plan, IntFunction<Simulation> simulations) throws InterruptedException {
-        int workers = threads == null ? Runtime.getRuntime().availableProcessors() : threads;
+        int workers = workers();
         PrintWriter progress = command.commandLine().getErr();
         if (campaignFile == null) {
             Campaign campaign = new Campaign(plan, simulations, null);
@@ -360,7 +370,7 @@ public final class SimulateCommand implements Callable<Integer> {
                 + (bug == PlantedBug.NONE ? "" : " --bug " + bug);
     }
 
-    private static LivesetException invalid(String sentence) {
+    static LivesetException invalid(String sentence) {
         return new LivesetException(LivesetException.Code.INVALID_CONFIG, sentence);
     }
 }

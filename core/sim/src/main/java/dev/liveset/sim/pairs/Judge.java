@@ -1,0 +1,171 @@
+package dev.liveset.sim.pairs;
+
+import dev.liveset.HostSet;
+import dev.liveset.Phase;
+import dev.liveset.VmId;
+import dev.liveset.sim.pairs.Wishes.Absence;
+import dev.liveset.sim.world.Checker;
+import dev.liveset.sim.world.PublishedState;
+import dev.liveset.sim.world.SimHost;
+import dev.liveset.sim.world.SimPool;
+import dev.liveset.sim.world.VmInstance;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Watches the machines and VMs of one pair, and records the harm that the fault does not explain. */
+final class Judge extends Checker {
+    /** Each half of a pair may restart a VM, and so may the state before it. */
+    private static final int MAX_STARTS = 3;
+
+    private final Wishes wishes;
+    private final long limitNanos;
+    private final Map<Harm, String> harms = new EnumMap<>(Harm.class);
+    private final Map<VmId, SimHost> homes = new HashMap<>();
+    private final Map<VmId, Long> downNanos = new HashMap<>();
+    private final Map<VmId, Integer> starts = new HashMap<>();
+
+    private Half fault = new Half(Fault.NOTHING, Half.POOL);
+    private Fault.Cost cost = Fault.Cost.NOTHING;
+    private boolean faultLasts;
+    private long longestDownNanos;
+
+    Judge(SimPool pool, Wishes wishes) {
+        super(pool);
+        this.wishes = wishes;
+        limitNanos = Pace.recoveryNanos(pool.config().timings());
+    }
+
+    void onFault(Half begun, Fault.Cost mayCost) {
+        fault = begun;
+        cost = mayCost;
+        faultLasts = true;
+    }
+
+    void onRepair() {
+        faultLasts = false;
+    }
+
+    private boolean suffers(SimHost host, Fault.Cost loss) {
+        return cost == loss && (fault.host() == Half.POOL || fault.host() == host.index());
+    }
+
+    /** Whether the host should be in the pool now. */
+    private boolean isExpected(SimHost host) {
+        return wishes.wants(host) && !(faultLasts && suffers(host, Fault.Cost.HOST));
+    }
+
+    private boolean isFitForVms(SimHost host) {
+        return isExpected(host) && !(faultLasts && suffers(host, Fault.Cost.VM));
+    }
+
+    boolean hasHostForVms() {
+        return pool.hosts().stream().anyMatch(this::isFitForVms);
+    }
+
+    @Override
+    public void onHostDied(SimHost host, String cause) {
+        homes.values().removeIf(host::equals);
+        if (wishes.hasPower(host) && !suffers(host, Fault.Cost.HOST)) {
+            report(Harm.RESET, host.name() + " was reset (" + cause + ")");
+        }
+    }
+
+    @Override
+    public void onVmStarted(VmInstance instance) {
+        onVmEnded(instance.vm());
+        if (starts.merge(instance.vm(), 1, Integer::sum) > MAX_STARTS) {
+            report(Harm.VM_STOPPED, name(instance.vm()) + " was started more than " + MAX_STARTS + " times");
+        }
+    }
+
+    @Override
+    public void onVmMoved(VmInstance instance) {
+        homes.put(instance.vm(), pool.host(instance.host()));
+    }
+
+    private void onVmEnded(VmId vm) {
+        SimHost home = homes.remove(vm);
+        if (home != null
+                && wishes.wants(vm)
+                && pool.otherHands().movesLive()
+                && !wishes.is(home, Absence.SHUTTING_DOWN)
+                && !suffers(home, Fault.Cost.VM)
+                && !suffers(home, Fault.Cost.HOST)) {
+            report(Harm.VM_STOPPED, name(vm) + " was stopped on " + home.name());
+        }
+    }
+
+    /** Accounts for the time that has passed. A VM's time runs while a healthy machine is up and could start it. */
+    void look(long passedNanos) {
+        boolean canStart = !(faultLasts && cost == Fault.Cost.DELAY)
+                && pool.hosts().stream().anyMatch(host -> host.isUp() && isFitForVms(host));
+        for (VmId vm : wishes.allVms()) {
+            SimHost host = hostOf(vm);
+            if (host == null) {
+                onVmEnded(vm);
+            } else {
+                homes.put(vm, host);
+            }
+            long down = host == null && wishes.wants(vm) && canStart ? downNanos.getOrDefault(vm, 0L) + passedNanos : 0;
+            downNanos.put(vm, down);
+            longestDownNanos = Math.max(longestDownNanos, down);
+            if (down > limitNanos) {
+                report(Harm.VM_DOWN, name(vm) + " is still down after " + limitNanos / Pace.SECOND + " s");
+            }
+        }
+    }
+
+    private SimHost hostOf(VmId vm) {
+        for (SimHost host : pool.hosts()) {
+            VmInstance instance = host.hypervisor().instance(vm);
+            if (instance != null && pool.guests().works(instance)) {
+                return host;
+            }
+        }
+        return null;
+    }
+
+    boolean isAnyVmDown() {
+        return hasHostForVms() && wishes.allVms().stream().anyMatch(vm -> wishes.wants(vm) && hostOf(vm) == null);
+    }
+
+    /** Returns a host that should be in one calm liveset with all online hosts and a master but is not, or null. */
+    SimHost unsettledHost() {
+        long online = HostSet.EMPTY;
+        for (SimHost host : pool.hosts()) {
+            online |= host.isOnline() ? HostSet.of(host.index()) : HostSet.EMPTY;
+        }
+        for (SimHost host : pool.hosts()) {
+            PublishedState shown = host.published();
+            boolean isCalm = host.isOnline()
+                    && !host.standsStill()
+                    && shown.liveset == online
+                    && shown.phase == Phase.STARTED.ordinal()
+                    && (faultLasts || !shown.sr2 && HostSet.isSubset(online, shown.hbdomain & shown.sfdomain))
+                    && host.process().master() >= 0;
+            if (isExpected(host) && !isCalm) {
+                return host;
+            }
+        }
+        return null;
+    }
+
+    private String name(VmId vm) {
+        return "VM " + pool.log().vmName(vm);
+    }
+
+    void report(Harm harm, String sentence) {
+        if (harms.putIfAbsent(harm, sentence) == null) {
+            pool.log().add(-1, () -> "HARM " + harm.word() + ": " + sentence);
+        }
+    }
+
+    Map<Harm, String> harms() {
+        return harms;
+    }
+
+    long longestDownNanos() {
+        return longestDownNanos;
+    }
+}

@@ -1,0 +1,12 @@
+package dev.liveset.sim.pairs;
+
+import java.util.Map;
+
+/**
+ * How one pair ended.
+ *
+ * @param harms the first instance of each kind of harm
+ * @param carriedOut whether the pool carried out the operations, rather than refusing or abandoning one
+ * @param longestDownNanos the longest time for which a VM was down although a host could have started it
+ */
+public record Outcome(Pair pair, Map<Harm, String> harms, boolean carriedOut, long longestDownNanos) {}

@@ -1,0 +1,190 @@
+package dev.liveset.sim.pairs;
+
+import dev.liveset.sim.world.SimHost;
+import dev.liveset.sim.world.SimPool;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Plays one pair on a pool whose hosts and VMs are running, and ends as soon as the verdict is certain. */
+public final class PairRun {
+    private static final long REST_NANOS = 3 * Pace.SECOND;
+    private static final long ANSWER_NANOS = 20 * 60 * Pace.SECOND;
+    /** Long enough for a failback that loops to show. */
+    private static final long LOOP_NANOS = 10 * 60 * Pace.SECOND;
+
+    private final Pair pair;
+    private final SimPool pool;
+    private final Wishes wishes;
+    private final Procedures procedures;
+    private final Judge judge;
+    private final long limitNanos;
+    private final List<CompletableFuture<Boolean>> operations = new ArrayList<>();
+    private Runnable repair;
+
+    private PairRun(Pair pair, SimPool pool, Stack stack) {
+        this.pair = pair;
+        this.pool = pool;
+        wishes = new Wishes(pool);
+        procedures = new Procedures(pool, stack, wishes);
+        judge = new Judge(pool, wishes);
+        limitNanos = Pace.BOOT_NANOS + Pace.recoveryNanos(pool.config().timings());
+    }
+
+    /** Prepares a pool that has not started yet. */
+    public static void equip(Pair pair, SimPool pool) {
+        pool.births().keepProductionSettings();
+        if (pair.has(Operation.CHANGE_KEY)) {
+            pool.keys().use();
+        }
+    }
+
+    public static Outcome play(Pair pair, SimPool pool, Stack stack) {
+        return new PairRun(pair, pool, stack).play();
+    }
+
+    private Outcome play() {
+        pool.showTo(Stream.concat(pool.checkers().stream(), Stream.of(judge)).toList());
+        try {
+            if (enterStates()) {
+                meet();
+                recover();
+            }
+        } catch (RuntimeException e) {
+            pool.claims().threw(e);
+        }
+        if (pool.claims().violation() != null) {
+            judge.report(Harm.UNSAFE, pool.claims().violation().toString());
+        }
+        return new Outcome(pair, judge.harms(), isCarriedOut(), judge.longestDownNanos());
+    }
+
+    /** If both halves need the same host in some state, the first has its way. Returns whether all went well. */
+    private boolean enterStates() {
+        Half first = pair.first();
+        Half second = pair.second();
+        boolean clash = first.host() == second.host()
+                && (first.host() == Half.POOL
+                        ? first.what().needs() == second.what().needs()
+                        : first.what().needs() != State.IDLE);
+        List<Half> halves = (clash ? Stream.of(first) : Stream.of(first, second))
+                .sorted(Comparator.comparing(half -> half.what().needs()))
+                .toList();
+        for (Half half : halves) {
+            State state = half.what().needs();
+            for (Supplier<CompletableFuture<Boolean>> step : state.steps(procedures, half.on(pool))) {
+                if (!succeeds(step.get()) || !awaitRest()) {
+                    stuck("the pool did not reach the state " + state.word());
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private void meet() {
+        for (SimHost host : pool.hosts()) {
+            host.slowDownBoots(Pace.BOOT_NANOS);
+            host.hypervisor().slowDownMigrations(Pace.MIGRATION_NANOS);
+        }
+        long offset = pair.offsetNanos();
+        pool.queue().after(Math.max(0, -offset), () -> begin(pair.first()));
+        pool.queue().after(Math.max(0, offset), () -> begin(pair.second()));
+        // By then a host that has stopped feeding its watchdog is reset, and every fault has been noticed.
+        pass(Math.abs(offset) + pool.config().timings().watchdogTimeoutNanos());
+    }
+
+    private void begin(Half half) {
+        pool.log().add(-1, () -> "# " + half);
+        if (half.what() instanceof Operation operation) {
+            operations.add(operation.begin(procedures, half.on(pool)));
+        } else if (half.what() instanceof Fault fault) {
+            judge.onFault(half, fault.cost());
+            repair = fault.begin(pool, half.on(pool), wishes);
+            if (fault.seconds() != Fault.UNTIL_RECOVERED) {
+                pool.queue().after(fault.seconds() * Pace.SECOND, this::repair);
+            }
+        }
+    }
+
+    private void repair() {
+        pool.log().add(-1, () -> "# over: " + pair.second());
+        judge.onRepair();
+        repair.run();
+        repair = null;
+    }
+
+    private void recover() {
+        if (pair.second().what() instanceof Fault fault && fault.seconds() == Fault.UNTIL_RECOVERED) {
+            pass(pair.has(State.PREFERRED) ? LOOP_NANOS : 0);
+            await(this::isAnswered, Pace.BOOT_NANOS);
+            awaitRest();
+            repair();
+        }
+        if (!await(() -> repair == null && isAnswered(), ANSWER_NANOS)) {
+            stuck("an operation got no answer");
+            return;
+        }
+        operations.forEach(CompletableFuture::join); // Throws what a member should not have thrown.
+        if (!awaitRest()) {
+            SimHost host = judge.unsettledHost();
+            if (host != null || !judge.harms().containsKey(Harm.VM_DOWN)) {
+                stuck(host == null ? "the pool does not come to rest" : host.name() + " is not at rest in the pool");
+            }
+        } else if (pair.shape().managesVms() && judge.hasHostForVms() && !succeeds(procedures.defineVm())) {
+            stuck("the pool takes no commands");
+        } else if (pair.has(State.IDLE) && !isCarriedOut()) {
+            stuck("a healthy pool did not carry out the operation");
+        }
+    }
+
+    private void stuck(String sentence) {
+        if (pool.claims().violation() == null) {
+            judge.report(Harm.STUCK, sentence);
+        }
+    }
+
+    private boolean isAnswered() {
+        return operations.stream().allMatch(CompletableFuture::isDone);
+    }
+
+    private boolean isCarriedOut() {
+        return operations.stream().allMatch(each -> !each.isCompletedExceptionally() && each.getNow(false));
+    }
+
+    private boolean succeeds(CompletableFuture<Boolean> step) {
+        return await(step::isDone, limitNanos) && step.join();
+    }
+
+    private boolean awaitRest() {
+        BooleanSupplier isAtRest = () -> judge.unsettledHost() == null && !judge.isAnyVmDown();
+        long end = pool.queue().now() + limitNanos + 2 * REST_NANOS;
+        while (await(isAtRest, end - pool.queue().now())) {
+            if (!await(() -> !isAtRest.getAsBoolean(), REST_NANOS)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void pass(long nanos) {
+        await(() -> false, nanos);
+    }
+
+    /** Returns whether the condition came true in time. */
+    private boolean await(BooleanSupplier condition, long nanos) {
+        long end = pool.queue().now() + nanos;
+        while (!condition.getAsBoolean()) {
+            if (pool.queue().now() >= end || pool.claims().violation() != null) {
+                return false;
+            }
+            pool.runUntil(pool.queue().now() + Pace.LOOK_NANOS);
+            judge.look(Pace.LOOK_NANOS);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,276 @@
+package dev.liveset.sim.pairs;
+
+import dev.liveset.HostId;
+import dev.liveset.PoolConfig;
+import dev.liveset.StatefilePlace;
+import dev.liveset.Timings;
+import dev.liveset.VmId;
+import dev.liveset.member.Member;
+import dev.liveset.observer.Fate;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.CommandResult.Status;
+import dev.liveset.recovery.VmSetting;
+import dev.liveset.recovery.VmSpec;
+import dev.liveset.runtime.PoolOrders;
+import dev.liveset.sim.faults.SimAction;
+import dev.liveset.sim.pairs.Wishes.Absence;
+import dev.liveset.sim.world.SimHost;
+import dev.liveset.sim.world.SimPool;
+import dev.liveset.sim.world.VmInstance;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * The steps of each operation, as the manual gives them. An operation ends at its first refusal, and nobody helps the
+ * pool afterwards. Each result says whether the operation was carried out.
+ */
+final class Procedures {
+    private static final VmId NEW_VM = SimAction.vm(1000);
+    private static final int KEY_PASSES = 3;
+    private static final long WAIT_NANOS = 3 * Pace.MIGRATION_NANOS;
+
+    private final SimPool pool;
+    private final Stack stack;
+    private final Wishes wishes;
+    private final Console console;
+    private boolean hasBegunKeyChange;
+
+    Procedures(SimPool pool, Stack stack, Wishes wishes) {
+        this.pool = pool;
+        this.stack = stack;
+        this.wishes = wishes;
+        console = new Console(pool, stack, wishes);
+    }
+
+    /** Defines a VM without starting it, which any pool at rest must accept. */
+    CompletableFuture<Boolean> defineVm() {
+        pool.log().nameVm(NEW_VM, "new");
+        return order(orders ->
+                orders.define(VmSpec.builder(NEW_VM, "new").memoryMib(1).build()));
+    }
+
+    CompletableFuture<Boolean> startVm(SimHost host) {
+        return then(
+                then(
+                        defineVm(),
+                        () -> order(orders -> orders.start(NEW_VM, id(host)).written())),
+                () -> now(() -> wishes.set(NEW_VM, true)));
+    }
+
+    CompletableFuture<Boolean> stopVm(SimHost host) {
+        VmId vm = vmOn(host);
+        return giveUp(
+                !wishes.wants(vm),
+                off -> wishes.set(vm, !off),
+                member -> member.orders().stop(vm).written());
+    }
+
+    CompletableFuture<Boolean> migrateFrom(SimHost host) {
+        SimHost to = pool.host(host.index() == 0 ? 1 : 0);
+        return order(orders -> orders.move(vmOn(host), id(to)).done());
+    }
+
+    private VmId vmOn(SimHost host) {
+        List<VmInstance> running = host.hypervisor().running();
+        return running.isEmpty() ? wishes.allVms().get(0) : running.get(0).vm();
+    }
+
+    CompletableFuture<Boolean> prefer(SimHost host) {
+        VmSpec values = VmSpec.builder(vmOn(host), "any")
+                .memoryMib(1)
+                .prefer(Set.of(id(host)), true)
+                .build();
+        return order(orders -> orders.edit(values, Set.of(VmSetting.ATTRIBUTES)));
+    }
+
+    CompletableFuture<Boolean> enableHa(boolean enabled) {
+        return order(orders -> orders.enableHa(enabled));
+    }
+
+    CompletableFuture<Boolean> poolOff() {
+        return giveUp(
+                wishes.isPoolOff(),
+                wishes::setPoolOff,
+                member -> member.orders().poolOff());
+    }
+
+    CompletableFuture<Boolean> poolOn() {
+        return then(order(PoolOrders::poolOn), () -> now(() -> wishes.setPoolOff(false)));
+    }
+
+    CompletableFuture<Boolean> maintenance(SimHost host) {
+        return then(
+                takeOut(host, Absence.MAINTENANCE, member -> member.orders().maintenance(id(host))),
+                () -> console.when(() -> !host.isOnline(), WAIT_NANOS));
+    }
+
+    CompletableFuture<Boolean> hostOn(SimHost host) {
+        return then(
+                order(orders -> orders.hostOn(id(host))),
+                () -> now(() -> wishes.set(host, Absence.MAINTENANCE, false)));
+    }
+
+    CompletableFuture<Boolean> shutDown(SimHost host) {
+        wishes.set(host, Absence.SHUTTING_DOWN, true);
+        return then(leave(host), () -> unplug(host))
+                .whenComplete((done, failure) -> wishes.set(host, Absence.SHUTTING_DOWN, false));
+    }
+
+    private CompletableFuture<Boolean> leave(SimHost host) {
+        int boot = host.life();
+        CompletableFuture<Status> asked = pool.births().hasOwnScheduler()
+                ? stack.evacuate(host).thenCompose(any -> console.ask(host, Member::leave))
+                : console.ask(host, member -> member.orders().leaveForReboot(id(host)));
+        return asked.thenCompose(status ->
+                        console.when(() -> stack.member(host) == null, status == Status.REFUSED ? 0 : 8 * WAIT_NANOS))
+                .thenApply(ended ->
+                        ended && host.life() == boot && !host.watchdog().armed() && host.isUp());
+    }
+
+    CompletableFuture<Boolean> reboot(SimHost host) {
+        return then(shutDown(host), () -> now(() -> wishes.set(host, Absence.SWITCHED_OFF, false)));
+    }
+
+    CompletableFuture<Boolean> unplug(SimHost host) {
+        return now(() -> wishes.set(host, Absence.SWITCHED_OFF, true));
+    }
+
+    /** The pool notices nothing of a boot until it is over, so this skips it. */
+    CompletableFuture<Boolean> powerOn(SimHost host) {
+        return now(() -> {
+            host.slowDownBoots(0);
+            wishes.set(host, Absence.SWITCHED_OFF, false);
+            host.slowDownBoots(Pace.BOOT_NANOS);
+        });
+    }
+
+    CompletableFuture<Boolean> confirmOff(SimHost host) {
+        return then(
+                CompletableFuture.completedFuture(!wishes.hasPower(host)),
+                () -> order(orders -> orders.confirmOff(id(host))));
+    }
+
+    CompletableFuture<Boolean> restartDaemon(SimHost host) {
+        Member old = stack.member(host);
+        CompletableFuture<Status> ended = console.ask(
+                host,
+                member -> CompletableFuture.completedFuture(
+                        host.isOnline()
+                                        && member.host()
+                                                .status()
+                                                .restartRefusal()
+                                                .isEmpty()
+                                ? CommandResult.OK
+                                : CommandResult.refused("")));
+        return then(isDone(ended), () -> {
+            host.restartAgent(Pace.processStartNanos(pool.config().timings()));
+            return console.when(
+                    () -> host.isOnline()
+                            && stack.member(host) != old
+                            && stack.member(host).fate(id(host).uuid()).kind() == Fate.Kind.ALIVE,
+                    WAIT_NANOS);
+        });
+    }
+
+    CompletableFuture<Boolean> yieldMaster() {
+        SimHost master = pool.hosts().stream()
+                .filter(host -> host.isOnline() && host.process().master() == host.index())
+                .findFirst()
+                .orElse(pool.host(0));
+        return isDone(console.ask(master, member -> member.host().yieldMaster(Duration.ofSeconds(10))));
+    }
+
+    CompletableFuture<Boolean> changeKey() {
+        CompletableFuture<Boolean> done = CompletableFuture.completedFuture(!hasBegunKeyChange);
+        hasBegunKeyChange = true;
+        for (int pass = 0; pass < KEY_PASSES; pass++) {
+            done = then(done, () -> now(pool.keys()::installNextFile));
+            for (SimHost host : pool.hosts()) {
+                done = then(done, () -> restartDaemon(host));
+            }
+        }
+        return done;
+    }
+
+    CompletableFuture<Boolean> changeTimings() {
+        Timings now = pool.config().timings();
+        Timings slower = now.toBuilder()
+                .watchdog(
+                        Duration.ofNanos(now.heartbeatWatchdogTimeoutNanos() + Pace.SECOND),
+                        Duration.ofNanos(now.statefileWatchdogTimeoutNanos() + Pace.SECOND))
+                .join(
+                        Duration.ofNanos(now.bootJoinTimeoutNanos() + 2 * Pace.SECOND),
+                        Duration.ofNanos(now.enableJoinTimeoutNanos()))
+                .build();
+        return change(config -> config.withTimings(slower));
+    }
+
+    CompletableFuture<Boolean> changePolicy() {
+        boolean isMajority = pool.config().policy() == PoolConfig.Policy.MAJORITY;
+        return change(
+                config -> config.withPolicy(isMajority ? PoolConfig.Policy.XENSERVER : PoolConfig.Policy.MAJORITY));
+    }
+
+    CompletableFuture<Boolean> moveStatefile() {
+        StatefilePlace place = pool.editions().format(SimPool.MAX_VMS);
+        return change(config -> config.withStatefile(place));
+    }
+
+    CompletableFuture<Boolean> add(SimHost host) {
+        return then(isDone(console.ask(member -> member.admit(id(host).uuid(), host.name()))), () -> {
+            wishes.set(host, Absence.REMOVED, false);
+            return powerOn(host);
+        });
+    }
+
+    CompletableFuture<Boolean> remove(SimHost host) {
+        return takeOut(host, Absence.REMOVED, member -> member.eject(id(host).uuid()));
+    }
+
+    private CompletableFuture<Boolean> takeOut(
+            SimHost host, Absence why, Function<Member, CompletableFuture<?>> command) {
+        return giveUp(wishes.is(host, why), out -> wishes.set(host, why, out), command);
+    }
+
+    /** A command may act before it is answered, so its host or VM is not expected unless it certainly had no effect. */
+    private CompletableFuture<Boolean> giveUp(
+            boolean before, Consumer<Boolean> givenUp, Function<Member, CompletableFuture<?>> command) {
+        givenUp.accept(true);
+        return console.ask(command).thenApply(status -> {
+            givenUp.accept(before || status == Status.DONE || status == Status.UNKNOWN);
+            return status == Status.DONE;
+        });
+    }
+
+    private CompletableFuture<Boolean> change(UnaryOperator<PoolConfig> edit) {
+        return isDone(console.ask(member -> member.change(edit)));
+    }
+
+    private CompletableFuture<Boolean> order(Function<PoolOrders, CompletableFuture<CommandResult>> command) {
+        return isDone(console.ask(member -> command.apply(member.orders())));
+    }
+
+    private HostId id(SimHost host) {
+        return pool.config().idOf(host.index());
+    }
+
+    private static CompletableFuture<Boolean> isDone(CompletableFuture<Status> answer) {
+        return answer.thenApply(status -> status == Status.DONE);
+    }
+
+    private static CompletableFuture<Boolean> now(Runnable step) {
+        step.run();
+        return CompletableFuture.completedFuture(true);
+    }
+
+    private static CompletableFuture<Boolean> then(
+            CompletableFuture<Boolean> step, Supplier<CompletableFuture<Boolean>> next) {
+        return step.thenCompose(done -> done ? next.get() : CompletableFuture.completedFuture(false));
+    }
+}

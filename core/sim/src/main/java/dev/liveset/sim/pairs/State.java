@@ -1,0 +1,51 @@
+package dev.liveset.sim.pairs;
+
+import dev.liveset.sim.world.SimHost;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** A state in which a pool may stay for days. */
+enum State implements Happening {
+    DEAD,
+    CONFIRMED_OFF,
+    IN_MAINTENANCE,
+    /** The host has shut down cleanly. */
+    SWITCHED_OFF,
+    REMOVED,
+    /** Its VM returns to the host whenever it can. */
+    PREFERRED,
+    HA_IS_OFF,
+    POOL_IS_OFF,
+    IDLE;
+
+    @Override
+    public Target target() {
+        return compareTo(PREFERRED) <= 0 ? Target.ONE_HOST : Target.POOL;
+    }
+
+    @Override
+    public boolean needsPoolVms() {
+        return this == IN_MAINTENANCE || this == PREFERRED || this == HA_IS_OFF || this == POOL_IS_OFF;
+    }
+
+    @Override
+    public State needs() {
+        return this;
+    }
+
+    /** Returns the steps that lead to this state. The pool comes to rest after each. */
+    List<Supplier<CompletableFuture<Boolean>>> steps(Procedures pool, SimHost host) {
+        return switch (this) {
+            case DEAD -> List.of(() -> pool.unplug(host));
+            case CONFIRMED_OFF -> List.of(() -> pool.unplug(host), () -> pool.confirmOff(host));
+            case IN_MAINTENANCE -> List.of(() -> pool.maintenance(host));
+            case SWITCHED_OFF -> List.of(() -> pool.shutDown(host));
+            case REMOVED -> List.of(() -> pool.shutDown(host), () -> pool.remove(host));
+            case PREFERRED -> List.of(() -> pool.prefer(host));
+            case HA_IS_OFF -> List.of(() -> pool.enableHa(false));
+            case POOL_IS_OFF -> List.of(pool::poolOff);
+            case IDLE -> List.of();
+        };
+    }
+}
