@@ -2,16 +2,9 @@ package dev.liveset.recovery;
 
 import dev.liveset.HostSet;
 import dev.liveset.NearestWord;
-import java.nio.charset.StandardCharsets;
 
 /** Decides whether the master may store {@link Attributes}: every host must know them, and the table must still fit. */
 final class AttributeCheck {
-    // The sizes of a master region's parts (FORMATS.md). Attributes use the bytes that no VM record needs.
-    private static final int PAGE_BYTES = 4096;
-    private static final int FIXED_BYTES = 1184;
-    private static final int VM_BYTES = 184;
-    private static final int BLOCK_BYTES = 56;
-    private static final int ENTRY_BYTES = 8;
 
     private final RecoverySettings settings;
     private final MasterTable table;
@@ -47,7 +40,7 @@ final class AttributeCheck {
                 }
             }
         }
-        return fits(bytes(after) - bytes(before), addsVm, view)
+        return fits(AttributeSpace.bytes(after) - AttributeSpace.bytes(before), addsVm, view)
                 ? null
                 : "The statefile has no room for more VMs and settings; remove some, or move the pool to a larger"
                         + " statefile: liveset ha disk PATH vms=N";
@@ -66,18 +59,12 @@ final class AttributeCheck {
         return -1;
     }
 
-    private boolean fits(int growth, boolean addsVm, RecoveryView view) {
-        long used = table.vmAttributeBytes() + growth + bytes(table.poolAttributes());
-        for (int host = 0; host < HostSet.MAX_HOSTS; host++) {
-            used += bytes(table.hostAttributes(host));
-        }
+private boolean fits(int growth, boolean addsVm, RecoveryView view) {
+ long used = table.attributeBytes() + growth;
+ return used == 0 || used <= AttributeSpace.room(table.size() + (addsVm ? 1 : 0), settings, view);
+}
 
-        long room = view.diskVms > 0 ? view.diskVms : settings.maxVms();
-        long slot = (FIXED_BYTES + VM_BYTES * room + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
-        return used == 0 || FIXED_BYTES + VM_BYTES * (table.size() + (addsVm ? 1L : 0)) + BLOCK_BYTES + used <= slot;
-    }
 
-    static int bytes(Attributes of) {
-        return of.isEmpty() ? 0 : ENTRY_BYTES + of.text().getBytes(StandardCharsets.UTF_8).length;
-    }
+
+
 }

@@ -25,7 +25,7 @@ public record Attributes(String text) {
     public static final Attributes NONE = new Attributes("");
 
     /** The longest text that fits in a command, in bytes. */
-    private static final int MAX_BYTES = 480;
+    static final int MAX_BYTES = 480;
 
     /**
      * Validates and sorts the pairs.

@@ -35,8 +35,6 @@ final class Evacuation {
         long sinceNanos;
         /** The destination of the move that was ordered. */
         int to = NOWHERE;
-        /** The hosts to which a move has failed. */
-        long failed;
         /** Whether live migration has failed everywhere, so that the VM is stopped and started instead. */
         boolean cold;
 
@@ -48,7 +46,7 @@ final class Evacuation {
     private final Placer placer;
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
-    private final PoolModel model;
+    private final FailureRecords failures; private final PoolModel model;
     private final WakeTime wake;
     private final Map<VmId, Attempt> attempts = new HashMap<>();
     /** During a pass: the table positions of the VMs that need a destination. */
@@ -62,8 +60,8 @@ final class Evacuation {
             Planning planning,
             MasterTable table,
             AssignmentFacts assignmentFacts,
-            PoolModel model,
-            WakeTime wake) {
+            FailureRecords failures, PoolModel model,
+            WakeTime wake) { this.failures = failures;
         this.settings = settings;
         this.planning = planning;
         placer = new Placer(table);
@@ -84,9 +82,7 @@ final class Evacuation {
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
             Permit given = record.assignment();
-            if (record.hold().isStuck() && given != null && given.host() == host) {
-                table.put(record.withHold(Hold.NONE));
-            }
+            if (given != null && given.host() == host) { failures.of(record.vm()).forgetMoves(); if (record.hold().isStuck()) { table.put(record.withHold(Hold.NONE)); } }
         }
     }
 
@@ -97,7 +93,7 @@ final class Evacuation {
             VmRecord record = table.at(place);
             boolean mustGo = isToGo(record, hosts, view) || needsRescue(record, view);
             isBusy |= mustGo || record.move() != null;
-            if (!mustGo) {
+            if (!mustGo) { if (record.move() == null) { failures.of(record.vm()).forgetMoves(); }
                 if (record.hold() == Hold.CANNOT_MOVE
                         || record.hold() == Hold.RETURNED && !isToGo(record, wereDegraded, view)) {
                     table.put(record.withHold(Hold.NONE));
@@ -116,14 +112,23 @@ final class Evacuation {
                     () -> question(placer.question(model.build(view, true)), hosts, view),
                     view,
                     actions);
-            if (plan != null) {
+            if (plan != null && allowsLastResorts(plan)) { wake.at(view.nowNanos); } else if (plan != null) {
                 due.stream().forEach(place -> move(table.at(place), plan.hostOf(place), view));
             }
             due.clear();
         }
     }
 
-    /** Returns the next VM to look at, or -1. A settled VM matters only while a host is being evacuated. */
+    /** If the plan leaves a VM behind, the VMs may also go where they have failed before. Returns whether to plan again. */
+private boolean allowsLastResorts(FailoverPlan plan) {
+boolean widens = false;
+if (due.stream().anyMatch(place -> plan.hostOf(place) == NOWHERE)) {
+for (int place = due.nextSetBit(0); place >= 0; place = due.nextSetBit(place + 1)) {
+widens |= failures.of(table.at(place).vm()).allowLastResort(table.at(place).assignment());
+} }
+return widens; }
+
+/** Returns the next VM to look at, or -1. A settled VM matters only while a host is being evacuated. */
     private int next(int place, long hosts) {
         return hosts != HostSet.EMPTY && place < table.size() ? place : table.nextUnsettled(place);
     }
@@ -194,7 +199,7 @@ final class Evacuation {
             attempts.put(record.vm(), attempt);
         }
         if (attempt.to != NOWHERE && model.isTarget(attempt.to, view)) {
-            attempt.failed = HostSet.with(attempt.failed, attempt.to);
+            failures.open(record.vm()).onFailedMove(attempt.to, view.nowNanos);
         }
         attempt.to = NOWHERE;
         if (!isMovable(record, view)) {
@@ -208,7 +213,7 @@ final class Evacuation {
         if (view.nowNanos - attempt.retryNanos < 0) {
             wake.at(attempt.retryNanos);
             return false;
-        }
+        } if (needsRescue(record, view)) { failures.of(record.vm()).renew(true, view.nowNanos, wake); }
         return true;
     }
 
@@ -223,15 +228,15 @@ final class Evacuation {
 
     private void move(VmRecord record, int to, RecoveryView view) {
         Attempt attempt = attempts.get(record.vm());
-        if (to == NOWHERE && attempt.failed != 0 && !attempt.cold && allowsColdMoves(record)) {
+        FailureRecord known = failures.of(record.vm()); if (to == NOWHERE && known.failedMoves() != 0 && !attempt.cold && allowsColdMoves(record)) {
             attempt.cold = true;
-            attempt.failed = 0;
+            known.forgetMoves();
             wake.at(view.nowNanos);
         } else if (to == NOWHERE) {
             // Rounded so that waiting VMs share one run of the planner.
-            long again = view.nowNanos + (attempt.failed == 0 ? RETRY_PLACE_NANOS : RETRY_MOVE_NANOS);
+            long again = view.nowNanos + (known.failedMoves() == 0 ? RETRY_PLACE_NANOS : RETRY_MOVE_NANOS);
             attempt.retryNanos = again - Math.floorMod(again, RETRY_PLACE_NANOS);
-            attempt.failed = 0;
+            known.forgetMoves();
             attempt.cold = false;
             wake.at(attempt.retryNanos);
             stays(record);
@@ -259,8 +264,7 @@ final class Evacuation {
             boolean isRescued = due.get(place) && needsRescue(record, view);
             if (isRescued || record.move() == null && isToGo(record, hosts, view)) {
                 PlannerVm vm = placement.pool().vm(place);
-                Attempt attempt = attempts.get(record.vm());
-                long failed = attempt == null || !attempt.source.equals(record.assignment()) ? 0 : attempt.failed;
+                long failed = avoided(place, isRescued, view);
                 if (isRescued) {
                     vm = vm.on(NOWHERE);
                     failed |=
@@ -275,7 +279,16 @@ final class Evacuation {
         return new EvacuationQuestion(placement, hosts, leavers);
     }
 
-    private SpareHostQuestion canSpare(int host, RecoveryView view) {
+    private long avoided(int place, boolean isRescued, RecoveryView view) {
+VmRecord record = table.at(place);
+FailureRecord known = failures.of(record.vm());
+long hosts = known.failedMoves() | (due.get(place) ? known.lastResorts(record.assignment()) : HostSet.EMPTY);
+if (isRescued) { return hosts | known.barredForRestart(); }
+boolean isOrdered = !due.get(place) || table.intent().isDraining(record.assignment().host());
+return isOrdered ? hosts : hosts | known.barredWhileWorking(view.nowNanos);
+}
+
+private SpareHostQuestion canSpare(int host, RecoveryView view) {
         long others = HostSet.without(table.intent().draining() & view.liveset, host);
         Placer.Question placement = placer.question(model.build(view, false));
         return new SpareHostQuestion(

@@ -12,17 +12,13 @@ import java.util.Map;
 
 /**
  * Moves running VMs with {@link Attribute#FAILBACK} to a preferred host, one at a time. It waits until that host has
- * been available for a while, and waits longer after each attempt, so that a sick host cannot keep a VM moving.
+ * been available for a while, and until the VM's {@link FailureRecord} allows it.
  */
 final class Failback {
     static final long STABLE_NANOS = 30_000_000_000L;
-    private static final long LONGEST_PAUSE_NANOS = 3_600_000_000_000L;
     private static final long LOOK_NANOS = 2_000_000_000L;
 
-    private static final class Attempt {
-        long dueNanos;
-        long pauseNanos = STABLE_NANOS;
-    }
+
 
     /** Asks for the host to which a VM can move without breaking the pool's targets. The answer is negative for none. */
     private record Question(Placer.Question placement, int place, long destinations)
@@ -59,30 +55,33 @@ final class Failback {
     private final Placer placer;
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
-    private final PendingStarts needs;
+    private final FailureRecords failures;
     private final PoolModel model;
     private final WakeTime wake;
-    private final Map<VmId, Attempt> attempts = new HashMap<>();
+    
+/** For each VM that is away from its preferred hosts: when to ask the planner next. */
+private final Map<VmId, Long> dueNanos = new HashMap<>();
+
     private long lookedNanos = RecoveryView.NEVER;
 
     Failback(
             Planning planning,
             MasterTable table,
             AssignmentFacts assignmentFacts,
-            PendingStarts needs,
+            FailureRecords failures,
             PoolModel model,
             WakeTime wake) {
         this.planning = planning;
         placer = new Placer(table);
         this.table = table;
         this.assignmentFacts = assignmentFacts;
-        this.needs = needs;
+        this.failures = failures;
         this.model = model;
         this.wake = wake;
     }
 
     void clear() {
-        attempts.clear();
+        dueNanos.clear();
     }
 
     void advance(RecoveryView view, RecoveryActions actions) {
@@ -90,14 +89,14 @@ final class Failback {
             lookedNanos = view.nowNanos;
             look(view, actions);
         }
-        if (!attempts.isEmpty()) {
+        if (!dueNanos.isEmpty()) {
             wake.at(lookedNanos + LOOK_NANOS);
         }
     }
 
     private void look(RecoveryView view, RecoveryActions actions) {
-        if (!attempts.isEmpty()) {
-            attempts.keySet().removeIf(vm -> !wantsFailback(table.find(vm)));
+        if (!dueNanos.isEmpty()) {
+            dueNanos.keySet().removeIf(vm -> !wantsFailback(table.find(vm)));
         }
         int due = -1;
         boolean isMoving = false;
@@ -126,15 +125,11 @@ final class Failback {
         }
         if (HostSet.contains(
                 record.attributes().hosts(Attribute.PREFER), record.assignment().host())) {
-            attempts.remove(record.vm());
+            dueNanos.remove(record.vm());
             return false;
         }
-        boolean isNew = !attempts.containsKey(record.vm());
-        Attempt attempt = attempts.computeIfAbsent(record.vm(), vm -> new Attempt());
-        if (isNew || destinations(record, view) == 0 && attempt.dueNanos - view.nowNanos < STABLE_NANOS) {
-            attempt.dueNanos = view.nowNanos + STABLE_NANOS;
-        }
-        return view.nowNanos - attempt.dueNanos >= 0;
+        if (!dueNanos.containsKey(record.vm()) || available(record, view) == 0) { dueNanos.put(record.vm(), view.nowNanos + STABLE_NANOS); }
+return view.nowNanos - dueNanos.get(record.vm()) >= 0 && destinations(record, view) != 0;
     }
 
     private boolean runsUndisturbed(VmRecord record, RecoveryView view) {
@@ -149,11 +144,13 @@ final class Failback {
                 && assignmentFacts.finder(record.vm(), given.host(), view) < 0;
     }
 
-    private long destinations(VmRecord record, RecoveryView view) {
+    private long destinations(VmRecord record, RecoveryView view) { return available(record, view) & ~failures.of(record.vm()).barredForFailback(view.nowNanos); }
+
+private long available(VmRecord record, RecoveryView view) {
         long hosts = record.attributes().hosts(Attribute.PREFER)
                 & record.allowedHosts()
                 & view.liveset
-                & needs.open(record, view);
+;
         for (long rest = hosts; rest != 0; rest &= rest - 1) {
             hosts = model.isTarget(HostSet.lowest(rest), view) ? hosts : HostSet.without(hosts, HostSet.lowest(rest));
         }
@@ -171,11 +168,10 @@ final class Failback {
         if (to == null) {
             return;
         }
-        Attempt attempt = attempts.get(record.vm());
         if (to >= 0) {
             table.put(record.withMove(table.permit(to, view.incarnation[to])));
-            attempt.pauseNanos = Math.min(LONGEST_PAUSE_NANOS, 2 * attempt.pauseNanos);
+            failures.open(record.vm()).onFailback(to, view.nowNanos);
         }
-        attempt.dueNanos = view.nowNanos + attempt.pauseNanos;
+        dueNanos.put(record.vm(), view.nowNanos + STABLE_NANOS);
     }
 }

@@ -27,7 +27,7 @@ final class MasterRole {
     private final Rearming rearming;
     private final MaintenanceFlags maintenanceFlags;
     private final Evacuation evacuation;
-    private final Failback failback;
+    private final Failback failback; private final FailureRecords failures;
     private final OrderedStops stops;
     private final Planning planning;
     private final RegionCache regionCache;
@@ -50,7 +50,7 @@ final class MasterRole {
         this.table = table;
         ClaimIndex claims = new ClaimIndex(settings, regionCache, own, table);
         assignmentFacts = new AssignmentFacts(settings, rules, regionCache, own, table, claims);
-        PendingStarts needs = new PendingStarts(settings, table, assignmentFacts, wake);
+        failures = new FailureRecords(table); PendingStarts needs = new PendingStarts(settings, table, assignmentFacts, failures, wake);
         PoolModel model = new PoolModel(settings, table, regionCache, assignmentFacts, needs);
         planning = new Planning(planner, rules, table, model, probes, wake);
         epochAcquisition = new EpochAcquisition(settings, regionCache, own, table, wake);
@@ -70,9 +70,9 @@ final class MasterRole {
                 new RestartFailureReporter());
         overcommit = new OvercommitWatch(planning, table, model, regionCache, own, wake);
         rearming = new Rearming(table, assignmentFacts, wake);
-        failback = new Failback(planning, table, assignmentFacts, needs, model, wake);
+        failback = new Failback(planning, table, assignmentFacts, failures, model, wake);
         maintenanceFlags = new MaintenanceFlags(table, assignmentFacts);
-        evacuation = new Evacuation(settings, planning, table, assignmentFacts, model, wake);
+        evacuation = new Evacuation(settings, planning, table, assignmentFacts, failures, model, wake);
         stops = new OrderedStops(table, assignmentFacts, needs, wake);
         TableEditor editor = new TableEditor(
                 settings,
@@ -158,7 +158,7 @@ final class MasterRole {
      * Ends <i>pool off</i> if the whole pool has been down. The change goes into the epoch's first table, because a
      * member that has followed this master counts as having stayed up.
      */
-    private void beginTenure(RecoveryView view) {
+    private void beginTenure(RecoveryView view) { failures.load(view);
         planning.clear();
         stops.pause();
         table.intend(table.intent().by(settings.incarnation()));
@@ -226,7 +226,7 @@ final class MasterRole {
         if (planning.enter(Stage.STOPS)) {
             stops.advance(view);
         }
-        planning.endPass(view);
+        failures.store(view); planning.endPass(view);
     }
 
     /** A VM that is larger than its record says would otherwise be sent to a host that has no room for it. */

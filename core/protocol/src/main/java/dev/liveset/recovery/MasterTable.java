@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The pool table that this host writes while it is master: the version being edited, the one being written, and the
@@ -25,13 +26,18 @@ final class MasterTable {
     /** More than the sum of the leaps of all masters whose tables could not be read. */
     private static final long UNKNOWN_LEAP = 1L << 40;
 
-    private final RegionSequence regionSequence;
+    private final RecoverySettings settings;
+private final RegionSequence regionSequence;
     private final OwnManifest own;
     private final WakeTime wake;
     private final List<VmRecord> vms = new ArrayList<>();
     private final Map<VmId, Integer> places = new HashMap<>();
     private final BitSet unsettled = new BitSet();
     private long vmAttributeBytes;
+
+/** Kept apart from the records, so that no command sees or erases them. */
+private final Map<VmNote, Map<VmId, String>> notes = new TreeMap<>();
+
     private final List<ConfirmedDead> confirmedDead = new ArrayList<>();
     private boolean haEnabled;
     private boolean haOff;
@@ -65,7 +71,7 @@ final class MasterTable {
     /** Whether this host is editing the table. A former master does not retry a failed edit. */
     private boolean editing;
 
-    MasterTable(RegionSequence regionSequence, OwnManifest own, WakeTime wake) {
+    MasterTable(RecoverySettings settings, RegionSequence regionSequence, OwnManifest own, WakeTime wake) { this.settings = settings;
         this.regionSequence = regionSequence;
         this.own = own;
         this.wake = wake;
@@ -136,9 +142,9 @@ final class MasterTable {
         confirmedDead.clear();
         unsettled.clear();
         vmAttributeBytes = 0;
-        for (VmRecord record : newest.vms()) {
-            append(record);
-        }
+        for (VmRecord record : newest.vms()) { append(VmNote.strip(record)); }
+for (VmNote kind : VmNote.values()) { notes.put(kind, new TreeMap<>());
+for (VmRecord record : newest.vms()) { note(kind, record.vm(), kind.of(record)); } }
         confirmedDead.addAll(newest.confirmedDead());
         haEnabled = newest.haEnabled();
         haOff = newest.haOff();
@@ -189,7 +195,7 @@ final class MasterTable {
             append(record);
         } else {
             VmRecord former = vms.set(place, record);
-            vmAttributeBytes += AttributeCheck.bytes(record.attributes()) - AttributeCheck.bytes(former.attributes());
+            vmAttributeBytes += AttributeSpace.bytes(record.attributes()) - AttributeSpace.bytes(former.attributes());
             unsettled.set(place);
         }
         change();
@@ -199,12 +205,12 @@ final class MasterTable {
         places.put(record.vm(), vms.size());
         unsettled.set(vms.size());
         vms.add(record);
-        vmAttributeBytes += AttributeCheck.bytes(record.attributes());
+        vmAttributeBytes += AttributeSpace.bytes(record.attributes());
     }
 
     void remove(VmId vm) {
-        int removed = places.remove(vm);
-        vmAttributeBytes -= AttributeCheck.bytes(vms.remove(removed).attributes());
+        int removed = places.remove(vm); notes.values().forEach(ofKind -> ofKind.remove(vm));
+        vmAttributeBytes -= AttributeSpace.bytes(vms.remove(removed).attributes());
         for (int place = removed; place < vms.size(); place++) {
             places.put(vms.get(place).vm(), place);
             unsettled.set(place, unsettled.get(place + 1));
@@ -237,10 +243,33 @@ final class MasterTable {
         }
     }
 
-    /** Returns the bytes that the attributes of all VMs take on the statefile. */
-    long vmAttributeBytes() {
-        return vmAttributeBytes;
-    }
+    /** Returns the bytes that all settings among the attributes take on the statefile. */
+long attributeBytes() {
+long bytes = vmAttributeBytes + AttributeSpace.bytes(poolAttributes);
+for (Attributes ofHost : hostAttributes) { bytes += AttributeSpace.bytes(ofHost); }
+return bytes; }
+
+Map<VmId, String> notes(VmNote kind) { return notes.get(kind); }
+
+/** An empty text removes the note. This does not count among the {@link #edits}, so it outdates no plan. */
+void note(VmNote kind, VmId vm, String text) {
+String before = text.isEmpty() ? notes(kind).remove(vm) : notes(kind).put(vm, text);
+dirty |= !text.equals(before == null ? "" : before);
+}
+
+/** Adds as many notes as fit. VMs and settings come first. */
+private List<VmRecord> withNotes(RecoveryView view) {
+List<VmRecord> noted = new ArrayList<>(vms);
+long free = AttributeSpace.room(vms.size(), settings, view) - attributeBytes();
+for (VmNote kind : VmNote.values()) {
+for (Map.Entry<VmId, String> note : notes(kind).entrySet()) {
+int place = places.get(note.getKey());
+VmRecord record = kind.addTo(noted.get(place), note.getValue());
+free -= AttributeSpace.bytes(record.attributes()) - AttributeSpace.bytes(noted.get(place).attributes());
+if (free < 0) { return noted; }
+noted.set(place, record);
+} }
+return noted; }
 
     boolean isHaEnabled() {
         return haEnabled;
@@ -354,20 +383,20 @@ final class MasterTable {
         dirty = true;
     }
 
-    void pump(long nowNanos, RecoveryActions actions) {
+    void pump(RecoveryView view, RecoveryActions actions) {
         if (!dirty && !againWanted || inFlight != null) {
             return;
         }
         if (retryWanted) {
             retryWanted = false;
-            retryAtNanos = nowNanos + OwnManifest.RETRY_NANOS;
+            retryAtNanos = view.nowNanos + OwnManifest.RETRY_NANOS;
         }
-        if (nowNanos < retryAtNanos) {
+        if (view.nowNanos < retryAtNanos) {
             wake.at(retryAtNanos);
             return;
         }
         inFlightAgain = !dirty;
-        inFlight = next();
+        inFlight = next(view);
         dirty = false;
         againWanted = false;
         inFlightEdits = inFlightAgain ? durableEdits : edits;
@@ -375,7 +404,7 @@ final class MasterTable {
         actions.writeTable(inFlight, inFlightRegionSequence);
     }
 
-    private PoolTable next() {
+    private PoolTable next(RecoveryView view) {
         if (initialWanted) {
             return PoolTable.EMPTY;
         }
@@ -389,8 +418,7 @@ final class MasterTable {
                         ++sequence,
                         haEnabled,
                         hostFailuresToTolerate,
-                        confirmedDead,
-                        vms,
+                        confirmedDead, withNotes(view),
                         haOff,
                         intent,
                         poolAttributes,

@@ -48,11 +48,11 @@ final class MoveDriver {
     }
 
     /** Marks a VM that its source is about to stop, so that the pool follows the move until the VM runs again. */
-    private VmRecord leaving(VmRecord record) {
+    private VmRecord leaving(VmRecord record, RecoveryView view) {
         boolean restarts = !settings.movesRunningVms() && record.hold() == VmRecord.Hold.NONE;
         VmRecord marked = restarts ? record.withHold(VmRecord.Hold.MOVING) : record;
         if (marked.hold().isMoving()) {
-            needs.leaves(record.vm(), record.assignment().host());
+            needs.leaves(marked, view);
         }
         return marked;
     }
@@ -80,7 +80,7 @@ final class MoveDriver {
         // The source may not have received the permit yet. It must then not be replaced before it is answered (E4).
         boolean taken = source != null && source.permit().equals(record.assignment());
         if (taken && destination != null && destination.permit().equals(move)) {
-            table.put(leaving(record).withAssignment(move));
+            table.put(leaving(record, view).withAssignment(move));
             return RuleBranch.E6_SOURCE_TOLD_TO_LET_GO;
         }
         return null;

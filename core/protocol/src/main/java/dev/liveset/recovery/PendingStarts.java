@@ -8,8 +8,8 @@ import java.util.Map;
 
 /**
  * Finds the VMs that need a host now. These are VMs with a start or resume command, protected VMs that should be
- * running but have no valid permit, and best-effort VMs whose host was lost or whose start has failed. It remembers
- * for a while which hosts refused a VM or failed to run it, so that other hosts are tried first.
+ * running but have no valid permit, and best-effort VMs whose host was lost or whose start has failed. It notes
+ * each failed start in the VM's {@link FailureRecord}, so that other hosts are tried first.
  */
 final class PendingStarts {
     /** How long VMs later in the restart order wait for a VM that is being retried. */
@@ -19,10 +19,10 @@ final class PendingStarts {
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
     private final WakeTime wake;
-    private final Map<VmId, StartFailures> failures = new HashMap<>();
+    private final FailureRecords failures;
     private final Map<VmId, Integer> cameFrom = new HashMap<>();
 
-    PendingStarts(RecoverySettings settings, MasterTable table, AssignmentFacts assignmentFacts, WakeTime wake) {
+    PendingStarts(RecoverySettings settings, MasterTable table, AssignmentFacts assignmentFacts, FailureRecords failures, WakeTime wake) { this.failures = failures;
         this.settings = settings;
         this.table = table;
         this.assignmentFacts = assignmentFacts;
@@ -30,28 +30,20 @@ final class PendingStarts {
     }
 
     void clear() {
-        failures.clear();
         cameFrom.clear();
     }
 
     /** Forgets a VM that should no longer run. */
     void forget(VmId vm) {
-        failures.remove(vm);
-        cameFrom.remove(vm);
+        failures.forget(vm); cameFrom.remove(vm);
     }
 
     /** Records that the VM is running. Its failures still count for a while, because it may end again soon. */
-    void runs(VmId vm, RecoveryView view) {
-        StartFailures known = failures.get(vm);
-        if (known != null && known.runs(view.nowNanos)) {
-            failures.remove(vm);
-        }
-    }
+void runs(VmId vm, RecoveryView view) { failures.of(vm).onRunning(view.nowNanos); }
 
     /** Records the source of a move that restarts the VM. */
-    void leaves(VmId vm, int source) {
-        cameFrom.put(vm, source);
-    }
+void leaves(VmRecord record, RecoveryView view) { int source = record.assignment().host(); cameFrom.put(record.vm(), source);
+if (record.hold() == VmRecord.Hold.RESCUE) { failures.open(record.vm()).onFailure(source, view.nowNanos); } }
 
     boolean isNeeded(VmRecord record, RecoveryView view) {
         Permit last = record.assignment();
@@ -74,8 +66,7 @@ final class PendingStarts {
             return isProtected(record) || bestEffort || record.hasMoveTurned();
         }
         if (bestEffort && answer.kind() == Answer.Kind.FAILED && !record.hasMoveTurned()) {
-            StartFailures known = failures.get(record.vm());
-            return known == null || !known.isExhausted();
+            return !failures.of(record.vm()).isExhausted();
         }
         return isProtected(record) || answer.kind() == Answer.Kind.REFUSED || record.hasMoveTurned();
     }
@@ -114,45 +105,49 @@ final class PendingStarts {
                 open = HostSet.of(last.host());
             }
         }
-        StartFailures known = failures.get(record.vm());
-        return known == null ? open : open & ~known.avoided();
-    }
+        return open & ~failures.of(record.vm()).barredForRestart(); }
+
+/** Returns those {@link #open} hosts that the planner may choose from. */
+long candidates(VmRecord record, RecoveryView view) { return open(record, view) & ~failures.of(record.vm()).lastResorts(record.assignment()); }
+
+/** Lets all VMs that need a host go where they have failed before. Returns whether to plan again. */
+boolean allowLastResorts(RecoveryView view) {
+boolean widens = false;
+for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+VmRecord record = table.at(place);
+widens |= candidates(record, view) != open(record, view) && isNeeded(record, view) && failures.of(record.vm()).allowLastResort(record.assignment());
+}
+if (widens) { wake.at(view.nowNanos); }
+return widens; }
 
     /** Records how the last permit of a VM that needs a host has ended. */
     void noteAnswer(VmRecord record, RecoveryView view) {
         Permit last = record.assignment();
         Answer answer = last == null ? null : assignmentFacts.answer(record.vm(), last);
         if (answer == null || answer.kind() == Answer.Kind.STOPPED) {
-            failures.remove(record.vm()); // A new command, or a new cause: every host gets a new chance.
+            failures.of(record.vm()).forgetRestarts(); // A new command, or a new cause: every host gets a new chance.
             return;
         }
-        StartFailures known = failures.get(record.vm());
-        if (known == null) {
-            known = new StartFailures();
-            failures.put(record.vm(), known);
-        }
+        FailureRecord known = failures.open(record.vm());
         if (!isOfFormerAgent(last, view)) {
-            known.note(answer, last.epoch() == table.epoch(), view.nowNanos);
+            known.onAnswer(answer, last.epoch() == table.epoch(), view.nowNanos);
         }
-        known.expire(isProtected(record) || isOwed(record), view.nowNanos, wake);
+        known.renew(isProtected(record) || isOwed(record), view.nowNanos, wake);
     }
 
     /** Whether {@link #runs} must still be called for the VM, so that its failures are forgotten in time. */
     boolean remembersFailures(VmId vm) {
-        return failures.containsKey(vm);
+        return failures.of(vm).isActive();
     }
 
-    boolean hasFailed(VmId vm) {
-        StartFailures known = failures.get(vm);
-        return known != null && known.hasFailed();
-    }
+boolean hasFailed(VmId vm) { return failures.of(vm).hasFailed(); }
 
     /** Whether a VM that needs a host is being retried, and still holds back the VMs later in the restart order. */
     boolean holdsOrder(VmId vm, RecoveryView view) {
         if (!hasFailed(vm)) {
             return false;
         }
-        long untilNanos = failures.get(vm).firstFailureNanos() + ORDER_NANOS;
+        long untilNanos = failures.of(vm).firstFailureNanos() + ORDER_NANOS;
         boolean holds = view.nowNanos - untilNanos < 0;
         if (holds) {
             wake.at(untilNanos);
@@ -161,11 +156,7 @@ final class PendingStarts {
     }
 
     /** Records that the planner has found no host for the VM. This ends the attempts for a best-effort VM. */
-    void hasNoHost(VmId vm) {
-        if (hasFailed(vm)) {
-            failures.get(vm).exhaust();
-        }
-    }
+void hasNoHost(VmId vm) { failures.of(vm).exhaust(); }
 
     /**
      * Returns the host that a VM can go back to after its move has failed, or -1. A master that did not order the move

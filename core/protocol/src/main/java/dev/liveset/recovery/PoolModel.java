@@ -143,7 +143,7 @@ final class PoolModel {
         long all = HostSet.firstHosts(settings.hostCount());
         long allowed = record.allowedHosts() & all;
         if (needed) {
-            allowed &= needs.open(record, view);
+            allowed &= needs.candidates(record, view);
         }
         if (!HostSet.isSubset(all & ~view.vacant, allowed)) {
             vm = vm.allowedOn(allowed);

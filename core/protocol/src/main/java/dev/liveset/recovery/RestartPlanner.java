@@ -346,7 +346,7 @@ final class RestartPlanner {
     private void plan(RecoveryView view, RecoveryActions actions) {
         Plan plan = planning.ask(
                 Stage.RESTARTS, 0, () -> new Question(placer.question(model.build(view, true))), view, actions);
-        if (plan == null) {
+        if (plan == null || !plan.leftOver().isEmpty() && needs.allowLastResorts(view)) {
             return;
         }
         for (long edits = table.edits(); handled < plan.placements().size(); handled++) {

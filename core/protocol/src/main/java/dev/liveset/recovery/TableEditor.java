@@ -159,7 +159,8 @@ final class TableEditor {
         if (command.mode() != PoolCommand.DefineVm.Mode.EDIT) {
             vm = vm.withAttributes(Attributes.NONE.merge(given.attributes()));
         }
-        if (known != null && command.mode() == PoolCommand.DefineVm.Mode.ADD && !vm.equals(known)) {
+        vm = VmNote.strip(vm); // The command may carry a record that was read from the table.
+if (known != null && command.mode() == PoolCommand.DefineVm.Mode.ADD && !vm.equals(known)) {
             return "The pool has a VM " + known.name() + " with other settings; change that one instead.";
         }
         int nameBytes = vm.name().getBytes(StandardCharsets.UTF_8).length;

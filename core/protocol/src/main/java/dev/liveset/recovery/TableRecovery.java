@@ -78,7 +78,7 @@ public final class TableRecovery implements VmRecovery {
         VmMonitor monitor = new VmMonitor(settings, own, list, hostMonitor, probes);
         VmLocator locator = new VmLocator(settings, regionCache, wake);
         ledger = new ClaimLedger(settings, rules, own, calls, list, locator, monitor, wake);
-        masterTable = new MasterTable(sequence, own, wake);
+        masterTable = new MasterTable(settings, sequence, own, wake);
         restores = new RestoreWatch(settings, regionCache, own, wake);
         start = new AgentStart(settings, own, regionCache, masterTable, restores, wake);
         check = new RegionCheck(settings, own, masterTable, wake);
@@ -140,7 +140,7 @@ public final class TableRecovery implements VmRecovery {
             }
         }
         if (!master.awaitsPlacement()) {
-            masterTable.pump(view.nowNanos, actions);
+            masterTable.pump(view, actions);
         }
         if (start.isTaken()) {
             own.pump(view.nowNanos, actions);

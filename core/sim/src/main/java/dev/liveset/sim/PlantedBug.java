@@ -287,7 +287,7 @@ public enum PlantedBug {
      * the VM.
      */
     MOVED_BEFORE_THE_SOURCE_LETS_GO(
-            edit("recovery/MoveDriver", "table.put(leaving(record).withAssignment(move));", "assign(record, view);")),
+            edit("recovery/MoveDriver", "table.put(leaving(record, view).withAssignment(move));", "assign(record, view);")),
     /**
      * An agent that restarts without a reboot forgets which VMs the previous agent process was responsible for. It
      * should take those VMs over, because they may still be running.
