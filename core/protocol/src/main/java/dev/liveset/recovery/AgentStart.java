@@ -3,11 +3,8 @@ package dev.liveset.recovery;
 import dev.liveset.HostSet;
 import dev.liveset.RuleBranch;
 import dev.liveset.VmId;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Rule E8: prepares a new agent before its host joins. It reads the previous manifest and asks the hypervisor which VMs
@@ -33,12 +30,18 @@ final class AgentStart {
     private static final String TABLE_LOST = "This host's pool table on the statefile is unreadable, so the copy that"
             + " the host remembers replaces it. Check with 'liveset status' that the latest commands still hold.";
 
-    private final RecoverySettings settings;
+    private enum Phase { READING,
+/** This host's regions are lost, so it waits until another host is master. */
+AWAITING_EPOCH,
+/** The previous claims have been taken over or discarded in memory. */
+TAKEN }
+
+private final RecoverySettings settings;
     private final OwnManifest own;
     private final RegionCache regionCache;
     private final MasterTable masterTable;
     private final WakeTime wake;
-    private final UnmanagedVms strangers;
+    private final UnmanagedVms strangers; private final ClaimTakeover takeover;
     private final PreviousMachine previousMachine;
     private KnownManifest former;
     /**
@@ -48,24 +51,16 @@ final class AgentStart {
 
     private int staleReads;
     private boolean formerUnderWay;
-    private boolean tableKnown;
-    private boolean tableMissing;
-    private boolean tableDamaged;
+    private RegionStatus tableStatus = RegionStatus.UNREADABLE;
     private boolean tableUnderWay;
     /** The epoch of the table in this host's master region, or 0 if there is none. */
     private long ownEpoch;
 
-    private Set<VmId> running;
-    private Set<VmId> arriving = Set.of();
-    private Set<VmId> migrated = Set.of();
     private boolean listUnderWay;
-    private boolean listFailed;
-    private boolean asked;
-    private long askedNanos;
-    private boolean taken;
+    private long askedNanos = RecoveryView.NEVER;
+    private Phase phase = Phase.READING;
     private String refusal;
     private boolean told;
-    private boolean awaitsEpoch;
 
     AgentStart(
             RecoverySettings settings,
@@ -78,18 +73,18 @@ final class AgentStart {
         this.own = own;
         this.regionCache = regionCache;
         this.masterTable = masterTable;
-        this.wake = wake;
+        this.wake = wake; this.takeover = new ClaimTakeover(settings, own);
         this.strangers = new UnmanagedVms(settings, regionCache, masterTable, wake);
         this.previousMachine = new PreviousMachine(settings, regionCache, restores);
     }
 
     boolean isDone() {
-        return taken && own.durable() != null && !masterTable.isInitialWanted();
+        return isTaken() && own.durable() != null && !masterTable.isInitialWanted();
     }
 
     /** Whether the previous claims have been taken over or discarded in memory. The manifest may not be durable yet. */
     boolean isTaken() {
-        return taken;
+        return phase == Phase.TAKEN;
     }
 
     /**
@@ -108,14 +103,14 @@ final class AgentStart {
      * string.
      */
     String whyNotReady() {
-        if (awaitsEpoch && !taken) {
+        if (phase == Phase.AWAITING_EPOCH) {
             return REGIONS_LOST;
         }
-        if (!taken && refusal == null && staleReads >= MOST_STALE_READS && !formerIsLost) {
+        if (!isTaken() && refusal == null && staleReads >= MOST_STALE_READS && !formerIsLost) {
             return "The statefile has lost this host's last manifest, so it is unknown which VMs may run here. Check"
                     + " the disk, and reboot this machine.";
         }
-        if (taken && !isDone()) {
+        if (isTaken() && !isDone()) {
             return "This host cannot write its manifest to the statefile; check the disk. " + OLD_KEY;
         }
         return refusal != null ? refusal : previousMachine.whyNotReady();
@@ -126,22 +121,23 @@ final class AgentStart {
      * it.
      */
     boolean takesWord(PoolCommand command) {
-        return !taken && former != null && previousMachine.takesWord(former.manifest(), command);
+        return !isTaken() && former != null && previousMachine.takesWord(former.manifest(), command);
     }
 
     RuleBranch advance(RecoveryView view, RecoveryActions actions) {
-        if (taken) {
+        if (isTaken()) {
             return null;
         }
-        if (listFailed && !listUnderWay && tableKnown && settings.goesOn() && hasFoundOwnIncarnation()) {
-            running = claimedAsRunning(); // Without this host's promise, the master would assign no VMs.
+        boolean tableKnown = tableStatus != RegionStatus.UNREADABLE; if (takeover.hasListingFailed() && !listUnderWay && tableKnown && settings.goesOn() && hasFoundOwnIncarnation()) {
+            // Without this host's promise, the master would assign no VMs.
+takeover.assumeStillRunning(former.manifest());
         }
-        RuleBranch reason = former != null && tableKnown && running != null ? takeIfSafe(view, actions) : null;
+        RuleBranch reason = former != null && tableKnown && takeover.knowsVms() ? takeIfSafe(view, actions) : null;
         if (refusal != null && !told) {
             told = true;
             actions.warn(refusal);
         }
-        if (!taken && refusal == null) {
+        if (!isTaken() && refusal == null) {
             askIfDue(view, actions);
         }
         return reason;
@@ -160,7 +156,7 @@ final class AgentStart {
             return null;
         }
         // When an incarnation is resumed, RunningList finds unclaimed VMs as usual, and they are handled then.
-        if (!settings.goesOn() && !strangers.areHarmless(unclaimed(), view, actions)) {
+        if (!settings.goesOn() && !strangers.areHarmless(takeover.unclaimed(former.manifest()), view, actions)) {
             return strangers.areBeingStopped() ? RuleBranch.SECOND_COPY_STOPPED_AT_START : null;
         }
         if (!mayTake) {
@@ -171,43 +167,29 @@ final class AgentStart {
     }
 
     private void askIfDue(RecoveryView view, RecoveryActions actions) {
-        if (asked && view.nowNanos - askedNanos < RETRY_NANOS) {
+        if ( view.nowNanos - askedNanos < RETRY_NANOS) {
             wake.at(askedNanos + RETRY_NANOS);
             return;
         }
-        asked = true;
         askedNanos = view.nowNanos;
         wake.at(askedNanos + RETRY_NANOS);
         ask(actions);
     }
 
-    private Set<VmId> claimedAsRunning() {
-        Set<VmId> vms = new TreeSet<>();
-        for (Claim claim : listed(former.manifest())) {
-            if (claim.state() == ClaimState.RUNNING) {
-                vms.add(claim.vm());
-            }
-        }
-        return vms;
-    }
 
-    /** Returns the claims and the foreign domains. A foreign domain may have been added to the pool since. */
-    private static List<Claim> listed(Manifest manifest) {
-        List<Claim> all = new ArrayList<>(manifest.claims());
-        all.addAll(manifest.foreign());
-        return all;
-    }
+
+    
 
     private void ask(RecoveryActions actions) {
         if (former == null && !formerUnderWay) {
             formerUnderWay = true;
             actions.readRegion(settings.self(), RegionKind.MANIFEST);
         }
-        if (!tableKnown && !tableUnderWay) {
+        if (tableStatus == RegionStatus.UNREADABLE && !tableUnderWay) {
             tableUnderWay = true;
             actions.readRegion(settings.self(), RegionKind.MASTER);
         }
-        if (running == null && !listUnderWay) {
+        if (!takeover.knowsVms() && !listUnderWay) {
             listUnderWay = true;
             actions.listVms();
         }
@@ -235,62 +217,27 @@ final class AgentStart {
 
     void onTable(RegionStatus status, PoolTable table) {
         tableUnderWay = false;
-        tableKnown = status != RegionStatus.UNREADABLE;
-        tableMissing = status == RegionStatus.NO_VALID_SLOT;
-        tableDamaged = status == RegionStatus.VALID_IN_ONE_SLOT;
+        tableStatus = status;
         ownEpoch = table == null ? 0 : table.epoch();
         if (table != null) {
             masterTable.keep(table);
         }
     }
 
-    /**
-     * Returns the VMs running here that the previous agent did not claim since the machine booted. An arriving VM does
-     * not count, because it is still running on its source.
-     */
-    private Set<VmId> unclaimed() {
-        Set<VmId> unclaimed = new TreeSet<>(running);
-        unclaimed.removeAll(arriving);
-        if (former.manifest().sameBoot(settings.bootIdHigh(), settings.bootIdLow())) {
-            for (Claim claim : listed(former.manifest())) {
-                unclaimed.remove(claim.vm());
-            }
-        }
-        return unclaimed;
-    }
+    
 
-    void onVmsListed(Set<VmId> listed) {
-        listUnderWay = false;
-        listFailed = listed == null;
-        running = listed;
-        arriving = Set.of();
-        migrated = Set.of();
-    }
 
-    void onVmsSeen(Collection<VmSight> sights) {
-        Set<VmId> here = new TreeSet<>();
-        Set<VmId> coming = new TreeSet<>();
-        Set<VmId> left = new TreeSet<>();
-        for (VmSight sight : sights) {
-            if (sight.state().isHere()) {
-                here.add(sight.vm());
-            }
-            if (sight.state() == VmState.ARRIVING) {
-                coming.add(sight.vm());
-            } else if (sight.state() == VmState.MIGRATED) {
-                left.add(sight.vm());
-            }
-        }
-        onVmsListed(here);
-        arriving = coming;
-        migrated = left;
-    }
 
-    /** Requests a new listing, which shows whether the VM has stopped. */
+
+
+    void onVmsListed(Set<VmId> listed) { listUnderWay = false; takeover.onVmsListed(listed); }
+
+void onVmsSeen(Collection<VmSight> sights) { listUnderWay = false; takeover.onVmsSeen(sights); }
+
+/** Requests a new listing, which shows whether the VM has stopped. */
     void onVmStopped(VmId vm, long callId, CallOutcome outcome) {
         if (strangers.onStopped(vm, callId, outcome) && outcome != CallOutcome.TIMED_OUT) {
-            running = null;
-            asked = false;
+            takeover.forgetListing(); askedNanos = RecoveryView.NEVER;
         }
     }
 
@@ -319,7 +266,7 @@ final class AgentStart {
                     + "; an incarnation is never used again, check the agent's state folder.";
             return null;
         }
-        Manifest remembered = settings.highWater().manifest();
+        boolean tableMissing = tableStatus == RegionStatus.NO_VALID_SLOT; Manifest remembered = settings.highWater().manifest();
         if (formerIsLost && tableMissing && remembered != null) {
             ownEpoch = remembered.promisedEpoch();
             if (ownEpoch > 0 && Permit.epochMaster(ownEpoch) == settings.self()) {
@@ -346,7 +293,7 @@ final class AgentStart {
         } else if (tableMissing) {
             masterTable.writeInitial();
         }
-        if (tableDamaged) {
+        if (tableStatus == RegionStatus.VALID_IN_ONE_SLOT) {
             masterTable.writeAgain();
         }
         if (settings.goesOn()) {
@@ -357,25 +304,7 @@ final class AgentStart {
         }
         // HA may have been switched on in the meantime, so only a pool table may disarm a running watchdog.
         own.noteHa(last.haOff() && !settings.goesOn());
-        taken = true;
-        Manifest bestKnown = formerIsLost && remembered != null ? remembered : last;
-        keepMigrations(bestKnown, sameBoot);
-        if (sameBoot) {
-            takeOver(last, view);
-        } else {
-            answerArrivals(bestKnown);
-        }
-        for (VmId vm : running) {
-            if (own.claim(vm) == null) {
-                LocalClaim found = LocalClaim.found(vm, settings);
-                found.inherited = true;
-                // A live migration can outlast a reset of its destination. One that was already complete cannot.
-                Claim before = former.claim(vm);
-                boolean wasExpected = before != null && before.state() == ClaimState.INCOMING && !before.arrived();
-                found.arrived = sameBoot || arriving.contains(vm) || wasExpected;
-                own.add(found);
-            }
-        }
+        phase = Phase.TAKEN; takeover.take(former, formerIsLost && remembered != null ? remembered : last, sameBoot, view);
         RuleBranch ofOldBoot =
                 last.claims().isEmpty() ? RuleBranch.E8_NOTHING_CLAIMED : RuleBranch.E8_CLAIMS_OF_AN_OLD_BOOT_VOID;
         return sameBoot ? RuleBranch.E8_CLAIMS_OF_THIS_BOOT_TAKEN_OVER : ofOldBoot;
@@ -409,8 +338,7 @@ final class AgentStart {
                 && view.regionSequence[settings.self()] == 0) {
             return true;
         }
-        if (!awaitsEpoch) {
-            awaitsEpoch = true;
+        if (phase == Phase.READING) { phase = Phase.AWAITING_EPOCH;
             actions.warn(REGIONS_LOST);
         }
         return false;
@@ -425,93 +353,11 @@ final class AgentStart {
         return formerIsLost ? Math.max(last.promisedEpoch(), ownEpoch) : last.promisedEpoch();
     }
 
-    /**
-     * Keeps the claims of VMs that another tool has migrated away. They did not stop with the previous agent or the
-     * reboot.
-     */
-    private void keepMigrations(Manifest last, boolean sameBoot) {
-        for (Claim claim : listed(last)) {
-            boolean isNoted = claim.migration() != Claim.Migration.NONE;
-            boolean ranHere = mayHaveRun(claim);
-            boolean isNew = sameBoot && ranHere && migrated.contains(claim.vm());
-            if ((isNoted || isNew) && !running.contains(claim.vm())) {
-                own.add(LocalClaim.migrated(claim.vm(), claim.permit(), claim.migration() == Claim.Migration.OUTSIDE));
-            }
-        }
-    }
+    
 
-    /** The source of a move may still be waiting to learn that the VM did arrive here, before the reboot. */
-    private void answerArrivals(Manifest last) {
-        // After a second reboot, only the previous agent's answer records the arrival.
-        for (Answer answer : last.answers()) {
-            if (answer.kind() == Answer.Kind.STOPPED) {
-                own.answer(answer.vm(), answer.permit(), answer.kind());
-            }
-        }
-        KnownManifest known = new KnownManifest(last);
-        for (VmRecord record : settings.highWater().table().vms()) {
-            Permit move = record.move();
-            if (move != null && move.host() == settings.self() && known.showsArrival(record.vm(), move)) {
-                own.answer(record.vm(), move, Answer.Kind.STOPPED);
-            }
-        }
-        // A reinstalled host remembers no table.
-        for (Claim claim : last.claims()) {
-            if (claim.state() == ClaimState.INCOMING && claim.arrived()) {
-                own.answer(claim.vm(), claim.permit(), Answer.Kind.STOPPED);
-            }
-        }
-    }
+    
 
-    /** Whether a migration reported by the hypervisor may have ended a run under this claim, not an earlier run. */
-    private static boolean mayHaveRun(Claim claim) {
-        return switch (claim.state()) {
-            case RUNNING -> true;
-            case INCOMING -> claim.arrived();
-            case CLAIMED, STOPPING, UNKNOWN ->
-                !claim.arrived() || claim.permit().epoch() == 0;
-        };
-    }
+    
 
-    private void takeOver(Manifest last, RecoveryView view) {
-        for (Claim claim : listed(last)) {
-            if (own.claim(claim.vm()) != null) {
-                continue;
-            }
-            boolean comes = settings.goesOn() && arriving.contains(claim.vm());
-            boolean runs = running.contains(claim.vm()) && !comes;
-            ClaimState state = claim.state();
-            if (runs && state != ClaimState.STOPPING) {
-                state = ClaimState.RUNNING;
-            } else if (state != ClaimState.INCOMING) {
-                state = ClaimState.UNKNOWN;
-            }
-            LocalClaim taken = new LocalClaim(claim.vm(), claim.permit(), state);
-            taken.called = state != ClaimState.INCOMING;
-            taken.held = state == ClaimState.RUNNING;
-            taken.inherited = true;
-            taken.migrationIsNews = mayHaveRun(claim) || !listFailed && !migrated.contains(claim.vm());
-            taken.arrived = taken.isFound()
-                    ? claim.arrived() || !last.knowsAttributes()
-                    : state == ClaimState.INCOMING && claim.arrived();
-            taken.mayBePoolMove = true;
-            taken.mayHaveCome = true;
-            // A hypervisor may list a VM only because it is being stopped.
-            boolean isUnsettled = claim.state() == ClaimState.UNKNOWN || claim.state() == ClaimState.STOPPING;
-            if (taken.called && (!runs || listFailed || isUnsettled)) {
-                taken.mayComeUpNanos = view.nowNanos + RecoverySettings.LATE_START_NANOS;
-            }
-            // The permit is still valid, so the VM could start again while the previous agent's start is in progress.
-            boolean inDoubt = settings.goesOn() && state == ClaimState.UNKNOWN && !taken.isFound();
-            taken.lettingGo = claim.state() == ClaimState.STOPPING || inDoubt;
-            own.add(taken);
-        }
-        for (Answer answer : last.answers()) {
-            own.answer(answer.vm(), answer.permit(), answer.kind());
-            LocalClaim stays = own.claim(answer.vm());
-            if (stays != null && answer.permit().host() != settings.self()) {
-                stays.refusedMove = answer.permit(); // The master relies on this move not being retried.
-            }
-        }
-    }
+
 }

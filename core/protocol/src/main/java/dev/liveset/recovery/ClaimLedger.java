@@ -84,11 +84,11 @@ final class ClaimLedger {
         boolean mayClaim = !own.evacuates() && isArmedOrNeedNotBe(own.isArmed());
         long foreignMib = 0;
         for (LocalClaim claim : own.claimArray()) {
-            if (claim.callId == 0) {
+            if (!claim.call.isInProgress()) {
                 rules.hit(advance(claim, view, usable, mayClaim, actions));
             }
             monitor.publish(claim, table.find(claim.vm));
-            foreignMib += claim.foreign ? claim.memoryMib : 0;
+            foreignMib += claim.isForeign() ? claim.listing.memoryMib() : 0;
         }
         own.noteForeignMemory(foreignMib);
         if (usable) {
@@ -102,34 +102,27 @@ final class ClaimLedger {
     private RuleBranch advance(
             LocalClaim claim, RecoveryView view, boolean usable, boolean mayClaim, RecoveryActions actions) {
         VmRecord record = table.find(claim.vm);
-        claim.runsAgain = record != null && record.desiredRunning() && claim.reason != VmStop.Reason.SECOND_COPY;
-        claim.wasWanted |= record != null && record.desiredRunning();
-        // The end of a move is timed when it is seen, although fault handling may delay acting on it.
-        if (claim.movedNanos == 0 && (claim.moved || claim.movedTo != null && claim.listed && !claim.shown)) {
-            claim.movedNanos = view.nowNanos;
-        }
-        if (claim.moved) {
+        claim.beginPass(record, view.nowNanos);
+        if (claim.move.hasLeft()) {
             return usable ? departed.leave(claim, record, view, actions) : null;
         }
-        noteTimes(claim, view);
         news.reportSight(claim, record, actions);
-        claim.mayHaveCome &= record == null || record.hasMoveTurned() || !claim.permit.equals(record.move());
-        if (claim.mayHaveCome && claim.state == ClaimState.INCOMING && usable && list.reportsMigration(claim.vm)) {
+        if (record != null && !record.hasMoveTurned() && claim.permit().equals(record.move())) { claim.inheritance.ruleOutReceiving(); }
+        if (claim.inheritance.mayHaveReceived() && claim.state() == ClaimState.INCOMING && usable && list.reportsMigration(claim.vm)) {
             int there = locator.ofExpected(claim, view, actions);
             if (there == VmLocator.UNKNOWN) {
                 return null; // A new permit would end the search.
             }
-            claim.mayHaveCome = there != VmLocator.NOWHERE;
+            if (there == VmLocator.NOWHERE) { claim.inheritance.ruleOutReceiving(); }
         }
-        claim.mayBePoolMove &=
-                record == null || record.hasMoveTurned() && record.move().host() != settings.self();
-        if (claim.hasMigrated() && claim.mayBePoolMove && record != null && !claim.lettingGo && !claim.isFound()) {
-            calls.assumeMove(claim, record.move(), view);
+        if (record != null && (!record.hasMoveTurned() || record.move().host() == settings.self())) { claim.inheritance.ruleOutSending(); }
+        if (claim.hasMigrated() && claim.inheritance.mayHaveSent() && record != null && !claim.stop.hasBegun() && !claim.isFound()) {
+            claim.assumeMove(record.move()); wake.at(view.nowNanos);
             return null;
         }
         if (claim.hasMigrated() && departed.isFollowedUp(claim, record)) {
             if (!usable) {
-                claim.unaskedNanos = view.nowNanos;
+                claim.presence.onStatefileUnusable(view.nowNanos);
             }
             return usable ? departed.followMigration(claim, record, view, mayClaim, actions) : null;
         }
@@ -150,35 +143,27 @@ final class ClaimLedger {
         if (wish == Wish.STOP) {
             stop(claim, record, view, actions);
         } else if (wish == Wish.REFUSE_MOVE) {
-            refuseMove(claim, record);
+            claim.refuseMove(record.move());
         } else if (wish == Wish.RESCUE) {
             rescue(claim, record, view, actions);
         } else if (wish == Wish.DROP) {
             drop(claim, record, view, actions);
-        } else if (claim.isFound() && claim.missing && locator.isLookedFor(claim, view)) {
+        } else if (claim.isFound() && claim.presence.isMissing() && locator.isLookedFor(claim, view)) {
             permits.releaseFound(claim, view);
         }
         return null;
     }
 
-    /** Records when the VM went missing or was found here. */
-    private static void noteTimes(LocalClaim claim, RecoveryView view) {
-        if (claim.missing && claim.missingNanos == 0) {
-            claim.missingNanos = view.nowNanos;
-        }
-        if (claim.isFound() && claim.foundNanos == 0) {
-            claim.foundNanos = view.nowNanos;
-        }
-    }
+    
 
     /**
      * Whether the VM was found here without a permit while another host, whose claim takes precedence, is running it.
      */
     private boolean isSecondCopy(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
         boolean candidate = claim.isFound()
-                && !claim.lettingGo
-                && !claim.missing
-                && claim.seen != VmState.ARRIVING
+                && !claim.stop.hasBegun()
+                && !claim.presence.isMissing()
+                && claim.listing.state() != VmState.ARRIVING
                 && !permits.isGivenHere(record);
         if (!candidate) {
             return false;
@@ -194,7 +179,7 @@ final class ClaimLedger {
     private void stop(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
         if (record == null || !record.isToRunNow()) {
             calls.stop(claim, VmStop.Reason.SHUTDOWN, -1, view, actions);
-        } else if (claim.answer == Answer.Kind.FAILED) {
+        } else if (claim.stop.answer() == Answer.Kind.FAILED) {
             calls.stop(claim, VmStop.Reason.UNDO, -1, view, actions);
         } else {
             int next = record.assignment() == null ? -1 : record.assignment().host();
@@ -206,10 +191,10 @@ final class ClaimLedger {
      * Gives up a VM whose move to this host was canceled. If the running VM has already arrived, it is stopped first.
      */
     private void drop(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
-        if (claim.isHere && claim.seen == VmState.ARRIVING && isStillMoved(claim, record)) {
+        if (claim.listing.isArriving() && isStillMoved(claim, record)) {
             return; // If stopped before it has arrived, it would keep running on its source.
         }
-        boolean mayCome = !claim.isHere && settings.movesRunningVms();
+        boolean mayCome = !claim.listing.isHere() && settings.movesRunningVms();
         // A member that has a gone VM is not the source of this move. The master adopts the VM once the move ends.
         boolean isOnItsWay =
                 mayCome && isStillMoved(claim, record) && !record.gone() && !hasLeftItsSource(claim, view, actions);
@@ -217,11 +202,10 @@ final class ClaimLedger {
             return;
         }
         // The source may still be waiting to learn whether the VM arrived.
-        Answer.Kind answer = claim.arrived ? Answer.Kind.STOPPED : Answer.Kind.REFUSED;
+        Answer.Kind answer = claim.hasArrived() ? Answer.Kind.STOPPED : Answer.Kind.REFUSED;
         // A VM that is recorded as gone is found again and adopted instead.
-        if (claim.isHere && (record == null || !record.gone())) {
-            claim.called = true;
-            claim.answer = answer;
+        if (claim.listing.isHere() && (record == null || !record.gone())) {
+            claim.onUnwantedArrival(answer);
             calls.stop(claim, VmStop.Reason.UNDO, -1, view, actions);
         } else {
             calls.end(claim, answer);
@@ -233,11 +217,11 @@ final class ClaimLedger {
      * disarmed.
      */
     private static boolean isStillMoved(LocalClaim claim, VmRecord record) {
-        return record != null && claim.permit.equals(record.move());
+        return record != null && claim.permit().equals(record.move());
     }
 
     private boolean hasLeftItsSource(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
-        claim.missingNanos = claim.missingNanos == 0 ? view.nowNanos : claim.missingNanos;
+        claim.presence.beginSearch(view.nowNanos);
         return locator.ofArriving(claim, view, actions) == VmLocator.NOWHERE;
     }
 
@@ -252,17 +236,17 @@ final class ClaimLedger {
     }
 
     private Wish wish(LocalClaim claim, VmRecord record, RecoveryView view, boolean usable, boolean mayClaim) {
-        if (claim.lettingGo) {
+        if (claim.stop.hasBegun()) {
             return Wish.STOP;
         }
         if (record == null) {
             return Wish.STAY;
         }
-        if (record.gone() && claim.state == ClaimState.RUNNING && !own.evacuates()) {
+        if (record.gone() && claim.state() == ClaimState.RUNNING && !own.evacuates()) {
             return Wish.STAY; // The VM is back, and the master will adopt it.
         }
         if (own.evacuates()) {
-            Wish end = claim.state == ClaimState.INCOMING ? Wish.DROP : Wish.STOP;
+            Wish end = claim.state() == ClaimState.INCOMING ? Wish.DROP : Wish.STOP;
             return isLastInOrder(record) ? end : Wish.STAY;
         }
         boolean turned = record.hasMoveTurned();
@@ -270,74 +254,71 @@ final class ClaimLedger {
         if (given != null && given.host() == settings.self() && usable) {
             rules.hit(permits.adopt(claim, given, record.isToRunNow(), mayClaim));
         }
-        if (claim.state == ClaimState.INCOMING) {
-            boolean moving = record.isToRunNow() && claim.permit.equals(record.move());
+        if (claim.state() == ClaimState.INCOMING) {
+            boolean moving = record.isToRunNow() && claim.permit().equals(record.move());
             return moving && isArmedOrNeedNotBe(view.watchdogTimeoutMillis > 0) ? Wish.STAY : Wish.DROP;
         }
         if (!record.isToRunNow()) {
             // If stopped before it has arrived, the VM would keep running on its source, or arrive all the same.
-            boolean isArriving = claim.isHere && claim.seen == VmState.ARRIVING;
+            boolean isArriving = claim.listing.isArriving();
             return isArriving || claim.isFound() && !isShutDownSinceFound(claim, record) ? Wish.STAY : Wish.STOP;
         }
         if (claim.isFound() || record.assignment() == null) {
             return Wish.STAY;
         }
-        if (record.assignment().equals(claim.permit)) {
+        if (record.assignment().equals(claim.permit())) {
             return Wish.RUN;
         }
         boolean elsewhere = record.assignment().host() != settings.self();
-        if (!elsewhere || !record.assignment().notOlderThan(claim.permit)) {
+        if (!elsewhere || !record.assignment().notOlderThan(claim.permit())) {
             return Wish.STAY;
         }
-        if (record.assignment().equals(claim.refusedMove) && !claim.missing) {
+        if (claim.move.hasRefused(record.assignment()) && !claim.presence.isMissing()) {
             return Wish.STAY;
         }
-        if (turned && record.hold() == VmRecord.Hold.RESCUE && claim.state == ClaimState.RUNNING && !claim.missing) {
+        if (turned && record.hold() == VmRecord.Hold.RESCUE && claim.state() == ClaimState.RUNNING && !claim.presence.isMissing()) {
             return Wish.RESCUE;
         }
-        if (turned && movesLive(claim, record) && (!claim.missing || claim.movedTo != null) && claim.held) {
+        if (turned && movesLive(claim, record) && (!claim.presence.isMissing() || claim.move.hasBegun()) && claim.start().hasRun()) {
             int to = record.assignment().host();
             // Another incarnation of that host may have no claim, so the master would not know that the VM runs there.
             boolean isMember = HostSet.contains(view.liveset, to);
             long ordered = record.assignment().incarnation();
-            if (claim.movedTo == null && isMember && view.incarnation[to] != 0 && view.incarnation[to] != ordered) {
+            if (!claim.move.hasBegun() && isMember && view.incarnation[to] != 0 && view.incarnation[to] != ordered) {
                 // Until a listing shows the VM, a previous agent may have completed the move.
-                return claim.inherited && !claim.isHere ? Wish.STAY : Wish.REFUSE_MOVE;
+                return claim.inheritance.mayHaveCalled() && !claim.listing.isHere() ? Wish.STAY : Wish.REFUSE_MOVE;
             }
-            boolean isOn = claim.movedTo != null || isMember && view.incarnation[to] == ordered;
-            return isOn && !record.assignment().equals(claim.refusedMove) ? Wish.MOVE : Wish.STAY;
+            boolean isOn = claim.move.hasBegun() || isMember && view.incarnation[to] == ordered;
+            return isOn && !claim.move.hasRefused(record.assignment()) ? Wish.MOVE : Wish.STAY;
         }
         return Wish.STOP;
     }
 
     /** The master repeats such a shutdown with a permit, but the next master does not know of it. */
     private static boolean isShutDownSinceFound(LocalClaim claim, VmRecord record) {
-        return claim.wasWanted
+        return claim.wasWanted()
                 && !record.desiredRunning()
                 && !record.gone()
-                && claim.state == ClaimState.RUNNING
-                && !claim.missing;
+                && claim.state() == ClaimState.RUNNING
+                && !claim.presence.isMissing();
     }
 
     /** A migration that has begun is followed to its end, even if the table now asks for a cold move. */
     private boolean movesLive(LocalClaim claim, VmRecord record) {
         boolean isCold = record.hold() == VmRecord.Hold.COLD_MOVE || record.hold() == VmRecord.Hold.RESCUE;
-        return settings.movesRunningVms() && (!isCold || claim.movedTo != null);
+        return settings.movesRunningVms() && (!isCold || claim.move.hasBegun());
     }
 
     /** Stops a VM for a host that has its disk, unless a last attempt shows that the disk is back here too. */
     private void rescue(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
-        if (claim.diskError == VmSight.DiskError.NONE) {
-            refuseMove(claim, record);
+        if (claim.listing.diskError() == VmSight.DiskError.NONE) {
+            claim.refuseMove(record.move());
         } else if (monitor.staysPaused(claim, record, view, actions)) {
             stop(claim, record, view, actions);
         }
     }
 
-    private void refuseMove(LocalClaim claim, VmRecord record) {
-        claim.refusedMove = record.move();
-        own.answer(claim.vm, record.move(), Answer.Kind.REFUSED);
-    }
+
 
     /**
      * Whether no VM on this host comes after this one in restart order. A negative order counts as the largest number,
@@ -372,24 +353,24 @@ final class ClaimLedger {
             boolean usable,
             boolean mayClaim,
             RecoveryActions actions) {
-        if (claim.isHere && claim.seen == VmState.ARRIVING && !claim.missing) {
+        if (claim.listing.isArriving() && !claim.presence.isMissing()) {
             return null;
         }
-        boolean crashed = claim.seen == VmState.CRASHED && record.protection() == VmRecord.Protection.RESTART;
+        boolean crashed = claim.listing.state() == VmState.CRASHED && record.protection() == VmRecord.Protection.RESTART;
         boolean isProtected = record.protection() == VmRecord.Protection.RESTART
                 && table.table().haEnabled();
-        if (claim.state == ClaimState.RUNNING && !claim.missing && !crashed) {
+        if (claim.state() == ClaimState.RUNNING && !claim.presence.isMissing() && !crashed) {
             if (monitor.mustReset(claim, record, usable && isProtected && record.move() == null, view, actions)) {
                 calls.stop(claim, VmStop.Reason.UNDO, -1, view, actions); // The master then restarts it.
             }
             return null;
         }
-        if (claim.missing) {
-            boolean ended = claim.ending == VmState.HALTED || claim.ending == VmState.STOPPED;
-            if (claim.ending == VmState.SAVED || ended && record.haltedStaysDown()) {
+        if (claim.presence.isMissing()) {
+            boolean ended = claim.presence.ending() == VmState.HALTED || claim.presence.ending() == VmState.STOPPED;
+            if (claim.presence.ending() == VmState.SAVED || ended && record.haltedStaysDown()) {
                 return usable ? letStayDown(claim, record, actions) : null;
             }
-            if (claim.unseen || claim.isHere && claim.seen == VmState.ARRIVING) {
+            if (claim.presence.isUnchecked() || claim.listing.isArriving()) {
                 return null;
             }
             int there = locator.ofMissing(claim, view, usable, table.table(), actions);
@@ -398,19 +379,19 @@ final class ClaimLedger {
             }
         }
         // A VM that a previous agent was in doubt about may have been listed without ever running here.
-        boolean restart = claim.held && isProtected && (mayClaim || claim.mayComeUpNanos == RecoveryView.NEVER);
-        boolean first = !claim.held
-                && claim.permit.incarnation() == settings.incarnation()
+        boolean restart = claim.start().hasRun() && isProtected && (mayClaim || claim.inheritance.mayComeUpNanos() == RecoveryView.NEVER);
+        boolean first = !claim.start().hasRun()
+                && claim.permit().incarnation() == settings.incarnation()
                 && mayClaim
-                && (claim.called || !list.isSilent())
-                && claim.permit.epoch() == own.promisedEpoch();
+                && (claim.start().wasTried() || !list.isSilent())
+                && claim.permit().epoch() == own.promisedEpoch();
         if (!restart && !first) {
             if (usable) {
                 calls.stop(claim, VmStop.Reason.UNDO, -1, view, actions);
             }
             return usable ? RuleBranch.E3_CLAIM_NOT_STARTED : null;
         }
-        if (!own.isDurable(claim.claimedStamp)) {
+        if (!claim.isPermitDurable()) {
             return RuleBranch.E3_START_WAITS_FOR_CLAIM;
         }
         if (!restart && (!usable || mayBeRemoved(claim, view))) {
@@ -431,11 +412,7 @@ final class ClaimLedger {
      * removal, or the master finds the claim.
      */
     private boolean mayBeRemoved(LocalClaim claim, RecoveryView view) {
-        if (view.watchdogTimeoutMillis > 0) {
-            return false;
-        }
-        claim.readsWhenDurable = claim.readsWhenDurable < 0 ? view.reads : claim.readsWhenDurable;
-        if (claim.readsWhenDurable != view.reads) {
+        if (view.watchdogTimeoutMillis > 0 || claim.hasReadSinceDurable(view.reads)) {
             return false;
         }
         wake.at(view.nowNanos + view.timings.tickNanos());

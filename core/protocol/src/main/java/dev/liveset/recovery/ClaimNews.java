@@ -8,7 +8,12 @@ import java.util.Map;
 final class ClaimNews {
     private static final long REPORT_MISSING_NANOS = 30_000_000_000L;
 
-    private final RecoverySettings settings;
+    /** What the operator has been told about one claim. */
+static final class Reported { private boolean paused; private boolean missing; private boolean bootCopy;
+
+void onBack() { missing = false; } }
+
+private final RecoverySettings settings;
     private final VmCalls calls;
     private final WakeTime wake;
     private final Map<VmId, String> reportedProblems = new HashMap<>();
@@ -46,18 +51,18 @@ final class ClaimNews {
 
     /** Reports a gone VM that was found running at boot, and a VM that was paused or resumed. */
     void reportSight(LocalClaim claim, VmRecord record, RecoveryActions actions) {
-        if (claim.isFound() && !claim.arrived && !claim.reportedBootCopy && record != null && record.gone()) {
-            claim.reportedBootCopy = true;
+        if (claim.isFound() && !claim.hasArrived() && !claim.reported.bootCopy && record != null && record.gone()) {
+            claim.reported.bootCopy = true;
             actions.warn("VM " + record.name() + " has left the pool, but was running on host "
                     + settings.name(settings.self()) + " before its agent started. If it also runs elsewhere, stop one"
                     + " copy and check its disks. Otherwise adopt it with " + SuggestedCommands.start(record) + ".");
         }
-        boolean paused = claim.seen == VmState.PAUSED
-                && claim.isHere
-                && !claim.missing
-                && claim.diskError == VmSight.DiskError.NONE;
-        if (paused != claim.reportedPaused && record != null) {
-            claim.reportedPaused = paused;
+        boolean paused = claim.listing.state() == VmState.PAUSED
+                && claim.listing.isHere()
+                && !claim.presence.isMissing()
+                && claim.listing.diskError() == VmSight.DiskError.NONE;
+        if (paused != claim.reported.paused && record != null) {
+            claim.reported.paused = paused;
             actions.tell(new PoolNews.Paused(
                     claim.vm,
                     settings.self(),
@@ -81,13 +86,13 @@ final class ClaimNews {
     }
 
     void reportStaysDown(LocalClaim claim, VmRecord record, RecoveryActions actions) {
-        String how = claim.ending == VmState.SAVED
+        String how = claim.presence.ending() == VmState.SAVED
                 ? "suspended to disk"
-                : claim.ending == VmState.HALTED ? "switched off inside" : "stopped by hand";
+                : claim.presence.ending() == VmState.HALTED ? "switched off inside" : "stopped by hand";
         actions.tell(new PoolNews.StaysDown(
                 claim.vm,
                 settings.self(),
-                claim.ending,
+                claim.presence.ending(),
                 "VM " + record.name() + " on host " + settings.name(settings.self()) + " was " + how
                         + " and stays down; start it through the pool."));
     }
@@ -101,14 +106,14 @@ final class ClaimNews {
     }
 
     void reportMissing(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
-        if (claim.reportedMissing || claim.missingNanos == 0) {
+        if (claim.reported.missing || claim.presence.sinceNanos() == 0) {
             return;
         }
-        if (view.nowNanos - claim.missingNanos < REPORT_MISSING_NANOS) {
-            wake.at(claim.missingNanos + REPORT_MISSING_NANOS);
+        if (view.nowNanos - claim.presence.sinceNanos() < REPORT_MISSING_NANOS) {
+            wake.at(claim.presence.sinceNanos() + REPORT_MISSING_NANOS);
             return;
         }
-        claim.reportedMissing = true;
+        claim.reported.missing = true;
         actions.tell(new PoolNews.Missing(
                 claim.vm,
                 settings.self(),
@@ -116,4 +121,6 @@ final class ClaimNews {
                         + " and may run on a host that does not say so; it is not started again, so that it does not run"
                         + " twice. Look for it; if it runs nowhere, shut it down through the pool and start it."));
     }
+
+void reportOutside(LocalClaim claim, VmRecord record, RecoveryActions actions) { claim.reported.missing = true; actions.tell(PoolNews.Missing.migrated(record, settings.self(), settings.name(settings.self()))); }
 }

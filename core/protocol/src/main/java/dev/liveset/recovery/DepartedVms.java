@@ -45,7 +45,7 @@ final class DepartedVms {
         if (record == null) {
             return !claim.isFound() || table == TableIndex.EMPTY;
         }
-        return !claim.lettingGo && (record.gone() || record.desiredRunning());
+        return !claim.stop.hasBegun() && (record.gone() || record.desiredRunning());
     }
 
     /**
@@ -59,7 +59,7 @@ final class DepartedVms {
         }
         if (record == null || record.gone() || isSuperseded(claim, record)) {
             // The master may be about to adopt a VM that was here only briefly.
-            if (!claim.isFound() || view.nowNanos - claim.missingNanos >= VmLocator.ARRIVAL_NANOS) {
+            if (!claim.isFound() || view.nowNanos - claim.presence.sinceNanos() >= VmLocator.ARRIVAL_NANOS) {
                 calls.end(claim, Answer.Kind.STOPPED);
             }
             return null;
@@ -94,29 +94,26 @@ final class DepartedVms {
      */
     private boolean isSuperseded(LocalClaim claim, VmRecord record) {
         Permit given = record.assignment();
-        boolean isElsewhere = given == null || given.host() != settings.self() && given.notOlderThan(claim.permit);
+        boolean isElsewhere = given == null || given.host() != settings.self() && given.notOlderThan(claim.permit());
         return !claim.isFound() && isElsewhere && (!record.hasMoveTurned() || locator.hasRunUnder(given, claim));
     }
 
     private RuleBranch markOutside(LocalClaim claim, VmRecord record, RecoveryActions actions) {
-        if (!claim.outside) {
-            claim.outside = true;
-            claim.reportedMissing = true;
-            own.touch();
-            actions.tell(PoolNews.Missing.migrated(record, settings.self(), settings.name(settings.self())));
+        if (!claim.presence.isOutside()) {
+            claim.presence.onNotInPool(); own.touch(); news.reportOutside(claim, record, actions);
         }
         return RuleBranch.MOVED_BY_OTHERS_TO_NOBODY;
     }
 
     /** Releases a VM that was moved away, once it is certain where it went (E6). */
     RuleBranch leave(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
-        if (claim.listed && claim.shown && claim.seen != VmState.ARRIVING) {
+        if (claim.listing.verdict() == LastListing.Verdict.STILL_HERE && claim.listing.state() != VmState.ARRIVING) {
             return calls.refuseMove(claim); // Another tool has brought it back.
         }
         boolean isGivenUp = record == null || !record.desiredRunning();
-        int there = claim.moveUnconfirmed && !isGivenUp ? locator.ofMoved(claim, view, actions) : claim.movedTo.host();
+        int there = claim.move.isUnconfirmed() && !isGivenUp ? locator.ofMoved(claim, view, actions) : claim.move.destination().host();
         if (there == VmLocator.OUTSIDE) {
-            calls.missMove(claim);
+            claim.onMoveMissed();
             wake.at(view.nowNanos);
             return null;
         }
@@ -124,8 +121,7 @@ final class DepartedVms {
             calls.end(claim, Answer.Kind.STOPPED);
             return null;
         }
-        calls.awaitDestination(claim);
-        claim.missingNanos = claim.movedNanos;
+        claim.awaitDestination();
         news.reportMissing(claim, record, view, actions);
         return RuleBranch.E6_DESTINATION_AWAITED;
     }

@@ -16,8 +16,13 @@ final class DiskMonitor {
     /** How long the last attempt to resume a VM may take to show in a listing. */
     private static final long LAST_TRY_NANOS = 2_000_000_000L;
 
-    /** A series of pauses of one VM. */
-    static final class Outage {
+    /** What this class knows about one claim. */
+static final class Watch {
+/** Null unless the VM has had a disk error recently. */
+private Outage outage; }
+
+/** A series of pauses of one VM. */
+private static final class Outage {
         private final Probes.Slot slot = new Probes.Slot();
         private long lostForNanos;
         private long lastPausedNanos;
@@ -55,24 +60,24 @@ final class DiskMonitor {
 
     /** Watches a VM that is running, or paused, under its permit. */
     void watch(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
-        boolean paused = claim.diskError != VmSight.DiskError.NONE;
-        if (!paused && claim.outage == null) {
+        boolean paused = claim.listing.diskError() != VmSight.DiskError.NONE;
+        if (!paused && claim.disk.outage == null) {
             return;
         }
-        if (claim.outage == null) {
-            claim.outage = new Outage();
+        if (claim.disk.outage == null) {
+            claim.disk.outage = new Outage();
             report(claim, record, actions);
         }
-        Outage outage = claim.outage;
+        Outage outage = claim.disk.outage;
         if (paused) {
-            boolean counts = outage.wasPaused && claim.diskError == VmSight.DiskError.LOST;
+            boolean counts = outage.wasPaused && claim.listing.diskError() == VmSight.DiskError.LOST;
             outage.lostForNanos += counts ? view.nowNanos - outage.lastPausedNanos : 0;
             outage.lastPausedNanos = view.nowNanos;
             if (outage.slot.isDue(RESUME_NANOS, view)) {
                 probes.send(outage.slot, new Probe(Probe.Kind.RESUME, record), view, actions);
             }
         } else if (view.nowNanos - outage.lastPausedNanos >= RECOVERED_NANOS) {
-            claim.outage = null;
+            claim.disk.outage = null;
             report(claim, record, actions);
         }
         outage.wasPaused = paused;
@@ -83,10 +88,10 @@ final class DiskMonitor {
      * the storage returns for all hosts at once, the destination may notice before the next regular attempt here.
      */
     boolean staysPaused(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
-        if (claim.outage == null) {
-            claim.outage = new Outage();
+        if (claim.disk.outage == null) {
+            claim.disk.outage = new Outage();
         }
-        Outage outage = claim.outage;
+        Outage outage = claim.disk.outage;
         if (!record.move().equals(outage.lastTryFor)) {
             outage.lastTryFor = record.move();
             outage.lastTryNanos = view.nowNanos;
@@ -99,12 +104,12 @@ final class DiskMonitor {
 
     /** Returns the disk problem that the VM's claim must show. */
     Claim.Problem problem(LocalClaim claim) {
-        return switch (claim.diskError) {
+        return switch (claim.listing.diskError()) {
             case NONE -> Claim.Problem.NONE;
             case FULL -> Claim.Problem.DISK_FULL;
             case LOST ->
-                claim.outage != null
-                                && claim.outage.lostForNanos
+                claim.disk.outage != null
+                                && claim.disk.outage.lostForNanos
                                         >= settings.monitoring().storageLimitNanos()
                         ? Claim.Problem.DISK_LOST_TOO_LONG
                         : Claim.Problem.DISK_LOST;
@@ -112,7 +117,7 @@ final class DiskMonitor {
     }
 
     private void report(LocalClaim claim, VmRecord record, RecoveryActions actions) {
-        boolean failing = claim.outage != null;
+        boolean failing = claim.disk.outage != null;
         actions.tell(new PoolNews.DiskFailed(
                 claim.vm,
                 settings.self(),

@@ -11,18 +11,25 @@ final class GuestMonitor {
     static final long INTERVAL_NANOS = 5_000_000_000L;
     static final long BUDGET_NANOS = 3_600_000_000_000L;
 
-    /** What is known about one uninterrupted run of a guest. */
-    static final class Watch {
+    /** What this class knows about one claim. */
+static final class Watch {
+/** Null unless the guest is being probed. */
+private Run run;
+
+void interrupt() { run = null; }
+
+/** Whether the guest hangs and is not being reset. */
+boolean isHung() { return run != null && run.hung; } }
+
+/** What is known about one uninterrupted run of a guest. */
+    private static final class Run {
         private final Probes.Slot slot = new Probes.Slot();
         private long graceEndsNanos;
         private boolean failing;
         private long failingNanos;
         private boolean hung;
 
-        /** Whether the guest hangs and is not being reset. */
-        boolean isHung() {
-            return hung;
-        }
+        
     }
 
     private final RecoverySettings settings;
@@ -52,25 +59,25 @@ final class GuestMonitor {
     boolean mustReset(LocalClaim claim, VmRecord record, boolean mayReset, RecoveryView view, RecoveryActions actions) {
         MonitoringSettings limits = settings.monitoring();
         // In these cases a failed probe says nothing about the guest, and a reset would not help.
-        if (!limits.checksGuests() || claim.seen != VmState.RUNNING || list.isSilent() || host.isSuspect()) {
-            claim.guest = null;
+        if (!limits.checksGuests() || claim.listing.state() != VmState.RUNNING || list.isSilent() || host.isSuspect()) {
+            claim.guest.interrupt();
             return false;
         }
-        if (claim.guest == null) {
-            claim.guest = new Watch();
+        if (claim.guest.run == null) {
+            claim.guest.run = new Run();
             // A VM that was adopted or migrated here may still be booting.
-            claim.guest.graceEndsNanos =
-                    (claim.startedNanos == 0 ? view.nowNanos : claim.startedNanos) + limits.graceNanos();
+            claim.guest.run.graceEndsNanos =
+                    (claim.shortRuns.startedNanos() == 0 ? view.nowNanos : claim.shortRuns.startedNanos()) + limits.graceNanos();
         }
-        Watch watch = claim.guest;
-        Probe.Result result = watch.slot.take();
-        if (result != null && isOverdue(watch, result, record, view, actions)) {
+        Run run = claim.guest.run;
+        Probe.Result result = run.slot.take();
+        if (result != null && isOverdue(run, result, record, view, actions)) {
             if (mayReset && takeFromBudget(claim.vm, view)) {
                 report(record, true, "does not respond, so it is reset.", actions);
                 return true;
             }
-            if (!watch.hung) {
-                watch.hung = true;
+            if (!run.hung) {
+                run.hung = true;
                 String why = mayReset
                         ? "it has used up its " + limits.resetsPerHour() + " resets an hour"
                         : "the pool" + " would not restart it now";
@@ -81,30 +88,30 @@ final class GuestMonitor {
                         actions);
             }
         }
-        if (watch.slot.isDue(INTERVAL_NANOS, view)) {
-            probes.send(watch.slot, new Probe(Probe.Kind.GUEST, record), view, actions);
+        if (run.slot.isDue(INTERVAL_NANOS, view)) {
+            probes.send(run.slot, new Probe(Probe.Kind.GUEST, record), view, actions);
         }
         return false;
     }
 
     private boolean isOverdue(
-            Watch watch, Probe.Result result, VmRecord record, RecoveryView view, RecoveryActions actions) {
+            Run run, Probe.Result result, VmRecord record, RecoveryView view, RecoveryActions actions) {
         if (result.outcome() == Probe.Outcome.PASSED) {
-            if (watch.hung) {
+            if (run.hung) {
                 report(record, false, "responds again.", actions);
             }
-            watch.hung = false;
-            watch.failing = false;
+            run.hung = false;
+            run.failing = false;
         }
         if (result.outcome() != Probe.Outcome.FAILED) {
             return false;
         }
-        if (!watch.failing) {
-            watch.failing = true;
-            watch.failingNanos = view.nowNanos;
+        if (!run.failing) {
+            run.failing = true;
+            run.failingNanos = view.nowNanos;
         }
-        return view.nowNanos - watch.graceEndsNanos >= 0
-                && view.nowNanos - watch.failingNanos >= settings.monitoring().timeoutNanos();
+        return view.nowNanos - run.graceEndsNanos >= 0
+                && view.nowNanos - run.failingNanos >= settings.monitoring().timeoutNanos();
     }
 
     private boolean takeFromBudget(VmId vm, RecoveryView view) {

@@ -90,12 +90,14 @@ final class OwnManifest {
         return promisedEpoch;
     }
 
-    void add(LocalClaim claim) {
+    /** Returns what a claim has in place of a permit if the pool did not start its VM. */
+Permit noPermit() { return new Permit(0, 0, settings.self(), settings.incarnation()); }
+
+void add(LocalClaim claim) {
         claims.put(claim.vm, claim);
         classify(claim);
         claimArray = null;
-        claim.stamp = touch();
-        claim.claimedStamp = claim.stamp;
+        claim.record();
     }
 
     /** Classifies the VMs found on this host as pool VMs or foreign domains. */
@@ -107,14 +109,7 @@ final class OwnManifest {
         forgetAnswers();
     }
 
-    private void classify(LocalClaim claim) {
-        boolean isForeign = claim.isFound() && !claim.lettingGo && table.find(claim.vm) == null;
-        if (claim.foreign != isForeign) {
-            claim.foreign = isForeign;
-            foreign += isForeign ? 1 : -1;
-            touch();
-        }
-    }
+private void classify(LocalClaim claim) { if (claim.classify(table)) { foreign += claim.isForeign() ? 1 : -1; touch(); } }
 
     /** Records the memory that foreign domains take. The manifest offers only the rest, which any master understands. */
     void noteForeignMemory(long mib) {
@@ -167,12 +162,12 @@ final class OwnManifest {
     /** Ends a claim. If it had a permit from the pool, the same write answers that permit. */
     void end(LocalClaim claim, Answer.Kind kind) {
         claims.remove(claim.vm);
-        foreign -= claim.foreign ? 1 : 0;
+        foreign -= claim.isForeign() ? 1 : 0;
         claimArray = null;
         touch();
         if (!claim.isFound()) {
             answers.put(
-                    claim.vm, new Answer(claim.vm, claim.permit, kind, kind == Answer.Kind.FAILED ? claim.words : ""));
+                    claim.vm, new Answer(claim.vm, claim.permit(), kind, kind == Answer.Kind.FAILED ? claim.call.words() : ""));
             touch();
         }
     }
@@ -367,12 +362,12 @@ final class OwnManifest {
         List<Claim> claimed = new ArrayList<>(claims.size());
         List<Claim> others = new ArrayList<>();
         for (LocalClaim claim : claims.values()) {
-            if (!claim.foreign) {
+            if (!claim.isForeign()) {
                 claimed.add(claim.claim());
             }
         }
         for (LocalClaim claim : claims.values()) {
-            if (claim.foreign && claimed.size() + others.size() < room) {
+            if (claim.isForeign() && claimed.size() + others.size() < room) {
                 others.add(claim.claim());
             }
         }

@@ -89,12 +89,12 @@ final class PermitIntake {
         if (!list.hasListed()) {
             return null;
         }
-        LocalClaim taken = new LocalClaim(record.vm(), permit, state);
-        taken.migrationIsNews = !list.mayReportMigration(record.vm());
+        LocalClaim taken = LocalClaim.accepted(own, record.vm(), permit, state);
+        if (!list.mayReportMigration(record.vm())) { taken.presence.trustMigrations(); }
         Long left = wandered.remove(record.vm());
         if (left != null && view.nowNanos - left < WANDERED_NANOS) {
             // The master assigned the VM here because it was seen here. It may now be running on another host.
-            list.doubt(taken);
+            taken.doubt(list.lists());
         }
         own.add(taken);
         return state == ClaimState.INCOMING ? RuleBranch.E6_INCOMING_CLAIMED : RuleBranch.E3_CLAIMED;
@@ -108,51 +108,25 @@ final class PermitIntake {
 
     /** Transfers an existing claim to a newer permit for the same VM. */
     RuleBranch adopt(LocalClaim claim, Permit given, boolean wanted, boolean mayClaim) {
-        if (given.equals(claim.permit) || claim.permit.notOlderThan(given)) {
+        if (given.equals(claim.permit()) || claim.permit().notOlderThan(given)) {
             return null;
         }
         Answer answer = own.answer(claim.vm);
         if (answer != null && answer.permit().equals(given)) {
             return null;
         }
-        if (!accepts(given, answer, mayClaim) || !wanted && claim.state == ClaimState.INCOMING) {
+        if (!accepts(given, answer, mayClaim) || !wanted && claim.state() == ClaimState.INCOMING) {
             own.answer(claim.vm, given, Answer.Kind.REFUSED);
-            // As in arrive, the VM may have come and gone while no agent was running.
-            claim.arrived |= claim.state == ClaimState.INCOMING && claim.mayHaveCome && list.reportsMigration(claim.vm);
+            // The VM may have come and gone while no agent was running.
+            if (claim.state() == ClaimState.INCOMING && claim.inheritance.mayHaveReceived() && list.reportsMigration(claim.vm)) { claim.onArrival(); }
             return null;
         }
-        claim.permit = given;
-        // The master may renew a permit merely because this host has a claim. That says nothing about a migrated VM.
-        if (claim.missing && !claim.hasMigrated()) {
-            claim.forgetMigration();
-            claim.missingNanos = 0;
-        }
-        boolean arrives = claim.state == ClaimState.INCOMING;
+        claim.renew(given);
+        boolean arrives = claim.state() == ClaimState.INCOMING;
         if (arrives) {
-            arrive(claim);
-        }
-        claim.stamp = own.touch();
-        claim.claimedStamp = claim.stamp;
+            claim.endIncomingMove(settings.movesRunningVms(), list.lists()); }
         return arrives ? RuleBranch.E6_DESTINATION_GOES_ON : RuleBranch.PERMIT_RENEWED;
     }
 
-    /**
-     * Continues a move on its destination. With live migration, the VM may already be here. If it has not been seen
-     * yet, the next listing decides.
-     */
-    private void arrive(LocalClaim claim) {
-        if (settings.movesRunningVms() && claim.isHere && claim.seen != VmState.ARRIVING) {
-            claim.state = ClaimState.RUNNING;
-            claim.called = true;
-            claim.held = true;
-            return;
-        }
-        claim.state = ClaimState.CLAIMED;
-        if (settings.movesRunningVms()) {
-            claim.called = true; // The VM may be here, so only a confirmed stop ends the claim.
-            claim.doubtful = true;
-            list.doubt(claim);
-            claim.migrationIsNews |= claim.mayHaveCome; // The VM may have come and gone while no agent was running.
-        }
-    }
+    
 }

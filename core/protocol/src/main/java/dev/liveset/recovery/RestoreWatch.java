@@ -178,7 +178,7 @@ final class RestoreWatch {
         for (VmRecord record : mark.table().vms()) {
             Permit permit = record.assignment();
             if (record.gone() && permit != null && permit.host() == settings.self() && own.claim(record.vm()) == null) {
-                own.add(LocalClaim.migrated(record.vm(), permit, true));
+                own.add(LocalClaim.migrated(own, record.vm(), permit, true));
             }
         }
     }

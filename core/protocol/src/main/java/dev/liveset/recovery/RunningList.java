@@ -74,12 +74,7 @@ final class RunningList {
     }
 
     /** Whether a listing has arrived that was requested after the first call of this method for the claim. */
-    boolean hasLookedSince(LocalClaim claim) {
-        if (claim.lookFloor == 0) {
-            claim.lookFloor = lists;
-        }
-        return takenLists > claim.lookFloor;
-    }
+boolean hasLookedSince(LocalClaim claim) { return takenLists > claim.listing.arrivalFloor(lists); }
 
     /**
      * Returns when the newest listing was requested. A listing counts only once the durable manifest fully reflects it.
@@ -245,16 +240,7 @@ final class RunningList {
         for (LocalClaim claim : own.claimArray()) {
             boolean runs = running.contains(claim.vm);
             claimed += runs ? 1 : 0;
-            if ((claim.stopped || claim.movedTo != null) && claim.callId == 0 && lists > claim.listFloor) {
-                claim.listed = true;
-                claim.shown = runs;
-            }
-            if (claim.callId == 0 && lists > claim.listFloor) {
-                see(claim, runs);
-            } else if (!claim.migrationIsNews && showsRun(claim, runs)) {
-                claim.migrationIsNews = true;
-                own.touch();
-            }
+            claim.onListing(lists, runs, states.get(claim.vm), shortRuns.contains(claim.vm));
         }
         if (claimed < running.size()) {
             findUnclaimed(running);
@@ -267,105 +253,19 @@ final class RunningList {
         }
     }
 
-    /**
-     * A listing that is too early to say where the VM is may still be the only one that shows a run. The VM may have
-     * come and gone, or be running although its start has not returned.
-     */
-    private boolean showsRun(LocalClaim claim, boolean runs) {
-        return shortRuns.contains(claim.vm) || runs && claim.state == ClaimState.UNKNOWN;
-    }
+    
 
-    /** Marks the VM as missing until a new listing shows it. It may have moved on to another host. */
-    void doubt(LocalClaim claim) {
-        claim.missing = true;
-        claim.unseen = true;
-        claim.missingNanos = 0;
-        claim.forgetMigration(); // The end that the hypervisor reports may be from an earlier run.
-        claim.listFloor = lists;
-    }
+    
 
-    private void see(LocalClaim claim, boolean runs) {
-        claim.unseen = false;
-        VmState state = state(claim.vm);
-        VmSight here = runs ? states.get(claim.vm) : null;
-        claim.memoryMib = here == null ? 0 : Math.max(0, here.memoryMib());
-        claim.diskError = here == null || state != VmState.PAUSED ? VmSight.DiskError.NONE : here.diskError();
-        boolean ranUnseen = shortRuns.contains(claim.vm);
-        if (claim.state == ClaimState.INCOMING) {
-            claim.seen = ranUnseen ? VmState.RUNNING : claim.seen;
-            if (!claim.arrived && (runs && state != VmState.ARRIVING || ranUnseen)) {
-                claim.arrived = true; // It stays recorded, whatever happens to the VM afterwards.
-                own.touch();
-            }
-        }
-        claim.migrationIsNews |= state != VmState.MIGRATED || ranUnseen;
-        if (runs) {
-            claim.seen = state == null ? VmState.RUNNING : state;
-            claim.isHere = true;
-            if (claim.isFound() && claim.state == ClaimState.UNKNOWN && claim.seen != VmState.ARRIVING) {
-                become(claim, ClaimState.RUNNING);
-            }
-            if (claim.missing && claim.seen != VmState.ARRIVING) {
-                claim.missing = false;
-                claim.missingNanos = 0;
-                claim.reportedMissing = false;
-                claim.ending = null;
-                claim.startOrdered = false;
-                claim.outside = false;
-                claim.called = true;
-                claim.held = true;
-                claim.failures = 0;
-                claim.lockedStarts = 0;
-                become(claim, ClaimState.RUNNING);
-            }
-        } else {
-            claim.isHere = false;
-            boolean isOfThisRun = !claim.startOrdered || state == VmState.MIGRATED && claim.migrationIsNews;
-            if (hasLeftBeforeItsStop(claim, state)) {
-                claim.lettingGo = false;
-                claim.stopped = false;
-                claim.missing = true;
-                claim.ending = state;
-                become(claim, ClaimState.UNKNOWN);
-            } else if (claim.missing && state != null && isOfThisRun) {
-                noteEnding(claim, state);
-            } else if (claim.state == ClaimState.RUNNING || hasNotArrived(claim) || hasPassedThrough(claim, state)) {
-                claim.called = true;
-                claim.missing = true;
-                claim.ending = state == null ? VmState.GONE : state;
-                become(claim, ClaimState.UNKNOWN); // This shows the other hosts that the VM may be elsewhere.
-            }
-        }
-    }
 
-    /**
-     * The hypervisor may report how a VM ended only after reporting it gone. A migration stays recorded until the VM is
-     * back.
-     */
-    private void noteEnding(LocalClaim claim, VmState state) {
-        if (claim.hasMigrated()) {
-            return;
-        }
-        claim.ending = state;
-        if (claim.hasMigrated()) {
-            own.touch();
-        }
-    }
 
-    /** Whether the pool moved the VM here, and another tool migrated it onward before the pool's move was complete. */
-    private static boolean hasPassedThrough(LocalClaim claim, VmState state) {
-        return claim.state == ClaimState.INCOMING && claim.arrived && state == VmState.MIGRATED;
-    }
+    
 
-    /** Whether another tool's move to this host was aborted. */
-    private static boolean hasNotArrived(LocalClaim claim) {
-        return claim.isFound() && claim.state == ClaimState.UNKNOWN && !claim.missing && !claim.lettingGo;
-    }
+    
 
-    private void become(LocalClaim claim, ClaimState state) {
-        claim.state = state;
-        claim.stamp = own.touch();
-    }
+    
+
+
 
     private void findUnclaimed(Set<VmId> running) {
         for (VmId vm : running) {
@@ -381,14 +281,7 @@ final class RunningList {
      * running (E2).
      */
     private void find(VmId vm) {
-        LocalClaim found = LocalClaim.found(vm, settings);
-        if (state(vm) == VmState.ARRIVING) {
-            found.state = ClaimState.UNKNOWN; // It is still running on its source.
-            found.seen = VmState.ARRIVING;
-            found.isHere = true;
-        }
-        found.arrived = true;
-        found.listFloor = lists;
+        LocalClaim found = LocalClaim.found(own, vm, state(vm) == VmState.ARRIVING); found.listing.ignoreUpTo(lists);
         own.add(found);
     }
 
@@ -406,13 +299,5 @@ final class RunningList {
         return reportedSilent;
     }
 
-    /** Whether another tool has migrated a VM that this host is about to stop. The stop would hide the migration. */
-    private static boolean hasLeftBeforeItsStop(LocalClaim claim, VmState state) {
-        return (claim.state == ClaimState.STOPPING || claim.state == ClaimState.UNKNOWN && claim.lettingGo)
-                && state == VmState.MIGRATED
-                && claim.migrationIsNews
-                && claim.called
-                && claim.movedTo == null
-                && !claim.hasMigrated();
-    }
+    
 }

@@ -75,7 +75,7 @@ public final class TableRecovery implements VmRecovery {
         list = new RunningList(settings, own, wake);
         calls = new VmCalls(settings, own, list, wake);
         hostMonitor = new HostMonitor(settings, own, list, probes);
-        VmMonitor monitor = new VmMonitor(settings, own, list, hostMonitor, probes);
+        VmMonitor monitor = new VmMonitor(settings, list, hostMonitor, probes);
         VmLocator locator = new VmLocator(settings, regionCache, wake);
         ledger = new ClaimLedger(settings, rules, own, calls, list, locator, monitor, wake);
         masterTable = new MasterTable(settings, sequence, own, wake);

@@ -42,16 +42,16 @@ final class VmLocator {
      * Returns the host that a missing VM moved to, {@link #NOWHERE} if it may start here again, or {@link #UNKNOWN}.
      */
     int ofMissing(LocalClaim claim, RecoveryView view, boolean usable, PoolTable table, RecoveryActions actions) {
-        boolean endedHere = claim.hasEndedHere();
+        boolean endedHere = claim.presence.hasEndedHere();
         if (!usable) {
-            claim.unaskedNanos = view.nowNanos;
+            claim.presence.onStatefileUnusable(view.nowNanos);
             return endedHere ? NOWHERE : UNKNOWN; // Claims cannot be read without the statefile.
         }
         if (!endedHere && mayRunOnALostHost(claim, view, table, actions)) {
             return UNKNOWN;
         }
         // The VM may have moved from host to host in the meantime, so earlier reads do not count.
-        long sinceNanos = Math.max(claim.missingNanos, claim.unaskedNanos);
+        long sinceNanos = claim.presence.readsCountFromNanos();
         int there = claimer(claim, sinceNanos, !endedHere, view, actions);
         return there == NOWHERE && !endedHere ? lostHostThatPassedItOn(claim, view) : there;
     }
@@ -59,7 +59,7 @@ final class VmLocator {
     /** Fencing a host does not stop a VM that another tool has moved there and then onward. */
     private int lostHostThatPassedItOn(LocalClaim claim, RecoveryView view) {
         for (int host = 0; host < settings.hostCount(); host++) {
-            KnownManifest last = isLostSince(host, claim.missingNanos, view) ? regionCache.anyManifest(host) : null;
+            KnownManifest last = isLostSince(host, claim.presence.sinceNanos(), view) ? regionCache.anyManifest(host) : null;
             Claim there = last == null ? null : last.claim(claim.vm);
             if (there != null && there.permit().epoch() == 0 && there.migration() != Claim.Migration.NONE) {
                 return host;
@@ -74,12 +74,12 @@ final class VmLocator {
      * prove that the VM went there.
      */
     int ofMigrated(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
-        int there = claimer(claim, Math.max(claim.missingNanos, claim.unaskedNanos), true, view, actions);
+        int there = claimer(claim, claim.presence.readsCountFromNanos(), true, view, actions);
         if (there != NOWHERE) {
             return there;
         }
-        for (int host = 0; host < settings.hostCount() && !claim.outside; host++) {
-            if (!isLostSince(host, claim.missingNanos, view)) {
+        for (int host = 0; host < settings.hostCount() && !claim.presence.isOutside(); host++) {
+            if (!isLostSince(host, claim.presence.sinceNanos(), view)) {
                 continue;
             }
             if (!regionCache.isReadSinceLeft(host, view)) {
@@ -91,7 +91,7 @@ final class VmLocator {
             }
             Claim last = regionCache.anyManifest(host).claim(claim.vm);
             // A claim under a permit, or by a host that fell silent long before, is from an earlier run.
-            boolean wasAlive = view.aliveNanos[host] - (claim.missingNanos - 2 * RunningList.LIST_NANOS) >= 0;
+            boolean wasAlive = view.aliveNanos[host] - (claim.presence.sinceNanos() - 2 * RunningList.LIST_NANOS) >= 0;
             if (last != null
                     && last.state() == ClaimState.RUNNING
                     && last.permit().epoch() == 0
@@ -116,10 +116,10 @@ final class VmLocator {
      * destination may have received the VM, and knows that only once it has listed its VMs (E6).
      */
     boolean isAccountedFor(LocalClaim claim, RecoveryView view, PoolTable table) {
-        int host = claim.movedTo.host();
-        boolean isKnown = view.incarnation[host] == claim.movedTo.incarnation()
-                ? hadNoTimeToBoot(host, claim.movedNanos, view)
-                : HostSet.contains(view.liveset, host) && view.listedNanos[host] - claim.movedNanos >= 0;
+        int host = claim.move.destination().host();
+        boolean isKnown = view.incarnation[host] == claim.move.destination().incarnation()
+                ? hadNoTimeToBoot(host, claim.move.endedNanos(), view)
+                : HostSet.contains(view.liveset, host) && view.listedNanos[host] - claim.move.endedNanos() >= 0;
         if (isKnown || hasRecordedArrival(claim) || isConfirmedOff(host, table, view)) {
             return true;
         }
@@ -133,25 +133,25 @@ final class VmLocator {
      * it could tell. Returns {@link #UNKNOWN} until its manifest is up to date.
      */
     int ofMoved(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
-        int host = claim.movedTo.host();
+        int host = claim.move.destination().host();
         if (hasRecordedArrival(claim)) {
             return host;
         }
         boolean isMember = HostSet.contains(view.liveset, host);
-        if (isMember && view.listedNanos[host] - claim.movedNanos < 0) {
+        if (isMember && view.listedNanos[host] - claim.move.endedNanos() < 0) {
             wake.at(view.nowNanos + LOOK_AGAIN_NANOS);
             return UNKNOWN;
         }
-        if (isMember ? !regionCache.isReadSince(host, claim.movedNanos) : !regionCache.isReadSinceLeft(host, view)) {
+        if (isMember ? !regionCache.isReadSince(host, claim.move.endedNanos()) : !regionCache.isReadSinceLeft(host, view)) {
             regionCache.wantManifest(host, view, actions);
-            long sinceNanos = Math.max(view.leftNanos[host], claim.movedNanos);
+            long sinceNanos = Math.max(view.leftNanos[host], claim.move.endedNanos());
             return isMember || !staysUnread(host, sinceNanos, view) ? UNKNOWN : OUTSIDE;
         }
         KnownManifest last = regionCache.manifest(host);
         boolean hasReleased =
-                last.manifest().incarnation() == claim.movedTo.incarnation() && last.claim(claim.vm) == null;
+                last.manifest().incarnation() == claim.move.destination().incarnation() && last.claim(claim.vm) == null;
         return hasReleased
-                        || last.showsArrival(claim.vm, claim.movedTo)
+                        || last.showsArrival(claim.vm, claim.move.destination())
                         || !last.manifest().knowsAttributes()
                 ? host
                 : OUTSIDE;
@@ -163,13 +163,13 @@ final class VmLocator {
     }
 
     private boolean hasRecordedArrival(LocalClaim claim) {
-        KnownManifest last = regionCache.anyManifest(claim.movedTo.host());
+        KnownManifest last = regionCache.anyManifest(claim.move.destination().host());
         Claim there = last == null ? null : last.claim(claim.vm);
         // An agent that restarts after the arrival claims the VM as running, still under the permit of the move.
         boolean isOfThisMove = there == null
                 || (there.state() == ClaimState.INCOMING || there.state() == ClaimState.RUNNING)
-                        && there.permit().equals(claim.movedTo);
-        return last != null && isOfThisMove && last.showsArrival(claim.vm, claim.movedTo);
+                        && there.permit().equals(claim.move.destination());
+        return last != null && isOfThisMove && last.showsArrival(claim.vm, claim.move.destination());
     }
 
     private static boolean hadNoTimeToBoot(int host, long untilNanos, RecoveryView view) {
@@ -216,12 +216,12 @@ final class VmLocator {
 
     /** Returns the host that still has a VM that was expected here, {@link #NOWHERE} or {@link #UNKNOWN}. */
     int ofArriving(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
-        return claimer(claim, claim.missingNanos, true, view, actions);
+        return claimer(claim, claim.presence.sinceNanos(), true, view, actions);
     }
 
     /** Returns the host whose claim takes precedence for a VM found here, {@link #NOWHERE} or {@link #UNKNOWN}. */
     int ofTwin(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
-        return claimer(claim, claim.foundNanos + ARRIVAL_NANOS, true, view, actions);
+        return claimer(claim, claim.foundNanos() + ARRIVAL_NANOS, true, view, actions);
     }
 
     /**
@@ -256,7 +256,7 @@ final class VmLocator {
             }
             if (other != null && other.state() == ClaimState.INCOMING) {
                 // Another tool may have moved the VM there before the pool did. The outcome of the pool's move decides.
-                known &= !listed || !claim.missing || claim.state == ClaimState.INCOMING;
+                known &= !listed || !claim.presence.isMissing() || claim.state() == ClaimState.INCOMING;
             } else if (other != null && claim.hasMigrated() && isInDoubt(other)) {
                 // The VM is arriving there, or has left that host too. If both hosts released their claims, no host
                 // would know that it left.
@@ -278,7 +278,7 @@ final class VmLocator {
      * has no copy.
      */
     private boolean hasBetterRight(Claim other, LocalClaim claim) {
-        if (claim.missing || claim.state == ClaimState.INCOMING) {
+        if (claim.presence.isMissing() || claim.state() == ClaimState.INCOMING) {
             return true;
         }
         return other.state() == ClaimState.RUNNING
@@ -290,7 +290,7 @@ final class VmLocator {
      * its claim, because the VM may have moved to a host that has not noticed it yet.
      */
     boolean isLookedFor(LocalClaim claim, RecoveryView view) {
-        if (claim.hasEndedHere() || view.haveOthersListedSince(settings.self(), claim.missingNanos)) {
+        if (claim.presence.hasEndedHere() || view.haveOthersListedSince(settings.self(), claim.presence.sinceNanos())) {
             return true;
         }
         wake.at(view.nowNanos + LOOK_AGAIN_NANOS);
@@ -304,7 +304,7 @@ final class VmLocator {
     private boolean mayRunOnALostHost(LocalClaim claim, RecoveryView view, PoolTable table, RecoveryActions actions) {
         boolean may = false;
         for (int host = 0; host < settings.hostCount(); host++) {
-            if (!isLostSince(host, claim.missingNanos, view) || isConfirmedOff(host, table, view)) {
+            if (!isLostSince(host, claim.presence.sinceNanos(), view) || isConfirmedOff(host, table, view)) {
                 continue;
             }
             if (!regionCache.isReadSinceLeft(host, view)) {
@@ -315,7 +315,7 @@ final class VmLocator {
             Manifest last = regionCache.anyManifest(host).manifest();
             boolean isGone = last.armed() && regionCache.isArmedIncarnationGone(host, last.incarnation(), view);
             // A host that left while unarmed may have received the VM after its last listing.
-            boolean hasLooked = view.listedNanos[host] - claim.missingNanos >= 0;
+            boolean hasLooked = view.listedNanos[host] - claim.presence.sinceNanos() >= 0;
             boolean mayHaveIt =
                     !hasLooked || last.armed() || regionCache.anyManifest(host).claim(claim.vm) != null;
             may |= !isGone && mayHaveIt;

@@ -2,12 +2,10 @@ package dev.liveset.recovery;
 
 /** Watches the VMs on this host for failures short of the host's death, and records their problems in the claims. */
 final class VmMonitor {
-    private final OwnManifest own;
     private final DiskMonitor disks;
     private final GuestMonitor guests;
 
-    VmMonitor(RecoverySettings settings, OwnManifest own, RunningList list, HostMonitor host, Probes probes) {
-        this.own = own;
+    VmMonitor(RecoverySettings settings, RunningList list, HostMonitor host, Probes probes) {
         disks = new DiskMonitor(settings, list, probes);
         guests = new GuestMonitor(settings, list, host, probes);
     }
@@ -19,9 +17,7 @@ final class VmMonitor {
 
     /** Watches a VM that is running under its permit. Returns whether to reset it now. */
     boolean mustReset(LocalClaim claim, VmRecord record, boolean mayReset, RecoveryView view, RecoveryActions actions) {
-        if (claim.shortLives > 0 && view.nowNanos - claim.startedNanos >= VmCalls.SHORT_RUN_NANOS) {
-            claim.shortLives = 0;
-        }
+        claim.shortRuns.onRunning(view.nowNanos);
         disks.watch(claim, record, view, actions);
         return guests.mustReset(claim, record, mayReset, view, actions);
     }
@@ -38,26 +34,21 @@ final class VmMonitor {
 
     /** Updates what the claim tells the other hosts about the VM's problem and size. */
     void publish(LocalClaim claim, VmRecord record) {
-        Claim.Problem problem = problem(claim);
-        int size = (int) Math.min(Claim.MAX_MIB, claim.memoryMib);
+        int size = (int) Math.min(Claim.MAX_MIB, claim.listing.memoryMib());
         int larger = record != null && size > record.memoryMib() ? size : 0;
-        if (claim.problem != problem || claim.largerMib != larger) {
-            claim.problem = problem;
-            claim.largerMib = larger;
-            own.touch();
-        }
+        claim.publish(problem(claim), larger);
     }
 
     private Claim.Problem problem(LocalClaim claim) {
-        if (claim.lockedStarts > 0) {
+        if (claim.call.isLocked()) {
             return Claim.Problem.DISK_LOCKED;
         }
-        if (claim.diskError != VmSight.DiskError.NONE) {
+        if (claim.listing.diskError() != VmSight.DiskError.NONE) {
             return disks.problem(claim);
         }
-        if (claim.guest != null && claim.guest.isHung()) {
+        if ( claim.guest.isHung()) {
             return Claim.Problem.HUNG;
         }
-        return claim.shortLives > 1 ? Claim.Problem.KEEPS_ENDING : Claim.Problem.NONE;
+        return claim.shortRuns.count() > 1 ? Claim.Problem.KEEPS_ENDING : Claim.Problem.NONE;
     }
 }

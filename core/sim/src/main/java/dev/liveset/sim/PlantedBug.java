@@ -186,8 +186,8 @@ public enum PlantedBug {
             edit(
                     "recovery/OwnManifest",
                     "claimed.add(claim.claim());",
-                    "if (claim.state.ordinal() > 0) { claimed.add(claim.claim()); }"),
-            edit("recovery/ClaimLedger", "if (!own.isDurable(claim.claimedStamp)) {", "if (false) {")),
+                    "if (claim.state().ordinal() > 0) { claimed.add(claim.claim()); }"),
+            edit("recovery/ClaimLedger", "if (!claim.isPermitDurable()) {", "if (false) {")),
     /**
      * A write that reaches the statefile late is treated as current, even if it comes from an earlier run of the host's
      * agent or newer data has already been read. Such a write should be ignored.
@@ -226,7 +226,7 @@ public enum PlantedBug {
                     "recovery/MasterFollower",
                     "if (table.epoch() == own.promisedEpoch() && table.newerThan(last) && !isOutdated(table)) {",
                     "if (!table.equals(last)) {"),
-            edit("recovery/ClaimLedger", "claim.permit.epoch() == own.promisedEpoch()", "true"),
+            edit("recovery/ClaimLedger", "claim.permit().epoch() == own.promisedEpoch()", "true"),
             edit("recovery/PermitCheck", "if (permit.epoch() != promisedEpoch) {", "if (false) {")),
     /**
      * A new master assigns VMs to hosts immediately. It should wait until every member has promised to ignore earlier
@@ -241,7 +241,7 @@ public enum PlantedBug {
      * first host, where it may be running.
      */
     TIMED_OUT_START_GIVEN_AWAY(edit(
-            "recovery/VmCalls", "claim.doubtful = true;", "if (true) { end(claim, Answer.Kind.FAILED); yield null; }")),
+            "recovery/VmCalls", "claim.onStartTimedOut();", "if (true) { end(claim, Answer.Kind.FAILED); yield null; }")),
     /**
      * If a host's list of VMs cannot be read from the statefile, the pool assumes that the host runs no VMs. It should
      * assume that the host may be running some.
@@ -268,7 +268,7 @@ public enum PlantedBug {
      */
     PERMIT_OF_ANOTHER_LIFE_OBEYED(
             edit("recovery/PermitCheck", "if (permit.incarnation() != settings.incarnation()) {", "if (false) {"),
-            edit("recovery/ClaimLedger", "claim.permit.incarnation() == settings.incarnation()", "true")),
+            edit("recovery/ClaimLedger", "claim.permit().incarnation() == settings.incarnation()", "true")),
     /**
      * The master tells a host to start a VM while its previous request to start that VM is still open. It should first
      * wait for the outcome of the previous request.
@@ -280,8 +280,8 @@ public enum PlantedBug {
      */
     MISSING_NOT_LOOKED_FOR(edit(
             "recovery/VmLocator",
-            "boolean endedHere = claim.hasEndedHere();",
-            "if (true) { return NOWHERE; } boolean endedHere = claim.hasEndedHere();")),
+            "boolean endedHere = claim.presence.hasEndedHere();",
+            "if (true) { return NOWHERE; } boolean endedHere = claim.presence.hasEndedHere();")),
     /**
      * When a VM is moved, the destination host starts the VM at once. It should wait until the source host has given up
      * the VM.
@@ -292,7 +292,7 @@ public enum PlantedBug {
      * An agent that restarts without a reboot forgets which VMs the previous agent process was responsible for. It
      * should take those VMs over, because they may still be running.
      */
-    CLAIMS_NOT_TAKEN_OVER(edit("recovery/AgentStart", "if (sameBoot) {", "if (true) { return null; } if (sameBoot) {")),
+    CLAIMS_NOT_TAKEN_OVER(edit("recovery/ClaimTakeover", "if (sameBoot) {", "if (true) { return; } if (sameBoot) {")),
     /**
      * Every master writes the pool's database of VMs to the same place in the statefile. Each should have its own
      * place, so that a delayed write from an old master cannot overwrite newer data.
@@ -380,7 +380,7 @@ public enum PlantedBug {
      * A restarted agent gives up a VM that the previous agent process had asked the hypervisor to start. It should keep
      * the VM for as long as that request may still succeed.
      */
-    FORMER_START_FORGOTTEN(edit("recovery/AgentStart", "if (taken.called && (", "if (false && (")),
+    FORMER_START_FORGOTTEN(edit("recovery/ClaimTakeover", "= mayComeUp ?", "= false ?")),
     /**
      * A new agent process keeps the host running even though the previous process had decided to fence the host. It
      * should let the watchdog reset the host.
@@ -485,7 +485,7 @@ public enum PlantedBug {
      * A host does not record that one of its VMs has migrated to a machine outside the pool. It should record the
      * migration, so that the pool does not start a second copy of the VM.
      */
-    GONE_NOT_RECORDED(edit("recovery/LocalClaim", "missing && ending == VmState.MIGRATED", "false")),
+    GONE_NOT_RECORDED(edit("recovery/LocalClaim", "presence.ending() == VmState.MIGRATED", "false")),
     /**
      * The application is told that a host was fenced, although the host left the pool or had no armed watchdog. The
      * application should be told that the host's VMs may still be running.
