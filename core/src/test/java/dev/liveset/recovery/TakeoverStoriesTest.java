@@ -27,7 +27,7 @@ class TakeoverStoriesTest {
         fixture.settle();
         assertEquals(Permit.epoch(10, 0), fixture.ownTable.epoch());
         assertTrue(fixture.ownTable.haEnabled(), "the newest table is copied");
-        assertEquals(3 + MasterTable.TENURE_LEAP + 1, fixture.ownTable.sequence());
+        assertEquals(3 + OwnTable.TENURE_LEAP + 1, fixture.ownTable.sequence());
         assertEquals(Permit.epoch(10, 0), fixture.own.promisedEpoch());
     }
 
@@ -79,7 +79,7 @@ class TakeoverStoriesTest {
         fixture.pass(10_000);
         fixture.writesFail = false;
         fixture.pass(1000);
-        assertEquals(20 + MasterTable.TENURE_LEAP + 1, fixture.ownTable.sequence());
+        assertEquals(20 + OwnTable.TENURE_LEAP + 1, fixture.ownTable.sequence());
     }
 
     @Test

@@ -30,18 +30,21 @@ final class AgentStart {
     private static final String TABLE_LOST = "This host's pool table on the statefile is unreadable, so the copy that"
             + " the host remembers replaces it. Check with 'liveset status' that the latest commands still hold.";
 
-    private enum Phase { READING,
-/** This host's regions are lost, so it waits until another host is master. */
-AWAITING_EPOCH,
-/** The previous claims have been taken over or discarded in memory. */
-TAKEN }
+    private enum Phase {
+        READING,
+        /** This host's regions are lost, so it waits until another host is master. */
+        AWAITING_EPOCH,
+        /** The previous claims have been taken over or discarded in memory. */
+        TAKEN
+    }
 
-private final RecoverySettings settings;
+    private final RecoverySettings settings;
     private final OwnManifest own;
     private final RegionCache regionCache;
-    private final MasterTable masterTable;
+    private final OwnTable ownTable;
     private final WakeTime wake;
-    private final UnmanagedVms strangers; private final ClaimTakeover takeover;
+    private final UnmanagedVms strangers;
+    private final ClaimTakeover takeover;
     private final PreviousMachine previousMachine;
     private KnownManifest former;
     /**
@@ -66,20 +69,21 @@ private final RecoverySettings settings;
             RecoverySettings settings,
             OwnManifest own,
             RegionCache regionCache,
-            MasterTable masterTable,
+            OwnTable ownTable,
             RestoreWatch restores,
             WakeTime wake) {
         this.settings = settings;
         this.own = own;
         this.regionCache = regionCache;
-        this.masterTable = masterTable;
-        this.wake = wake; this.takeover = new ClaimTakeover(settings, own);
-        this.strangers = new UnmanagedVms(settings, regionCache, masterTable, wake);
+        this.ownTable = ownTable;
+        this.wake = wake;
+        this.takeover = new ClaimTakeover(settings, own);
+        this.strangers = new UnmanagedVms(settings, regionCache, ownTable, wake);
         this.previousMachine = new PreviousMachine(settings, regionCache, restores);
     }
 
     boolean isDone() {
-        return isTaken() && own.durable() != null && !masterTable.isInitialWanted();
+        return isTaken() && own.durable() != null && !ownTable.isInitialWanted();
     }
 
     /** Whether the previous claims have been taken over or discarded in memory. The manifest may not be durable yet. */
@@ -128,9 +132,14 @@ private final RecoverySettings settings;
         if (isTaken()) {
             return null;
         }
-        boolean tableKnown = tableStatus != RegionStatus.UNREADABLE; if (takeover.hasListingFailed() && !listUnderWay && tableKnown && settings.goesOn() && hasFoundOwnIncarnation()) {
+        boolean tableKnown = tableStatus != RegionStatus.UNREADABLE;
+        if (takeover.hasListingFailed()
+                && !listUnderWay
+                && tableKnown
+                && settings.goesOn()
+                && hasFoundOwnIncarnation()) {
             // Without this host's promise, the master would assign no VMs.
-takeover.assumeStillRunning(former.manifest());
+            takeover.assumeStillRunning(former.manifest());
         }
         RuleBranch reason = former != null && tableKnown && takeover.knowsVms() ? takeIfSafe(view, actions) : null;
         if (refusal != null && !told) {
@@ -167,7 +176,7 @@ takeover.assumeStillRunning(former.manifest());
     }
 
     private void askIfDue(RecoveryView view, RecoveryActions actions) {
-        if ( view.nowNanos - askedNanos < RETRY_NANOS) {
+        if (view.nowNanos - askedNanos < RETRY_NANOS) {
             wake.at(askedNanos + RETRY_NANOS);
             return;
         }
@@ -175,10 +184,6 @@ takeover.assumeStillRunning(former.manifest());
         wake.at(askedNanos + RETRY_NANOS);
         ask(actions);
     }
-
-
-
-    
 
     private void ask(RecoveryActions actions) {
         if (former == null && !formerUnderWay) {
@@ -220,24 +225,25 @@ takeover.assumeStillRunning(former.manifest());
         tableStatus = status;
         ownEpoch = table == null ? 0 : table.epoch();
         if (table != null) {
-            masterTable.keep(table);
+            ownTable.keep(table);
         }
     }
 
-    
+    void onVmsListed(Set<VmId> listed) {
+        listUnderWay = false;
+        takeover.onVmsListed(listed);
+    }
 
+    void onVmsSeen(Collection<VmSight> sights) {
+        listUnderWay = false;
+        takeover.onVmsSeen(sights);
+    }
 
-
-
-
-    void onVmsListed(Set<VmId> listed) { listUnderWay = false; takeover.onVmsListed(listed); }
-
-void onVmsSeen(Collection<VmSight> sights) { listUnderWay = false; takeover.onVmsSeen(sights); }
-
-/** Requests a new listing, which shows whether the VM has stopped. */
+    /** Requests a new listing, which shows whether the VM has stopped. */
     void onVmStopped(VmId vm, long callId, CallOutcome outcome) {
         if (strangers.onStopped(vm, callId, outcome) && outcome != CallOutcome.TIMED_OUT) {
-            takeover.forgetListing(); askedNanos = RecoveryView.NEVER;
+            takeover.forgetListing();
+            askedNanos = RecoveryView.NEVER;
         }
     }
 
@@ -266,11 +272,12 @@ void onVmsSeen(Collection<VmSight> sights) { listUnderWay = false; takeover.onVm
                     + "; an incarnation is never used again, check the agent's state folder.";
             return null;
         }
-        boolean tableMissing = tableStatus == RegionStatus.NO_VALID_SLOT; Manifest remembered = settings.highWater().manifest();
+        boolean tableMissing = tableStatus == RegionStatus.NO_VALID_SLOT;
+        Manifest remembered = settings.highWater().manifest();
         if (formerIsLost && tableMissing && remembered != null) {
             ownEpoch = remembered.promisedEpoch();
             if (ownEpoch > 0 && Permit.epochMaster(ownEpoch) == settings.self()) {
-                RestoreWatch.rewrite(settings.highWater().table(), masterTable);
+                RestoreWatch.rewrite(settings.highWater().table(), ownTable);
             }
         } else if (formerIsLost && tableMissing && !mayStartWithoutRegions(view, actions)) {
             return null;
@@ -285,16 +292,16 @@ void onVmsSeen(Collection<VmSight> sights) { listUnderWay = false; takeover.onVm
         if (promised > 0) {
             own.promise(promised);
             if (Permit.epochMaster(promised) != settings.self()) {
-                masterTable.outlived();
+                ownTable.outlived();
             } else if (tableMissing && settings.highWater().table().epoch() == promised) {
-                RestoreWatch.rewrite(settings.highWater().table(), masterTable); // No master can act without it.
+                RestoreWatch.rewrite(settings.highWater().table(), ownTable); // No master can act without it.
                 actions.tell(new PoolNews.StatefileRestored(TABLE_LOST));
             }
         } else if (tableMissing) {
-            masterTable.writeInitial();
+            ownTable.writeInitial();
         }
         if (tableStatus == RegionStatus.VALID_IN_ONE_SLOT) {
-            masterTable.writeAgain();
+            ownTable.writeAgain();
         }
         if (settings.goesOn()) {
             own.resumeArmed(last.watchdogTimeoutMillis());
@@ -304,7 +311,8 @@ void onVmsSeen(Collection<VmSight> sights) { listUnderWay = false; takeover.onVm
         }
         // HA may have been switched on in the meantime, so only a pool table may disarm a running watchdog.
         own.noteHa(last.haOff() && !settings.goesOn());
-        phase = Phase.TAKEN; takeover.take(former, formerIsLost && remembered != null ? remembered : last, sameBoot, view);
+        phase = Phase.TAKEN;
+        takeover.take(former, formerIsLost && remembered != null ? remembered : last, sameBoot, view);
         RuleBranch ofOldBoot =
                 last.claims().isEmpty() ? RuleBranch.E8_NOTHING_CLAIMED : RuleBranch.E8_CLAIMS_OF_AN_OLD_BOOT_VOID;
         return sameBoot ? RuleBranch.E8_CLAIMS_OF_THIS_BOOT_TAKEN_OVER : ofOldBoot;
@@ -338,7 +346,8 @@ void onVmsSeen(Collection<VmSight> sights) { listUnderWay = false; takeover.onVm
                 && view.regionSequence[settings.self()] == 0) {
             return true;
         }
-        if (phase == Phase.READING) { phase = Phase.AWAITING_EPOCH;
+        if (phase == Phase.READING) {
+            phase = Phase.AWAITING_EPOCH;
             actions.warn(REGIONS_LOST);
         }
         return false;
@@ -352,12 +361,4 @@ void onVmsSeen(Collection<VmSight> sights) { listUnderWay = false; takeover.onVm
     private long promised(Manifest last) {
         return formerIsLost ? Math.max(last.promisedEpoch(), ownEpoch) : last.promisedEpoch();
     }
-
-    
-
-    
-
-    
-
-
 }

@@ -59,12 +59,8 @@ final class AttributeCheck {
         return -1;
     }
 
-private boolean fits(int growth, boolean addsVm, RecoveryView view) {
- long used = table.attributeBytes() + growth;
- return used == 0 || used <= AttributeSpace.room(table.size() + (addsVm ? 1 : 0), settings, view);
-}
-
-
-
-
+    private boolean fits(int growth, boolean addsVm, RecoveryView view) {
+        long used = table.attributeBytes() + growth;
+        return used == 0 || used <= AttributeSpace.room(table.size() + (addsVm ? 1 : 0), settings, view);
+    }
 }

@@ -25,12 +25,18 @@ final class Backoff {
         lastNanos = nowNanos;
     }
 
-    long hosts() { return hosts; }
+    long hosts() {
+        return hosts;
+    }
 
     /** Returns the hosts while the pause lasts, and none afterwards. */
-    long barred(long nowNanos) { return nowNanos - pauseEndsNanos() < 0 ? hosts : HostSet.EMPTY; }
+    long barred(long nowNanos) {
+        return nowNanos - pauseEndsNanos() < 0 ? hosts : HostSet.EMPTY;
+    }
 
-    long pauseEndsNanos() { return lastNanos + Math.min(longestPauseNanos, firstPauseNanos << doublings); }
+    long pauseEndsNanos() {
+        return lastNanos + Math.min(longestPauseNanos, firstPauseNanos << doublings);
+    }
 
     /** Begins the next round if the pause is over. */
     void renew(long nowNanos) {
@@ -40,16 +46,22 @@ final class Backoff {
         }
     }
 
-    void remove(long others) { hosts &= ~others; }
+    void remove(long others) {
+        hosts &= ~others;
+    }
 
     void clear() {
         hosts = HostSet.EMPTY;
         doublings = 0;
     }
 
-    boolean isEmpty() { return hosts == HostSet.EMPTY && doublings == 0; }
+    boolean isEmpty() {
+        return hosts == HostSet.EMPTY && doublings == 0;
+    }
 
-    String format() { return name + ":" + Long.toHexString(hosts) + ":" + doublings; }
+    String format() {
+        return name + ":" + Long.toHexString(hosts) + ":" + doublings;
+    }
 
     /** Ignores an entry of another name or form. Hosts share no clock, so the pause begins again. */
     void restore(String entry, long nowNanos) {

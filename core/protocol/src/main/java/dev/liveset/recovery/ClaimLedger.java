@@ -107,17 +107,31 @@ final class ClaimLedger {
             return usable ? departed.leave(claim, record, view, actions) : null;
         }
         news.reportSight(claim, record, actions);
-        if (record != null && !record.hasMoveTurned() && claim.permit().equals(record.move())) { claim.inheritance.ruleOutReceiving(); }
-        if (claim.inheritance.mayHaveReceived() && claim.state() == ClaimState.INCOMING && usable && list.reportsMigration(claim.vm)) {
+        if (record != null && !record.hasMoveTurned() && claim.permit().equals(record.move())) {
+            claim.inheritance.ruleOutReceiving();
+        }
+        if (claim.inheritance.mayHaveReceived()
+                && claim.state() == ClaimState.INCOMING
+                && usable
+                && list.reportsMigration(claim.vm)) {
             int there = locator.ofExpected(claim, view, actions);
             if (there == VmLocator.UNKNOWN) {
                 return null; // A new permit would end the search.
             }
-            if (there == VmLocator.NOWHERE) { claim.inheritance.ruleOutReceiving(); }
+            if (there == VmLocator.NOWHERE) {
+                claim.inheritance.ruleOutReceiving();
+            }
         }
-        if (record != null && (!record.hasMoveTurned() || record.move().host() == settings.self())) { claim.inheritance.ruleOutSending(); }
-        if (claim.hasMigrated() && claim.inheritance.mayHaveSent() && record != null && !claim.stop.hasBegun() && !claim.isFound()) {
-            claim.assumeMove(record.move()); wake.at(view.nowNanos);
+        if (record != null && (!record.hasMoveTurned() || record.move().host() == settings.self())) {
+            claim.inheritance.ruleOutSending();
+        }
+        if (claim.hasMigrated()
+                && claim.inheritance.mayHaveSent()
+                && record != null
+                && !claim.stop.hasBegun()
+                && !claim.isFound()) {
+            claim.assumeMove(record.move());
+            wake.at(view.nowNanos);
             return null;
         }
         if (claim.hasMigrated() && departed.isFollowedUp(claim, record)) {
@@ -153,8 +167,6 @@ final class ClaimLedger {
         }
         return null;
     }
-
-    
 
     /**
      * Whether the VM was found here without a permit while another host, whose claim takes precedence, is running it.
@@ -276,10 +288,16 @@ final class ClaimLedger {
         if (claim.move.hasRefused(record.assignment()) && !claim.presence.isMissing()) {
             return Wish.STAY;
         }
-        if (turned && record.hold() == VmRecord.Hold.RESCUE && claim.state() == ClaimState.RUNNING && !claim.presence.isMissing()) {
+        if (turned
+                && record.hold() == VmRecord.Hold.RESCUE
+                && claim.state() == ClaimState.RUNNING
+                && !claim.presence.isMissing()) {
             return Wish.RESCUE;
         }
-        if (turned && movesLive(claim, record) && (!claim.presence.isMissing() || claim.move.hasBegun()) && claim.start().hasRun()) {
+        if (turned
+                && movesLive(claim, record)
+                && (!claim.presence.isMissing() || claim.move.hasBegun())
+                && claim.start().hasRun()) {
             int to = record.assignment().host();
             // Another incarnation of that host may have no claim, so the master would not know that the VM runs there.
             boolean isMember = HostSet.contains(view.liveset, to);
@@ -318,8 +336,6 @@ final class ClaimLedger {
         }
     }
 
-
-
     /**
      * Whether no VM on this host comes after this one in restart order. A negative order counts as the largest number,
      * so it comes last.
@@ -356,7 +372,8 @@ final class ClaimLedger {
         if (claim.listing.isArriving() && !claim.presence.isMissing()) {
             return null;
         }
-        boolean crashed = claim.listing.state() == VmState.CRASHED && record.protection() == VmRecord.Protection.RESTART;
+        boolean crashed =
+                claim.listing.state() == VmState.CRASHED && record.protection() == VmRecord.Protection.RESTART;
         boolean isProtected = record.protection() == VmRecord.Protection.RESTART
                 && table.table().haEnabled();
         if (claim.state() == ClaimState.RUNNING && !claim.presence.isMissing() && !crashed) {
@@ -379,7 +396,9 @@ final class ClaimLedger {
             }
         }
         // A VM that a previous agent was in doubt about may have been listed without ever running here.
-        boolean restart = claim.start().hasRun() && isProtected && (mayClaim || claim.inheritance.mayComeUpNanos() == RecoveryView.NEVER);
+        boolean restart = claim.start().hasRun()
+                && isProtected
+                && (mayClaim || claim.inheritance.mayComeUpNanos() == RecoveryView.NEVER);
         boolean first = !claim.start().hasRun()
                 && claim.permit().incarnation() == settings.incarnation()
                 && mayClaim

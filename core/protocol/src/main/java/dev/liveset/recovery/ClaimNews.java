@@ -9,11 +9,17 @@ final class ClaimNews {
     private static final long REPORT_MISSING_NANOS = 30_000_000_000L;
 
     /** What the operator has been told about one claim. */
-static final class Reported { private boolean paused; private boolean missing; private boolean bootCopy;
+    static final class Reported {
+        private boolean paused;
+        private boolean missing;
+        private boolean bootCopy;
 
-void onBack() { missing = false; } }
+        void onBack() {
+            missing = false;
+        }
+    }
 
-private final RecoverySettings settings;
+    private final RecoverySettings settings;
     private final VmCalls calls;
     private final WakeTime wake;
     private final Map<VmId, String> reportedProblems = new HashMap<>();
@@ -122,5 +128,8 @@ private final RecoverySettings settings;
                         + " twice. Look for it; if it runs nowhere, shut it down through the pool and start it."));
     }
 
-void reportOutside(LocalClaim claim, VmRecord record, RecoveryActions actions) { claim.reported.missing = true; actions.tell(PoolNews.Missing.migrated(record, settings.self(), settings.name(settings.self()))); }
+    void reportOutside(LocalClaim claim, VmRecord record, RecoveryActions actions) {
+        claim.reported.missing = true;
+        actions.tell(PoolNews.Missing.migrated(record, settings.self(), settings.name(settings.self())));
+    }
 }

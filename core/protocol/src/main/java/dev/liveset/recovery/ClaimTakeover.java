@@ -9,34 +9,50 @@ import java.util.TreeSet;
 
 /** Makes a starting agent's claims from its predecessor's manifest and a listing of the VMs (E8). */
 final class ClaimTakeover {
-private final RecoverySettings settings;
-private final OwnManifest own;
+    private final RecoverySettings settings;
+    private final OwnManifest own;
 
-/** Null while it is unknown. */
-private Set<VmId> running;
+    /** Null while it is unknown. */
+    private Set<VmId> running;
 
-private Set<VmId> arriving = Set.of();
-private Set<VmId> migrated = Set.of();
-private boolean listFailed;
+    private Set<VmId> arriving = Set.of();
+    private Set<VmId> migrated = Set.of();
+    private boolean listFailed;
 
-ClaimTakeover(RecoverySettings settings, OwnManifest own) { this.settings = settings; this.own = own; }
+    ClaimTakeover(RecoverySettings settings, OwnManifest own) {
+        this.settings = settings;
+        this.own = own;
+    }
 
-boolean knowsVms() { return running != null; }
+    boolean knowsVms() {
+        return running != null;
+    }
 
-boolean hasListingFailed() { return listFailed; }
+    boolean hasListingFailed() {
+        return listFailed;
+    }
 
-void forgetListing() { running = null; }
+    void forgetListing() {
+        running = null;
+    }
 
-/** @param bestKnown the former manifest or, if that is lost, the one that this host remembers */
-void take(KnownManifest former, Manifest bestKnown, boolean sameBoot, RecoveryView view) {
-keepMigrations(bestKnown, sameBoot);
-if (sameBoot) { takeOver(former.manifest(), view); } else { answerArrivals(bestKnown); }
-for (VmId vm : running) { if (own.claim(vm) == null) {
-// A live migration can outlast a reset of its destination. One that was already complete cannot.
-Claim before = former.claim(vm);
-boolean wasExpected = before != null && before.state() == ClaimState.INCOMING && !before.arrived();
-own.add(LocalClaim.foundAtStart(own, vm, sameBoot || arriving.contains(vm) || wasExpected));
-} } }
+    /** @param bestKnown the former manifest or, if that is lost, the one that this host remembers */
+    void take(KnownManifest former, Manifest bestKnown, boolean sameBoot, RecoveryView view) {
+        keepMigrations(bestKnown, sameBoot);
+        if (sameBoot) {
+            takeOver(former.manifest(), view);
+        } else {
+            answerArrivals(bestKnown);
+        }
+        for (VmId vm : running) {
+            if (own.claim(vm) == null) {
+                // A live migration can outlast a reset of its destination. One that was already complete cannot.
+                Claim before = former.claim(vm);
+                boolean wasExpected = before != null && before.state() == ClaimState.INCOMING && !before.arrived();
+                own.add(LocalClaim.foundAtStart(own, vm, sameBoot || arriving.contains(vm) || wasExpected));
+            }
+        }
+    }
 
     void onVmsListed(Set<VmId> listed) {
         listFailed = listed == null;
@@ -64,7 +80,8 @@ own.add(LocalClaim.foundAtStart(own, vm, sameBoot || arriving.contains(vm) || wa
         migrated = left;
     }
 
-    void assumeStillRunning(Manifest last) { running = new TreeSet<>();
+    void assumeStillRunning(Manifest last) {
+        running = new TreeSet<>();
         for (Claim claim : listed(last)) {
             if (claim.state() == ClaimState.RUNNING) {
                 running.add(claim.vm());
@@ -72,7 +89,7 @@ own.add(LocalClaim.foundAtStart(own, vm, sameBoot || arriving.contains(vm) || wa
         }
     }
 
-/**
+    /**
      * Returns the VMs running here that the previous agent did not claim since the machine booted. An arriving VM does
      * not count, because it is still running on its source.
      */
@@ -87,7 +104,7 @@ own.add(LocalClaim.foundAtStart(own, vm, sameBoot || arriving.contains(vm) || wa
         return unclaimed;
     }
 
-/**
+    /**
      * Keeps the claims of VMs that another tool has migrated away. They did not stop with the previous agent or the
      * reboot.
      */
@@ -97,12 +114,13 @@ own.add(LocalClaim.foundAtStart(own, vm, sameBoot || arriving.contains(vm) || wa
             boolean ranHere = mayHaveRun(claim);
             boolean isNew = sameBoot && ranHere && migrated.contains(claim.vm());
             if ((isNoted || isNew) && !running.contains(claim.vm())) {
-                own.add(LocalClaim.migrated(own, claim.vm(), claim.permit(), claim.migration() == Claim.Migration.OUTSIDE));
+                own.add(LocalClaim.migrated(
+                        own, claim.vm(), claim.permit(), claim.migration() == Claim.Migration.OUTSIDE));
             }
         }
     }
 
-/** The source of a move may still be waiting to learn that the VM did arrive here, before the reboot. */
+    /** The source of a move may still be waiting to learn that the VM did arrive here, before the reboot. */
     private void answerArrivals(Manifest last) {
         // After a second reboot, only the previous agent's answer records the arrival.
         for (Answer answer : last.answers()) {
@@ -125,7 +143,7 @@ own.add(LocalClaim.foundAtStart(own, vm, sameBoot || arriving.contains(vm) || wa
         }
     }
 
-/** Whether a migration reported by the hypervisor may have ended a run under this claim, not an earlier run. */
+    /** Whether a migration reported by the hypervisor may have ended a run under this claim, not an earlier run. */
     private static boolean mayHaveRun(Claim claim) {
         return switch (claim.state()) {
             case RUNNING -> true;
@@ -148,16 +166,22 @@ own.add(LocalClaim.foundAtStart(own, vm, sameBoot || arriving.contains(vm) || wa
             } else if (state != ClaimState.INCOMING) {
                 state = ClaimState.UNKNOWN;
             }
-            boolean arrived = claim.permit().epoch() == 0 ? claim.arrived() || !last.knowsAttributes() : state == ClaimState.INCOMING && claim.arrived();
+            boolean arrived = claim.permit().epoch() == 0
+                    ? claim.arrived() || !last.knowsAttributes()
+                    : state == ClaimState.INCOMING && claim.arrived();
             // A hypervisor may list a VM only because it is being stopped.
             boolean isUnsettled = claim.state() == ClaimState.UNKNOWN || claim.state() == ClaimState.STOPPING;
             boolean mayComeUp = state != ClaimState.INCOMING && (!runs || listFailed || isUnsettled);
-long untilNanos = mayComeUp ? view.nowNanos + RecoverySettings.LATE_START_NANOS : RecoveryView.NEVER;
-LocalClaim taken = LocalClaim.takenOver(own, claim, state, arrived, untilNanos);
-if (mayHaveRun(claim) || !listFailed && !migrated.contains(claim.vm())) { taken.presence.trustMigrations(); }
+            long untilNanos = mayComeUp ? view.nowNanos + RecoverySettings.LATE_START_NANOS : RecoveryView.NEVER;
+            LocalClaim taken = LocalClaim.takenOver(own, claim, state, arrived, untilNanos);
+            if (mayHaveRun(claim) || !listFailed && !migrated.contains(claim.vm())) {
+                taken.presence.trustMigrations();
+            }
             // The permit is still valid, so the VM could start again while the previous agent's start is in progress.
             boolean inDoubt = settings.goesOn() && state == ClaimState.UNKNOWN && !taken.isFound();
-            if (claim.state() == ClaimState.STOPPING || inDoubt) { taken.stop.begin(); }
+            if (claim.state() == ClaimState.STOPPING || inDoubt) {
+                taken.stop.begin();
+            }
             own.add(taken);
         }
         for (Answer answer : last.answers()) {
@@ -169,11 +193,10 @@ if (mayHaveRun(claim) || !listFailed && !migrated.contains(claim.vm())) { taken.
         }
     }
 
-/** Returns the claims and the foreign domains. A foreign domain may have been added to the pool since. */
+    /** Returns the claims and the foreign domains. A foreign domain may have been added to the pool since. */
     private static List<Claim> listed(Manifest manifest) {
         List<Claim> all = new ArrayList<>(manifest.claims());
         all.addAll(manifest.foreign());
         return all;
     }
-
 }

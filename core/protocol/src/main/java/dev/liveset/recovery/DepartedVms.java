@@ -100,7 +100,9 @@ final class DepartedVms {
 
     private RuleBranch markOutside(LocalClaim claim, VmRecord record, RecoveryActions actions) {
         if (!claim.presence.isOutside()) {
-            claim.presence.onNotInPool(); own.touch(); news.reportOutside(claim, record, actions);
+            claim.presence.onNotInPool();
+            own.touch();
+            news.reportOutside(claim, record, actions);
         }
         return RuleBranch.MOVED_BY_OTHERS_TO_NOBODY;
     }
@@ -111,7 +113,9 @@ final class DepartedVms {
             return calls.refuseMove(claim); // Another tool has brought it back.
         }
         boolean isGivenUp = record == null || !record.desiredRunning();
-        int there = claim.move.isUnconfirmed() && !isGivenUp ? locator.ofMoved(claim, view, actions) : claim.move.destination().host();
+        int there = claim.move.isUnconfirmed() && !isGivenUp
+                ? locator.ofMoved(claim, view, actions)
+                : claim.move.destination().host();
         if (there == VmLocator.OUTSIDE) {
             claim.onMoveMissed();
             wake.at(view.nowNanos);

@@ -17,12 +17,13 @@ final class DiskMonitor {
     private static final long LAST_TRY_NANOS = 2_000_000_000L;
 
     /** What this class knows about one claim. */
-static final class Watch {
-/** Null unless the VM has had a disk error recently. */
-private Outage outage; }
+    static final class Watch {
+        /** Null unless the VM has had a disk error recently. */
+        private Outage outage;
+    }
 
-/** A series of pauses of one VM. */
-private static final class Outage {
+    /** A series of pauses of one VM. */
+    private static final class Outage {
         private final Probes.Slot slot = new Probes.Slot();
         private long lostForNanos;
         private long lastPausedNanos;

@@ -46,7 +46,8 @@ final class Evacuation {
     private final Placer placer;
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
-    private final FailureRecords failures; private final PoolModel model;
+    private final FailureRecords failures;
+    private final PoolModel model;
     private final WakeTime wake;
     private final Map<VmId, Attempt> attempts = new HashMap<>();
     /** During a pass: the table positions of the VMs that need a destination. */
@@ -60,8 +61,10 @@ final class Evacuation {
             Planning planning,
             MasterTable table,
             AssignmentFacts assignmentFacts,
-            FailureRecords failures, PoolModel model,
-            WakeTime wake) { this.failures = failures;
+            FailureRecords failures,
+            PoolModel model,
+            WakeTime wake) {
+        this.failures = failures;
         this.settings = settings;
         this.planning = planning;
         placer = new Placer(table);
@@ -82,7 +85,12 @@ final class Evacuation {
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
             Permit given = record.assignment();
-            if (given != null && given.host() == host) { failures.of(record.vm()).forgetMoves(); if (record.hold().isStuck()) { table.put(record.withHold(Hold.NONE)); } }
+            if (given != null && given.host() == host) {
+                failures.of(record.vm()).forgetMoves();
+                if (record.hold().isStuck()) {
+                    table.put(record.withHold(Hold.NONE));
+                }
+            }
         }
     }
 
@@ -93,7 +101,10 @@ final class Evacuation {
             VmRecord record = table.at(place);
             boolean mustGo = isToGo(record, hosts, view) || needsRescue(record, view);
             isBusy |= mustGo || record.move() != null;
-            if (!mustGo) { if (record.move() == null) { failures.of(record.vm()).forgetMoves(); }
+            if (!mustGo) {
+                if (record.move() == null) {
+                    failures.of(record.vm()).forgetMoves();
+                }
                 if (record.hold() == Hold.CANNOT_MOVE
                         || record.hold() == Hold.RETURNED && !isToGo(record, wereDegraded, view)) {
                     table.put(record.withHold(Hold.NONE));
@@ -112,7 +123,9 @@ final class Evacuation {
                     () -> question(placer.question(model.build(view, true)), hosts, view),
                     view,
                     actions);
-            if (plan != null && allowsLastResorts(plan)) { wake.at(view.nowNanos); } else if (plan != null) {
+            if (plan != null && allowsLastResorts(plan)) {
+                wake.at(view.nowNanos);
+            } else if (plan != null) {
                 due.stream().forEach(place -> move(table.at(place), plan.hostOf(place), view));
             }
             due.clear();
@@ -120,15 +133,18 @@ final class Evacuation {
     }
 
     /** If the plan leaves a VM behind, the VMs may also go where they have failed before. Returns whether to plan again. */
-private boolean allowsLastResorts(FailoverPlan plan) {
-boolean widens = false;
-if (due.stream().anyMatch(place -> plan.hostOf(place) == NOWHERE)) {
-for (int place = due.nextSetBit(0); place >= 0; place = due.nextSetBit(place + 1)) {
-widens |= failures.of(table.at(place).vm()).allowLastResort(table.at(place).assignment());
-} }
-return widens; }
+    private boolean allowsLastResorts(FailoverPlan plan) {
+        boolean widens = false;
+        if (due.stream().anyMatch(place -> plan.hostOf(place) == NOWHERE)) {
+            for (int place = due.nextSetBit(0); place >= 0; place = due.nextSetBit(place + 1)) {
+                widens |= failures.of(table.at(place).vm())
+                        .allowLastResort(table.at(place).assignment());
+            }
+        }
+        return widens;
+    }
 
-/** Returns the next VM to look at, or -1. A settled VM matters only while a host is being evacuated. */
+    /** Returns the next VM to look at, or -1. A settled VM matters only while a host is being evacuated. */
     private int next(int place, long hosts) {
         return hosts != HostSet.EMPTY && place < table.size() ? place : table.nextUnsettled(place);
     }
@@ -213,7 +229,10 @@ return widens; }
         if (view.nowNanos - attempt.retryNanos < 0) {
             wake.at(attempt.retryNanos);
             return false;
-        } if (needsRescue(record, view)) { failures.of(record.vm()).renew(true, view.nowNanos, wake); }
+        }
+        if (needsRescue(record, view)) {
+            failures.of(record.vm()).renew(true, view.nowNanos, wake);
+        }
         return true;
     }
 
@@ -228,7 +247,8 @@ return widens; }
 
     private void move(VmRecord record, int to, RecoveryView view) {
         Attempt attempt = attempts.get(record.vm());
-        FailureRecord known = failures.of(record.vm()); if (to == NOWHERE && known.failedMoves() != 0 && !attempt.cold && allowsColdMoves(record)) {
+        FailureRecord known = failures.of(record.vm());
+        if (to == NOWHERE && known.failedMoves() != 0 && !attempt.cold && allowsColdMoves(record)) {
             attempt.cold = true;
             known.forgetMoves();
             wake.at(view.nowNanos);
@@ -280,15 +300,18 @@ return widens; }
     }
 
     private long avoided(int place, boolean isRescued, RecoveryView view) {
-VmRecord record = table.at(place);
-FailureRecord known = failures.of(record.vm());
-long hosts = known.failedMoves() | (due.get(place) ? known.lastResorts(record.assignment()) : HostSet.EMPTY);
-if (isRescued) { return hosts | known.barredForRestart(); }
-boolean isOrdered = !due.get(place) || table.intent().isDraining(record.assignment().host());
-return isOrdered ? hosts : hosts | known.barredWhileWorking(view.nowNanos);
-}
+        VmRecord record = table.at(place);
+        FailureRecord known = failures.of(record.vm());
+        long hosts = known.failedMoves() | (due.get(place) ? known.lastResorts(record.assignment()) : HostSet.EMPTY);
+        if (isRescued) {
+            return hosts | known.barredForRestart();
+        }
+        boolean isOrdered =
+                !due.get(place) || table.intent().isDraining(record.assignment().host());
+        return isOrdered ? hosts : hosts | known.barredWhileWorking(view.nowNanos);
+    }
 
-private SpareHostQuestion canSpare(int host, RecoveryView view) {
+    private SpareHostQuestion canSpare(int host, RecoveryView view) {
         long others = HostSet.without(table.intent().draining() & view.liveset, host);
         Placer.Question placement = placer.question(model.build(view, false));
         return new SpareHostQuestion(

@@ -18,8 +18,6 @@ final class Failback {
     static final long STABLE_NANOS = 30_000_000_000L;
     private static final long LOOK_NANOS = 2_000_000_000L;
 
-
-
     /** Asks for the host to which a VM can move without breaking the pool's targets. The answer is negative for none. */
     private record Question(Placer.Question placement, int place, long destinations)
             implements Planning.Question<Integer> {
@@ -58,9 +56,9 @@ final class Failback {
     private final FailureRecords failures;
     private final PoolModel model;
     private final WakeTime wake;
-    
-/** For each VM that is away from its preferred hosts: when to ask the planner next. */
-private final Map<VmId, Long> dueNanos = new HashMap<>();
+
+    /** For each VM that is away from its preferred hosts: when to ask the planner next. */
+    private final Map<VmId, Long> dueNanos = new HashMap<>();
 
     private long lookedNanos = RecoveryView.NEVER;
 
@@ -128,8 +126,10 @@ private final Map<VmId, Long> dueNanos = new HashMap<>();
             dueNanos.remove(record.vm());
             return false;
         }
-        if (!dueNanos.containsKey(record.vm()) || available(record, view) == 0) { dueNanos.put(record.vm(), view.nowNanos + STABLE_NANOS); }
-return view.nowNanos - dueNanos.get(record.vm()) >= 0 && destinations(record, view) != 0;
+        if (!dueNanos.containsKey(record.vm()) || available(record, view) == 0) {
+            dueNanos.put(record.vm(), view.nowNanos + STABLE_NANOS);
+        }
+        return view.nowNanos - dueNanos.get(record.vm()) >= 0 && destinations(record, view) != 0;
     }
 
     private boolean runsUndisturbed(VmRecord record, RecoveryView view) {
@@ -144,13 +144,12 @@ return view.nowNanos - dueNanos.get(record.vm()) >= 0 && destinations(record, vi
                 && assignmentFacts.finder(record.vm(), given.host(), view) < 0;
     }
 
-    private long destinations(VmRecord record, RecoveryView view) { return available(record, view) & ~failures.of(record.vm()).barredForFailback(view.nowNanos); }
+    private long destinations(VmRecord record, RecoveryView view) {
+        return available(record, view) & ~failures.of(record.vm()).barredForFailback(view.nowNanos);
+    }
 
-private long available(VmRecord record, RecoveryView view) {
-        long hosts = record.attributes().hosts(Attribute.PREFER)
-                & record.allowedHosts()
-                & view.liveset
-;
+    private long available(VmRecord record, RecoveryView view) {
+        long hosts = record.attributes().hosts(Attribute.PREFER) & record.allowedHosts() & view.liveset;
         for (long rest = hosts; rest != 0; rest &= rest - 1) {
             hosts = model.isTarget(HostSet.lowest(rest), view) ? hosts : HostSet.without(hosts, HostSet.lowest(rest));
         }

@@ -40,7 +40,9 @@ final class FailureRecord {
     static FailureRecord parse(String text, long nowNanos) {
         FailureRecord record = new FailureRecord();
         for (String entry : text.split(",", -1)) {
-            for (Backoff part : record.stored) { part.restore(entry, nowNanos); }
+            for (Backoff part : record.stored) {
+                part.restore(entry, nowNanos);
+            }
         }
         record.firstFailureNanos = record.hasFailed() ? nowNanos : RecoveryView.NEVER;
         return record;
@@ -50,14 +52,18 @@ final class FailureRecord {
     String format() {
         StringJoiner text = new StringJoiner(",");
         for (Backoff part : stored) {
-            if (!part.isEmpty()) { text.add(part.format()); }
+            if (!part.isEmpty()) {
+                text.add(part.format());
+            }
         }
         return text.toString();
     }
 
     /** @param isOwn whether this master issued the permit; a refusal of any other says nothing about the host */
     void onAnswer(Answer answer, boolean isOwn, long nowNanos) {
-        if (answer.permit().equals(noted)) { return; }
+        if (answer.permit().equals(noted)) {
+            return;
+        }
         noted = answer.permit();
         runningNanos = RecoveryView.NEVER;
         if (answer.kind() == Answer.Kind.FAILED) {
@@ -82,13 +88,17 @@ final class FailureRecord {
         failbacks.add(host, nowNanos);
     }
 
-    void onFailedMove(int host, long nowNanos) { moves.add(host, nowNanos); }
+    void onFailedMove(int host, long nowNanos) {
+        moves.add(host, nowNanos);
+    }
 
     void onRunning(long nowNanos) {
         refused = HostSet.EMPTY;
         noted = null;
         runningNanos = runningNanos == RecoveryView.NEVER ? nowNanos : runningNanos;
-        if (nowNanos - runningNanos >= RECOVERED_NANOS) { forgetRestarts(); }
+        if (nowNanos - runningNanos >= RECOVERED_NANOS) {
+            forgetRestarts();
+        }
     }
 
     /**
@@ -104,7 +114,9 @@ final class FailureRecord {
         }
         if (isRetried) {
             restarts.renew(nowNanos);
-            if (restarts.hosts() != HostSet.EMPTY) { wake.at(restarts.pauseEndsNanos()); }
+            if (restarts.hosts() != HostSet.EMPTY) {
+                wake.at(restarts.pauseEndsNanos());
+            }
         }
     }
 
@@ -114,24 +126,40 @@ final class FailureRecord {
         exhausted = false;
     }
 
-    void forgetMoves() { moves.clear(); }
+    void forgetMoves() {
+        moves.clear();
+    }
 
     /** Forgets what is long past, and the hosts that were removed from the pool. */
     void age(RecoveryView view) {
-        for (Backoff part : stored) { part.remove(view.vacant); }
-        if (view.nowNanos - outages.pauseEndsNanos() >= FORGET_NANOS) { outages.clear(); }
-        if (view.nowNanos - failbacks.pauseEndsNanos() >= FORGET_NANOS) { failbacks.clear(); }
+        for (Backoff part : stored) {
+            part.remove(view.vacant);
+        }
+        if (view.nowNanos - outages.pauseEndsNanos() >= FORGET_NANOS) {
+            outages.clear();
+        }
+        if (view.nowNanos - failbacks.pauseEndsNanos() >= FORGET_NANOS) {
+            failbacks.clear();
+        }
     }
 
     /** Returns the hosts on which the VM is not restarted, and to which it is not rescued, in this round. */
-    long barredForRestart() { return restarts.hosts() | refused; }
+    long barredForRestart() {
+        return restarts.hosts() | refused;
+    }
 
     /** Returns the hosts to which the pool does not move a working VM of its own accord. */
-    long barredWhileWorking(long nowNanos) { return outages.barred(nowNanos); }
+    long barredWhileWorking(long nowNanos) {
+        return outages.barred(nowNanos);
+    }
 
-    long barredForFailback(long nowNanos) { return barredWhileWorking(nowNanos) | failbacks.barred(nowNanos); }
+    long barredForFailback(long nowNanos) {
+        return barredWhileWorking(nowNanos) | failbacks.barred(nowNanos);
+    }
 
-    long failedMoves() { return moves.hosts(); }
+    long failedMoves() {
+        return moves.hosts();
+    }
 
     /** Returns the hosts to leave out until {@link #allowLastResort} has been called for this assignment. */
     long lastResorts(Permit assignment) {
@@ -145,17 +173,29 @@ final class FailureRecord {
         return widens;
     }
 
-    boolean hasFailed() { return !restarts.isEmpty(); }
+    boolean hasFailed() {
+        return !restarts.isEmpty();
+    }
 
     /** Whether a round of restarts or moves is open. */
-    boolean isActive() { return hasFailed() || refused != HostSet.EMPTY || !moves.isEmpty(); }
+    boolean isActive() {
+        return hasFailed() || refused != HostSet.EMPTY || !moves.isEmpty();
+    }
 
-    boolean isEmpty() { return !isActive() && noted == null && outages.isEmpty() && failbacks.isEmpty(); }
+    boolean isEmpty() {
+        return !isActive() && noted == null && outages.isEmpty() && failbacks.isEmpty();
+    }
 
-    long firstFailureNanos() { return firstFailureNanos; }
+    long firstFailureNanos() {
+        return firstFailureNanos;
+    }
 
     /** Records that no host is left to try. A host that has only refused the VM still counts as untried. */
-    void exhaust() { exhausted = hasFailed() && refused == 0; }
+    void exhaust() {
+        exhausted = hasFailed() && refused == 0;
+    }
 
-    boolean isExhausted() { return exhausted; }
+    boolean isExhausted() {
+        return exhausted;
+    }
 }

@@ -13,7 +13,9 @@ final class FailureRecords {
     /** Stands in for the VMs that have no record. No failure is ever added to it. */
     private final FailureRecord none = new FailureRecord();
 
-    FailureRecords(MasterTable table) { this.table = table; }
+    FailureRecords(MasterTable table) {
+        this.table = table;
+    }
 
     /** Called when this master has copied its predecessor's table. */
     void load(RecoveryView view) {
@@ -22,26 +24,37 @@ final class FailureRecords {
     }
 
     /** Returns the VM's record. Use {@link #open} to add to it. */
-    FailureRecord of(VmId vm) { return records.getOrDefault(vm, none); }
+    FailureRecord of(VmId vm) {
+        return records.getOrDefault(vm, none);
+    }
 
     FailureRecord open(VmId vm) {
-        if (!records.containsKey(vm)) { records.put(vm, new FailureRecord()); }
+        if (!records.containsKey(vm)) {
+            records.put(vm, new FailureRecord());
+        }
         return records.get(vm);
     }
 
     void forget(VmId vm) {
-        if (records.remove(vm) != null) { table.note(VmNote.FAILED, vm, ""); }
+        if (records.remove(vm) != null) {
+            table.note(VmNote.FAILED, vm, "");
+        }
     }
 
     /** Called after each pass, so that a failure and the decision that follows from it share one write. */
     void store(RecoveryView view) {
-        if (records.isEmpty()) { return; }
+        if (records.isEmpty()) {
+            return;
+        }
         for (Iterator<Map.Entry<VmId, FailureRecord>> all = records.entrySet().iterator(); all.hasNext(); ) {
             Map.Entry<VmId, FailureRecord> next = all.next();
             next.getValue().age(view);
             boolean isOver = next.getValue().isEmpty() || table.find(next.getKey()) == null;
-            table.note(VmNote.FAILED, next.getKey(), isOver ? "" : next.getValue().format());
-            if (isOver) { all.remove(); }
+            table.note(
+                    VmNote.FAILED, next.getKey(), isOver ? "" : next.getValue().format());
+            if (isOver) {
+                all.remove();
+            }
         }
     }
 }

@@ -12,24 +12,27 @@ final class GuestMonitor {
     static final long BUDGET_NANOS = 3_600_000_000_000L;
 
     /** What this class knows about one claim. */
-static final class Watch {
-/** Null unless the guest is being probed. */
-private Run run;
+    static final class Watch {
+        /** Null unless the guest is being probed. */
+        private Run run;
 
-void interrupt() { run = null; }
+        void interrupt() {
+            run = null;
+        }
 
-/** Whether the guest hangs and is not being reset. */
-boolean isHung() { return run != null && run.hung; } }
+        /** Whether the guest hangs and is not being reset. */
+        boolean isHung() {
+            return run != null && run.hung;
+        }
+    }
 
-/** What is known about one uninterrupted run of a guest. */
+    /** What is known about one uninterrupted run of a guest. */
     private static final class Run {
         private final Probes.Slot slot = new Probes.Slot();
         private long graceEndsNanos;
         private boolean failing;
         private long failingNanos;
         private boolean hung;
-
-        
     }
 
     private final RecoverySettings settings;
@@ -66,8 +69,10 @@ boolean isHung() { return run != null && run.hung; } }
         if (claim.guest.run == null) {
             claim.guest.run = new Run();
             // A VM that was adopted or migrated here may still be booting.
-            claim.guest.run.graceEndsNanos =
-                    (claim.shortRuns.startedNanos() == 0 ? view.nowNanos : claim.shortRuns.startedNanos()) + limits.graceNanos();
+            claim.guest.run.graceEndsNanos = (claim.shortRuns.startedNanos() == 0
+                            ? view.nowNanos
+                            : claim.shortRuns.startedNanos())
+                    + limits.graceNanos();
         }
         Run run = claim.guest.run;
         Probe.Result result = run.slot.take();

@@ -8,21 +8,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The host's side of maintenance and reboots. When the table says that a member must leave, it does so once it has no
- * VMs. A new agent first reads the tables of all hosts. While the newest one has its host in maintenance, it keeps
- * reading, writes nothing and does not arm the watchdog.
+ * Keeps a host in maintenance from starting. A new agent first reads the tables of all hosts. While the newest one has
+ * its host in maintenance, it keeps reading, writes nothing and does not arm the watchdog.
  *
  * <p>Safety does not depend on this class. A host that overlooks its flag joins, receives no VMs, and leaves again.
  */
 final class MaintenanceGate {
     private static final long LOOK_NANOS = 2_000_000_000L;
-    /** How long a host that was let in by a local command stays if the master does not end its maintenance. */
-    private static final long LET_IN_NANOS = 15_000_000_000L;
 
-    /** How long an empty host stays so that a VM that cannot start on its new host can come back. */
-    private static final long MOVES_NANOS = 180_000_000_000L;
+    private enum State {
+        READING,
+        IN_MAINTENANCE,
+        OPEN
+    }
 
     private final RecoverySettings settings;
+    private final DrainWatch drain;
     private final WakeTime wake;
     private PoolTable newest = PoolTable.EMPTY;
     private long newestSequence = Long.MAX_VALUE;
@@ -43,27 +44,23 @@ final class MaintenanceGate {
     private boolean hasPoolVm;
 
     private long askedNanos = RecoveryView.NEVER;
-    private boolean open;
-    private boolean waits;
-    private boolean letIn;
-    private long letInOnlineNanos = RecoveryView.NEVER;
-    private boolean toLeave;
-    private long hadVmsNanos = RecoveryView.NEVER;
+    private State state;
 
-    MaintenanceGate(RecoverySettings settings, WakeTime wake) {
+    MaintenanceGate(RecoverySettings settings, DrainWatch drain, WakeTime wake) {
+        this.drain = drain;
         this.settings = settings;
         this.wake = wake;
-        open = settings.goesOn();
+        state = settings.goesOn() ? State.OPEN : State.READING;
     }
 
     /** Whether the start may begin. Until then, all region reads and VM listings are delivered to this class. */
     boolean isOpen() {
-        return open;
+        return state == State.OPEN;
     }
 
     /** Whether the host stays out of the liveset because it is in maintenance. */
     boolean waits() {
-        return waits;
+        return state == State.IN_MAINTENANCE;
     }
 
     /** Returns the newest table on the statefile. */
@@ -73,29 +70,28 @@ final class MaintenanceGate {
 
     String whyNotReady() {
         String name = settings.name(settings.self());
-        return waits
+        return waits()
                 ? "Host " + name + " is in maintenance; " + ShellWords.cited("host", "on", name) + " brings it back."
                 : "Host " + name + " has not read the pool table yet.";
     }
 
     /** Issues any reads that are due. Returns whether the start may begin. */
     boolean advance(RecoveryView view, RecoveryActions actions) {
-        if (open || tablesUnderWay != 0 || manifestsUnderWay != 0 || listUnderWay) {
-            return open;
+        if (isOpen() || tablesUnderWay != 0 || manifestsUnderWay != 0 || listUnderWay) {
+            return isOpen();
         }
         if (askedNanos != RecoveryView.NEVER) {
             rememberHostOn();
-            boolean isNeeded = letIn
+            boolean isNeeded = drain.isLetIn()
                     || hasPoolVm
                     || hasLostManifest(view)
                     || hasLostTable && former.promisedEpoch() > 0
                     || remembersHostOn()
                     || mayHoldUpVms()
-                    || waits && mayHoldUpForming(view);
-            waits = !isNeeded && newest.intent().isInMaintenance(settings.self());
-            open = !waits;
+                    || waits() && mayHoldUpForming(view);
+            state = !isNeeded && newest.intent().isInMaintenance(settings.self()) ? State.IN_MAINTENANCE : State.OPEN;
         }
-        if (open) {
+        if (isOpen()) {
             newestSequence = hasMissedTable ? Long.MAX_VALUE : newest.sequence();
             newest = PoolTable.EMPTY;
         } else if (view.nowNanos - askedNanos < LOOK_NANOS) {
@@ -103,7 +99,7 @@ final class MaintenanceGate {
         } else {
             ask(view, actions);
         }
-        return open;
+        return isOpen();
     }
 
     /** Returns the highest sequence number among the stored tables, or Long.MAX_VALUE unless all were read. */
@@ -113,12 +109,12 @@ final class MaintenanceGate {
 
     private void ask(RecoveryView view, RecoveryActions actions) {
         askedNanos = view.nowNanos;
-        listUnderWay = waits;
+        listUnderWay = waits();
         if (listUnderWay) {
             actions.listVms();
         }
         int master = Permit.epochMaster(newest.epoch());
-        boolean asksMaster = waits && master < settings.hostCount();
+        boolean asksMaster = waits() && master < settings.hostCount();
         manifestsUnderWay = HostSet.of(settings.self()) | (asksMaster ? HostSet.of(master) : HostSet.EMPTY);
         for (long rest = manifestsUnderWay; rest != 0; rest &= rest - 1) {
             actions.readRegion(HostSet.lowest(rest), RegionKind.MANIFEST);
@@ -170,7 +166,7 @@ final class MaintenanceGate {
     /** The host may be unable to join, and so never follow the table that has ended its maintenance. */
     private void rememberHostOn() {
         PoolTable kept = settings.highWater().table();
-        if ((waits || kept.intent().isInMaintenance(settings.self()))
+        if ((waits() || kept.intent().isInMaintenance(settings.self()))
                 && newest.sequence() > kept.sequence()
                 && !newest.intent().isInMaintenance(settings.self())) {
             settings.highWater().note(newest);
@@ -220,52 +216,5 @@ final class MaintenanceGate {
         if (table != null && table.sequence() > newest.sequence()) {
             newest = table;
         }
-    }
-
-    /**
-     * Called for every command submitted on this host. A command that ends this host's maintenance lets it start,
-     * because there may be no master until it has.
-     */
-    void onCommand(PoolCommand command, RecoveryView view) {
-        if (!view.online && command.equals(PoolCommand.hostOn(settings.self()))) {
-            letIn = true;
-        } else if (command.equals(PoolCommand.maintenance(settings.self()))) {
-            letIn = false;
-        }
-    }
-
-    /**
-     * Processes the table that a member follows.
-     *
-     * @param answered whether this host has claimed or refused every permit in it
-     * @param hasVms whether this host claims a pool VM
-     */
-    void follow(PoolTable table, RecoveryView view, boolean answered, boolean hasVms) {
-        PoolIntent intent = table.intent();
-        boolean inMaintenance = intent.isInMaintenance(settings.self());
-        if (!view.online || !view.statefileUsable || view.lockHolder < 0) {
-            letInOnlineNanos = RecoveryView.NEVER;
-        } else if (letIn && table.epoch() > 0) {
-            letInOnlineNanos = letInOnlineNanos == RecoveryView.NEVER ? view.nowNanos : letInOnlineNanos;
-            letIn = inMaintenance && view.nowNanos - letInOnlineNanos < LET_IN_NANOS;
-            wake.at(letInOnlineNanos + LET_IN_NANOS);
-        }
-        boolean reboots = intent.isRebooting(settings.self())
-                && intent.rebootStamp() == PoolIntent.stamp(intent.rebooting(), view.incarnation);
-        toLeave = view.online && view.statefileUsable && answered && (inMaintenance && !letIn || reboots);
-        hadVmsNanos = hasVms ? view.nowNanos : hadVmsNanos;
-        if (toLeave && view.nowNanos - hadVmsNanos < MOVES_NANOS && hasOpenMove(table)) {
-            toLeave = false;
-            wake.at(hadVmsNanos + MOVES_NANOS);
-        }
-    }
-
-    private static boolean hasOpenMove(PoolTable table) {
-        return table.vms().stream().anyMatch(vm -> vm.hold().isMoving());
-    }
-
-    /** Whether the host must leave as soon as it has no pool VMs. */
-    boolean isToLeave() {
-        return toLeave;
     }
 }

@@ -8,7 +8,7 @@ final class MasterFollower {
     private final RegionCache regionCache;
     private final OwnManifest own;
     private final ClaimLedger ledger;
-    private final MasterTable masterTable;
+    private final OwnTable ownTable;
     private final RestoreWatch restores;
     private int followed = -1;
 
@@ -17,14 +17,14 @@ final class MasterFollower {
             RegionCache regionCache,
             OwnManifest own,
             ClaimLedger ledger,
-            MasterTable masterTable,
+            OwnTable ownTable,
             RestoreWatch restores) {
         this.restores = restores;
         this.settings = settings;
         this.regionCache = regionCache;
         this.own = own;
         this.ledger = ledger;
-        this.masterTable = masterTable;
+        this.ownTable = ownTable;
     }
 
     RuleBranch advance(RecoveryView view, RecoveryActions actions) {
@@ -48,8 +48,8 @@ final class MasterFollower {
                 && !mayBeAbandoned(table, master, view, actions);
         if (promises) {
             own.promise(table.epoch());
-            masterTable.outlived();
-            restores.compare(table, masterTable);
+            ownTable.outlived();
+            restores.compare(table, ownTable);
         }
         PoolTable last = ledger.table().table();
         if (table.epoch() == own.promisedEpoch() && table.newerThan(last) && !isOutdated(table)) {
@@ -63,7 +63,7 @@ final class MasterFollower {
      * the next master did not wait for. It counts only if the lock holder has promised its epoch, as after a restore.
      */
     private boolean mayBeAbandoned(PoolTable table, int master, RecoveryView view, RecoveryActions actions) {
-        PoolTable stored = masterTable.durable();
+        PoolTable stored = ownTable.durable();
         long known = Math.max(settings.highWater().table().sequence(), stored == null ? 0 : stored.sequence());
         KnownManifest manifest = regionCache.anyManifest(master);
         if (table.sequence() >= known || manifest != null && manifest.manifest().promisedEpoch() == table.epoch()) {

@@ -27,7 +27,8 @@ final class MasterRole {
     private final Rearming rearming;
     private final MaintenanceFlags maintenanceFlags;
     private final Evacuation evacuation;
-    private final Failback failback; private final FailureRecords failures;
+    private final Failback failback;
+    private final FailureRecords failures;
     private final OrderedStops stops;
     private final Planning planning;
     private final RegionCache regionCache;
@@ -50,7 +51,8 @@ final class MasterRole {
         this.table = table;
         ClaimIndex claims = new ClaimIndex(settings, regionCache, own, table);
         assignmentFacts = new AssignmentFacts(settings, rules, regionCache, own, table, claims);
-        failures = new FailureRecords(table); PendingStarts needs = new PendingStarts(settings, table, assignmentFacts, failures, wake);
+        failures = new FailureRecords(table);
+        PendingStarts needs = new PendingStarts(settings, table, assignmentFacts, failures, wake);
         PoolModel model = new PoolModel(settings, table, regionCache, assignmentFacts, needs);
         planning = new Planning(planner, rules, table, model, probes, wake);
         epochAcquisition = new EpochAcquisition(settings, regionCache, own, table, wake);
@@ -158,7 +160,8 @@ final class MasterRole {
      * Ends <i>pool off</i> if the whole pool has been down. The change goes into the epoch's first table, because a
      * member that has followed this master counts as having stayed up.
      */
-    private void beginTenure(RecoveryView view) { failures.load(view);
+    private void beginTenure(RecoveryView view) {
+        failures.load(view);
         planning.clear();
         stops.pause();
         table.intend(table.intent().by(settings.incarnation()));
@@ -226,7 +229,8 @@ final class MasterRole {
         if (planning.enter(Stage.STOPS)) {
             stops.advance(view);
         }
-        failures.store(view); planning.endPass(view);
+        failures.store(view);
+        planning.endPass(view);
     }
 
     /** A VM that is larger than its record says would otherwise be sent to a host that has no room for it. */

@@ -11,32 +11,28 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The pool table that this host writes while it is master: the version being edited, the one being written, and the
- * last durable one.
+ * The pool table that this host edits while it is master. {@link OwnTable} writes it.
  *
  * <p>The table with the highest sequence number must be the newest, even if an abandoned write of an earlier master
- * lands late. A new master therefore starts {@link #TENURE_LEAP} numbers higher, and uses only one number before it may
+ * lands late. A new master therefore starts {@link OwnTable#TENURE_LEAP} numbers higher, and uses only one number before it may
  * act. If an administrator let it start without a table that may be newer, its first edit skips past that table
  * (RECOVERY.md, "Sequence numbers").
  */
 final class MasterTable {
-    /** More than the number of writes that a master can abandon after its last durable one. */
-    static final long TENURE_LEAP = 1L << 20;
 
     /** More than the sum of the leaps of all masters whose tables could not be read. */
     private static final long UNKNOWN_LEAP = 1L << 40;
 
     private final RecoverySettings settings;
-private final RegionSequence regionSequence;
+    private final OwnTable region;
     private final OwnManifest own;
-    private final WakeTime wake;
     private final List<VmRecord> vms = new ArrayList<>();
     private final Map<VmId, Integer> places = new HashMap<>();
     private final BitSet unsettled = new BitSet();
     private long vmAttributeBytes;
 
-/** Kept apart from the records, so that no command sees or erases them. */
-private final Map<VmNote, Map<VmId, String>> notes = new TreeMap<>();
+    /** Kept apart from the records, so that no command sees or erases them. */
+    private final Map<VmNote, Map<VmId, String>> notes = new TreeMap<>();
 
     private final List<ConfirmedDead> confirmedDead = new ArrayList<>();
     private boolean haEnabled;
@@ -57,78 +53,20 @@ private final Map<VmNote, Map<VmId, String>> notes = new TreeMap<>();
 
     private boolean dirty;
     private long edits;
-    private PoolTable inFlight;
-    private long inFlightRegionSequence;
-    private PoolTable durable;
-    /** Whether an earlier incarnation of this host wrote the durable table. */
-    private boolean resting;
 
-    private boolean retryWanted;
-    private long retryAtNanos;
-    private boolean initialWanted;
-    private boolean againWanted;
-    private boolean inFlightAgain;
+    /** The edited table that is being written, or null. */
+    private PoolTable inFlight;
+
+    private long inFlightEdits;
+    private long durableEdits;
+
     /** Whether this host is editing the table. A former master does not retry a failed edit. */
     private boolean editing;
 
-    MasterTable(RecoverySettings settings, RegionSequence regionSequence, OwnManifest own, WakeTime wake) { this.settings = settings;
-        this.regionSequence = regionSequence;
+    MasterTable(RecoverySettings settings, OwnTable region, OwnManifest own) {
+        this.settings = settings;
+        this.region = region;
         this.own = own;
-        this.wake = wake;
-    }
-
-    /**
-     * Records the table that the region held when this agent started. It stays on disk unchanged, so that a master can
-     * read it when needed (E1).
-     */
-    void keep(PoolTable found) {
-        durable = found;
-        resting = true;
-    }
-
-    /**
-     * Called when another host has become master after this one. That master has copied this host's table, or an
-     * operator let it start without the table (E1). If this host's table is lost, it therefore counts as empty from now
-     * on. Otherwise no later master could act.
-     */
-    void outlived() {
-        if (durable == null && inFlight == null && !initialWanted) {
-            keep(PoolTable.EMPTY);
-            againWanted = true;
-        }
-    }
-
-    boolean isResting() {
-        return resting;
-    }
-
-    /** Writes the empty table into a region that was never written, so that the region is known from then on. */
-    void writeInitial() {
-        initialWanted = true;
-        dirty = true;
-    }
-
-    /**
-     * Called when the region does not hold the table that was last known to be durable. A newer table comes from an
-     * abandoned write that landed after all. It is kept, because other hosts may have read it. Anything else is
-     * overwritten. Returns whether the region will be rewritten.
-     */
-    boolean repair(PoolTable found) {
-        if (found != null && found.sequence() > durable.sequence()) {
-            durable = found;
-        } else {
-            againWanted = true;
-        }
-        return againWanted;
-    }
-
-    /** Writes the durable table again, to both slots. */
-    void writeAgain() {
-        againWanted = true;
-    }
-
-    boolean isInitialWanted() {
-        return initialWanted;
     }
 
     /**
@@ -142,9 +80,15 @@ private final Map<VmNote, Map<VmId, String>> notes = new TreeMap<>();
         confirmedDead.clear();
         unsettled.clear();
         vmAttributeBytes = 0;
-        for (VmRecord record : newest.vms()) { append(VmNote.strip(record)); }
-for (VmNote kind : VmNote.values()) { notes.put(kind, new TreeMap<>());
-for (VmRecord record : newest.vms()) { note(kind, record.vm(), kind.of(record)); } }
+        for (VmRecord record : newest.vms()) {
+            append(VmNote.strip(record));
+        }
+        for (VmNote kind : VmNote.values()) {
+            notes.put(kind, new TreeMap<>());
+            for (VmRecord record : newest.vms()) {
+                note(kind, record.vm(), kind.of(record));
+            }
+        }
         confirmedDead.addAll(newest.confirmedDead());
         haEnabled = newest.haEnabled();
         haOff = newest.haOff();
@@ -155,7 +99,7 @@ for (VmRecord record : newest.vms()) { note(kind, record.vm(), kind.of(record));
         }
         hostFailuresToTolerate = newest.hostFailuresToTolerate();
         epoch = newEpoch;
-        sequence = newest.sequence() + TENURE_LEAP;
+        sequence = newest.sequence() + OwnTable.TENURE_LEAP;
         leapsWithFirstEdit = overAnUnknown;
         permits = 0;
         editing = true;
@@ -165,7 +109,7 @@ for (VmRecord record : newest.vms()) { note(kind, record.vm(), kind.of(record));
     /** Discards the changes that are not durable, because the lock was lost. */
     void drop() {
         editing = false;
-        dirty = initialWanted;
+        dirty = false;
     }
 
     long epoch() {
@@ -209,7 +153,8 @@ for (VmRecord record : newest.vms()) { note(kind, record.vm(), kind.of(record));
     }
 
     void remove(VmId vm) {
-        int removed = places.remove(vm); notes.values().forEach(ofKind -> ofKind.remove(vm));
+        int removed = places.remove(vm);
+        notes.values().forEach(ofKind -> ofKind.remove(vm));
         vmAttributeBytes -= AttributeSpace.bytes(vms.remove(removed).attributes());
         for (int place = removed; place < vms.size(); place++) {
             places.put(vms.get(place).vm(), place);
@@ -244,32 +189,42 @@ for (VmRecord record : newest.vms()) { note(kind, record.vm(), kind.of(record));
     }
 
     /** Returns the bytes that all settings among the attributes take on the statefile. */
-long attributeBytes() {
-long bytes = vmAttributeBytes + AttributeSpace.bytes(poolAttributes);
-for (Attributes ofHost : hostAttributes) { bytes += AttributeSpace.bytes(ofHost); }
-return bytes; }
+    long attributeBytes() {
+        long bytes = vmAttributeBytes + AttributeSpace.bytes(poolAttributes);
+        for (Attributes ofHost : hostAttributes) {
+            bytes += AttributeSpace.bytes(ofHost);
+        }
+        return bytes;
+    }
 
-Map<VmId, String> notes(VmNote kind) { return notes.get(kind); }
+    Map<VmId, String> notes(VmNote kind) {
+        return notes.get(kind);
+    }
 
-/** An empty text removes the note. This does not count among the {@link #edits}, so it outdates no plan. */
-void note(VmNote kind, VmId vm, String text) {
-String before = text.isEmpty() ? notes(kind).remove(vm) : notes(kind).put(vm, text);
-dirty |= !text.equals(before == null ? "" : before);
-}
+    /** An empty text removes the note. This does not count among the {@link #edits}, so it outdates no plan. */
+    void note(VmNote kind, VmId vm, String text) {
+        String before = text.isEmpty() ? notes(kind).remove(vm) : notes(kind).put(vm, text);
+        dirty |= !text.equals(before == null ? "" : before);
+    }
 
-/** Adds as many notes as fit. VMs and settings come first. */
-private List<VmRecord> withNotes(RecoveryView view) {
-List<VmRecord> noted = new ArrayList<>(vms);
-long free = AttributeSpace.room(vms.size(), settings, view) - attributeBytes();
-for (VmNote kind : VmNote.values()) {
-for (Map.Entry<VmId, String> note : notes(kind).entrySet()) {
-int place = places.get(note.getKey());
-VmRecord record = kind.addTo(noted.get(place), note.getValue());
-free -= AttributeSpace.bytes(record.attributes()) - AttributeSpace.bytes(noted.get(place).attributes());
-if (free < 0) { return noted; }
-noted.set(place, record);
-} }
-return noted; }
+    /** Adds as many notes as fit. VMs and settings come first. */
+    private List<VmRecord> withNotes(RecoveryView view) {
+        List<VmRecord> noted = new ArrayList<>(vms);
+        long free = AttributeSpace.room(vms.size(), settings, view) - attributeBytes();
+        for (VmNote kind : VmNote.values()) {
+            for (Map.Entry<VmId, String> note : notes(kind).entrySet()) {
+                int place = places.get(note.getKey());
+                VmRecord record = kind.addTo(noted.get(place), note.getValue());
+                free -= AttributeSpace.bytes(record.attributes())
+                        - AttributeSpace.bytes(noted.get(place).attributes());
+                if (free < 0) {
+                    return noted;
+                }
+                noted.set(place, record);
+            }
+        }
+        return noted;
+    }
 
     boolean isHaEnabled() {
         return haEnabled;
@@ -363,19 +318,16 @@ return noted; }
         return edits;
     }
 
-    private long inFlightEdits;
-    private long durableEdits;
-
     long durableEdits() {
         return durableEdits;
     }
 
     PoolTable durable() {
-        return durable;
+        return region.durable();
     }
 
     boolean isWriteUnderWay() {
-        return inFlight != null;
+        return region.isWriteUnderWay();
     }
 
     private void change() {
@@ -384,46 +336,30 @@ return noted; }
     }
 
     void pump(RecoveryView view, RecoveryActions actions) {
-        if (!dirty && !againWanted || inFlight != null) {
-            return;
+        if (region.isWriteDue(dirty, view.nowNanos)) {
+            inFlight = dirty ? next(view) : null;
+            inFlightEdits = dirty ? edits : durableEdits;
+            dirty = false;
+            region.write(inFlight, actions);
         }
-        if (retryWanted) {
-            retryWanted = false;
-            retryAtNanos = view.nowNanos + OwnManifest.RETRY_NANOS;
-        }
-        if (view.nowNanos < retryAtNanos) {
-            wake.at(retryAtNanos);
-            return;
-        }
-        inFlightAgain = !dirty;
-        inFlight = next(view);
-        dirty = false;
-        againWanted = false;
-        inFlightEdits = inFlightAgain ? durableEdits : edits;
-        inFlightRegionSequence = regionSequence.next();
-        actions.writeTable(inFlight, inFlightRegionSequence);
     }
 
     private PoolTable next(RecoveryView view) {
-        if (initialWanted) {
-            return PoolTable.EMPTY;
-        }
-        if (dirty && leapsWithFirstEdit && mayAct()) {
+        if (leapsWithFirstEdit && mayAct()) {
             leapsWithFirstEdit = false;
             sequence += UNKNOWN_LEAP;
         }
-        return dirty
-                ? new PoolTable(
-                        epoch,
-                        ++sequence,
-                        haEnabled,
-                        hostFailuresToTolerate,
-                        confirmedDead, withNotes(view),
-                        haOff,
-                        intent,
-                        poolAttributes,
-                        hostAttributes)
-                : durable;
+        return new PoolTable(
+                epoch,
+                ++sequence,
+                haEnabled,
+                hostFailuresToTolerate,
+                confirmedDead,
+                withNotes(view),
+                haOff,
+                intent,
+                poolAttributes,
+                hostAttributes);
     }
 
     /**
@@ -431,17 +367,17 @@ return noted; }
      * because the section's trailer identifies the newest region by the manifest's sequence number.
      */
     boolean onWritten(long writtenSequence, boolean ok) {
-        if (inFlight == null || inFlightRegionSequence != writtenSequence) {
+        if (!region.onWritten(writtenSequence, ok)) {
             return false;
         }
         if (ok) {
-            durable = inFlight;
             durableEdits = inFlightEdits;
-            initialWanted = false;
-            resting = false;
             own.touch();
-        } else {
-            retry();
+        } else if (inFlight != null) {
+            dirty = editing;
+            if (inFlight.epoch() == epoch && !mayAct()) {
+                sequence = inFlight.sequence() - 1;
+            }
         }
         inFlight = null;
         return ok;
@@ -449,18 +385,6 @@ return noted; }
 
     /** Whether a table of this epoch is durable. The table is not edited until then. */
     private boolean mayAct() {
-        return durable != null && durable.epoch() == epoch;
-    }
-
-    private void retry() {
-        retryWanted = true;
-        if (inFlightAgain) {
-            againWanted = true;
-        } else {
-            dirty = editing || initialWanted;
-            if (inFlight.epoch() == epoch && !mayAct()) {
-                sequence = inFlight.sequence() - 1;
-            }
-        }
+        return durable() != null && durable().epoch() == epoch;
     }
 }

@@ -15,7 +15,6 @@ import java.util.TreeMap;
  * progress.
  */
 final class OwnManifest {
-    static final long RETRY_NANOS = 200_000_000L;
 
     private final RecoverySettings settings;
     private final RegionSequence sequence;
@@ -51,8 +50,7 @@ final class OwnManifest {
     private long durableVersion;
     private Manifest inFlight;
     private KnownManifest durable;
-    private boolean retryWanted;
-    private long retryAtNanos;
+    private final WriteRetry retry = new WriteRetry();
     private Manifest inMemory;
     private long inMemoryVersion;
 
@@ -91,9 +89,11 @@ final class OwnManifest {
     }
 
     /** Returns what a claim has in place of a permit if the pool did not start its VM. */
-Permit noPermit() { return new Permit(0, 0, settings.self(), settings.incarnation()); }
+    Permit noPermit() {
+        return new Permit(0, 0, settings.self(), settings.incarnation());
+    }
 
-void add(LocalClaim claim) {
+    void add(LocalClaim claim) {
         claims.put(claim.vm, claim);
         classify(claim);
         claimArray = null;
@@ -109,7 +109,12 @@ void add(LocalClaim claim) {
         forgetAnswers();
     }
 
-private void classify(LocalClaim claim) { if (claim.classify(table)) { foreign += claim.isForeign() ? 1 : -1; touch(); } }
+    private void classify(LocalClaim claim) {
+        if (claim.classify(table)) {
+            foreign += claim.isForeign() ? 1 : -1;
+            touch();
+        }
+    }
 
     /** Records the memory that foreign domains take. The manifest offers only the rest, which any master understands. */
     void noteForeignMemory(long mib) {
@@ -167,7 +172,8 @@ private void classify(LocalClaim claim) { if (claim.classify(table)) { foreign +
         touch();
         if (!claim.isFound()) {
             answers.put(
-                    claim.vm, new Answer(claim.vm, claim.permit(), kind, kind == Answer.Kind.FAILED ? claim.call.words() : ""));
+                    claim.vm,
+                    new Answer(claim.vm, claim.permit(), kind, kind == Answer.Kind.FAILED ? claim.call.words() : ""));
             touch();
         }
     }
@@ -324,15 +330,7 @@ private void classify(LocalClaim claim) { if (claim.classify(table)) { foreign +
             actions.warn("This host's watchdog is not disarmed while VMs run here, for a write to the heartbeat disk"
                     + " failed and may still land; move the VMs away or shut them down.");
         }
-        if (inFlight != null || writtenVersion == version) {
-            return;
-        }
-        if (retryWanted) {
-            retryWanted = false;
-            retryAtNanos = nowNanos + RETRY_NANOS;
-        }
-        if (nowNanos < retryAtNanos) {
-            wake.at(retryAtNanos);
+        if (inFlight != null || writtenVersion == version || !retry.isDue(nowNanos, wake)) {
             return;
         }
         inFlight = build(sequence.next());
@@ -352,7 +350,7 @@ private void classify(LocalClaim claim) { if (claim.classify(table)) { foreign +
             durableVersion = writtenVersion;
         } else {
             armedMayLand |= inFlight.armed();
-            retryWanted = true;
+            retry.onFailed();
             writtenVersion = durableVersion;
         }
         inFlight = null;

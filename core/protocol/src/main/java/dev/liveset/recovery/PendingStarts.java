@@ -22,7 +22,13 @@ final class PendingStarts {
     private final FailureRecords failures;
     private final Map<VmId, Integer> cameFrom = new HashMap<>();
 
-    PendingStarts(RecoverySettings settings, MasterTable table, AssignmentFacts assignmentFacts, FailureRecords failures, WakeTime wake) { this.failures = failures;
+    PendingStarts(
+            RecoverySettings settings,
+            MasterTable table,
+            AssignmentFacts assignmentFacts,
+            FailureRecords failures,
+            WakeTime wake) {
+        this.failures = failures;
         this.settings = settings;
         this.table = table;
         this.assignmentFacts = assignmentFacts;
@@ -35,15 +41,23 @@ final class PendingStarts {
 
     /** Forgets a VM that should no longer run. */
     void forget(VmId vm) {
-        failures.forget(vm); cameFrom.remove(vm);
+        failures.forget(vm);
+        cameFrom.remove(vm);
     }
 
     /** Records that the VM is running. Its failures still count for a while, because it may end again soon. */
-void runs(VmId vm, RecoveryView view) { failures.of(vm).onRunning(view.nowNanos); }
+    void runs(VmId vm, RecoveryView view) {
+        failures.of(vm).onRunning(view.nowNanos);
+    }
 
     /** Records the source of a move that restarts the VM. */
-void leaves(VmRecord record, RecoveryView view) { int source = record.assignment().host(); cameFrom.put(record.vm(), source);
-if (record.hold() == VmRecord.Hold.RESCUE) { failures.open(record.vm()).onFailure(source, view.nowNanos); } }
+    void leaves(VmRecord record, RecoveryView view) {
+        int source = record.assignment().host();
+        cameFrom.put(record.vm(), source);
+        if (record.hold() == VmRecord.Hold.RESCUE) {
+            failures.open(record.vm()).onFailure(source, view.nowNanos);
+        }
+    }
 
     boolean isNeeded(VmRecord record, RecoveryView view) {
         Permit last = record.assignment();
@@ -105,20 +119,28 @@ if (record.hold() == VmRecord.Hold.RESCUE) { failures.open(record.vm()).onFailur
                 open = HostSet.of(last.host());
             }
         }
-        return open & ~failures.of(record.vm()).barredForRestart(); }
+        return open & ~failures.of(record.vm()).barredForRestart();
+    }
 
-/** Returns those {@link #open} hosts that the planner may choose from. */
-long candidates(VmRecord record, RecoveryView view) { return open(record, view) & ~failures.of(record.vm()).lastResorts(record.assignment()); }
+    /** Returns those {@link #open} hosts that the planner may choose from. */
+    long candidates(VmRecord record, RecoveryView view) {
+        return open(record, view) & ~failures.of(record.vm()).lastResorts(record.assignment());
+    }
 
-/** Lets all VMs that need a host go where they have failed before. Returns whether to plan again. */
-boolean allowLastResorts(RecoveryView view) {
-boolean widens = false;
-for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
-VmRecord record = table.at(place);
-widens |= candidates(record, view) != open(record, view) && isNeeded(record, view) && failures.of(record.vm()).allowLastResort(record.assignment());
-}
-if (widens) { wake.at(view.nowNanos); }
-return widens; }
+    /** Lets all VMs that need a host go where they have failed before. Returns whether to plan again. */
+    boolean allowLastResorts(RecoveryView view) {
+        boolean widens = false;
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            VmRecord record = table.at(place);
+            widens |= candidates(record, view) != open(record, view)
+                    && isNeeded(record, view)
+                    && failures.of(record.vm()).allowLastResort(record.assignment());
+        }
+        if (widens) {
+            wake.at(view.nowNanos);
+        }
+        return widens;
+    }
 
     /** Records how the last permit of a VM that needs a host has ended. */
     void noteAnswer(VmRecord record, RecoveryView view) {
@@ -140,7 +162,9 @@ return widens; }
         return failures.of(vm).isActive();
     }
 
-boolean hasFailed(VmId vm) { return failures.of(vm).hasFailed(); }
+    boolean hasFailed(VmId vm) {
+        return failures.of(vm).hasFailed();
+    }
 
     /** Whether a VM that needs a host is being retried, and still holds back the VMs later in the restart order. */
     boolean holdsOrder(VmId vm, RecoveryView view) {
@@ -156,7 +180,9 @@ boolean hasFailed(VmId vm) { return failures.of(vm).hasFailed(); }
     }
 
     /** Records that the planner has found no host for the VM. This ends the attempts for a best-effort VM. */
-void hasNoHost(VmId vm) { failures.of(vm).exhaust(); }
+    void hasNoHost(VmId vm) {
+        failures.of(vm).exhaust();
+    }
 
     /**
      * Returns the host that a VM can go back to after its move has failed, or -1. A master that did not order the move

@@ -90,7 +90,9 @@ final class PermitIntake {
             return null;
         }
         LocalClaim taken = LocalClaim.accepted(own, record.vm(), permit, state);
-        if (!list.mayReportMigration(record.vm())) { taken.presence.trustMigrations(); }
+        if (!list.mayReportMigration(record.vm())) {
+            taken.presence.trustMigrations();
+        }
         Long left = wandered.remove(record.vm());
         if (left != null && view.nowNanos - left < WANDERED_NANOS) {
             // The master assigned the VM here because it was seen here. It may now be running on another host.
@@ -118,15 +120,18 @@ final class PermitIntake {
         if (!accepts(given, answer, mayClaim) || !wanted && claim.state() == ClaimState.INCOMING) {
             own.answer(claim.vm, given, Answer.Kind.REFUSED);
             // The VM may have come and gone while no agent was running.
-            if (claim.state() == ClaimState.INCOMING && claim.inheritance.mayHaveReceived() && list.reportsMigration(claim.vm)) { claim.onArrival(); }
+            if (claim.state() == ClaimState.INCOMING
+                    && claim.inheritance.mayHaveReceived()
+                    && list.reportsMigration(claim.vm)) {
+                claim.onArrival();
+            }
             return null;
         }
         claim.renew(given);
         boolean arrives = claim.state() == ClaimState.INCOMING;
         if (arrives) {
-            claim.endIncomingMove(settings.movesRunningVms(), list.lists()); }
+            claim.endIncomingMove(settings.movesRunningVms(), list.lists());
+        }
         return arrives ? RuleBranch.E6_DESTINATION_GOES_ON : RuleBranch.PERMIT_RENEWED;
     }
-
-    
 }

@@ -69,8 +69,8 @@ final class RegionCache {
                 trailerSequence[host] = sequence;
                 remembered = HostSet.without(remembered, host);
                 forgetLateManifest(host, incarnation);
-                manifestReads[host].isBehind = true;
-                tableReads[host].isBehind = true;
+                manifestReads[host].fallBehind();
+                tableReads[host].fallBehind();
             }
         }
     }
@@ -117,12 +117,12 @@ final class RegionCache {
 
     /** Whether a read of the manifest that was requested since the given time has ended, successfully or not. */
     boolean isManifestAnswered(int host, long sinceNanos) {
-        return manifestReads[host].answeredAskNanos - sinceNanos >= 0;
+        return manifestReads[host].answeredAskNanos() - sinceNanos >= 0;
     }
 
     /** Like {@link #isManifestAnswered}, but for the master region. */
     boolean isTableAnswered(int host, long sinceNanos) {
-        return tableReads[host].answeredAskNanos - sinceNanos >= 0;
+        return tableReads[host].answeredAskNanos() - sinceNanos >= 0;
     }
 
     private static boolean isBefore(long incarnation, long sequence, long otherIncarnation, long otherSequence) {
@@ -204,13 +204,13 @@ final class RegionCache {
     /** Whether the manifest comes from a read that was requested, and started, after the host left the liveset. */
     boolean isReadSinceLeft(int host, RecoveryView view) {
         RegionRead read = manifestReads[host];
-        return manifest(host) != null && read.counts && read.wasOut && read.beganNanos - view.leftNanos[host] >= 0;
+        return manifest(host) != null && read.wasOut() && read.countsSince(view.leftNanos[host]);
     }
 
     /** Whether the manifest comes from a read that started after the given time. */
     boolean isReadSince(int host, long nanos) {
         RegionRead read = manifestReads[host];
-        return manifest(host) != null && read.counts && read.beganNanos - nanos >= 0;
+        return manifest(host) != null && read.countsSince(nanos);
     }
 
     /** Whether the manifest was read in this master's term. */
@@ -242,22 +242,22 @@ final class RegionCache {
     /** Requests the master region only if its host's trailer has changed or the last read failed. */
     void followTable(int host, RecoveryView view, RecoveryActions actions) {
         RegionRead read = tableReads[host];
-        if (read.isBehind || read.hasFailed) {
+        if (read.isBehind() || read.hasFailed()) {
             wantTable(host, view, actions);
         }
     }
 
     /** Forces the next {@link #followTable} to read, regardless of the trailer. */
     void forgetTableRead(int host) {
-        tableReads[host].isBehind = true;
+        tableReads[host].fallBehind();
     }
 
     private void want(RegionRead read, int host, RegionKind kind, RecoveryView view, RecoveryActions actions) {
-        if (read.isUnderWay) {
+        if (read.isUnderWay()) {
             return;
         }
-        if (!read.isBehind && read.wasAsked && view.nowNanos - read.askedNanos < RETRY_NANOS) {
-            wake.at(read.askedNanos + RETRY_NANOS);
+        if (!read.isBehind() && view.nowNanos - read.askedNanos() < RETRY_NANOS) {
+            wake.at(read.askedNanos() + RETRY_NANOS);
             return;
         }
         read.ask(view.nowNanos, !HostSet.contains(view.liveset, host), tenure);
@@ -266,13 +266,13 @@ final class RegionCache {
 
     /** Whether another read of the manifest could return something newer. */
     boolean isManifestBehind(int host) {
-        return manifestReads[host].isBehind || manifest(host) == null;
+        return manifestReads[host].isBehind() || manifest(host) == null;
     }
 
     /** Processes the result of a read. Returns whether the manifest is accepted, or why not. */
     RuleBranch onManifest(int host, long beganNanos, RegionStatus status, Manifest manifest) {
         RegionRead read = manifestReads[host];
-        if (!read.isUnderWay) {
+        if (!read.isUnderWay()) {
             return null;
         }
         KnownManifest known = manifest == null || manifest.host() != host ? null : new KnownManifest(manifest);
@@ -286,7 +286,9 @@ final class RegionCache {
             manifests[host] = known;
             news++;
             // The host may have repaired its table together with its manifest.
-            tableReads[host].counts &= !read.hasFailed;
+            if (read.hasFailed()) {
+                tableReads[host].discard();
+            }
         }
         if (known != null) {
             rolledBack = believed ? HostSet.without(rolledBack, host) : HostSet.with(rolledBack, host);
@@ -313,7 +315,7 @@ final class RegionCache {
 
     RuleBranch onTable(int host, long beganNanos, RegionStatus status, PoolTable table) {
         RegionRead read = tableReads[host];
-        if (!read.isUnderWay) {
+        if (!read.isUnderWay()) {
             return null;
         }
         boolean valid = status.isValid();

@@ -13,7 +13,7 @@ final class RegionCheck {
 
     private final RecoverySettings settings;
     private final OwnManifest own;
-    private final MasterTable masterTable;
+    private final OwnTable ownTable;
     private final WakeTime wake;
     private boolean begun;
     private long askedNanos;
@@ -27,10 +27,10 @@ final class RegionCheck {
     private String damaged;
     private long repairedBy;
 
-    RegionCheck(RecoverySettings settings, OwnManifest own, MasterTable masterTable, WakeTime wake) {
+    RegionCheck(RecoverySettings settings, OwnManifest own, OwnTable ownTable, WakeTime wake) {
         this.settings = settings;
         this.own = own;
-        this.masterTable = masterTable;
+        this.ownTable = ownTable;
         this.wake = wake;
     }
 
@@ -77,7 +77,7 @@ final class RegionCheck {
             if (isTableDue(view)) {
                 tableUnderWay = true;
                 tableAskedNanos = view.nowNanos;
-                tableWhenAsked = masterTable.durable();
+                tableWhenAsked = ownTable.durable();
                 actions.readRegion(settings.self(), RegionKind.MASTER);
             }
         }
@@ -88,8 +88,8 @@ final class RegionCheck {
         boolean isAwaited = view.lockHolder >= 0
                 && own.promisedEpoch() > 0
                 && Permit.epochMaster(own.promisedEpoch()) != view.lockHolder;
-        boolean due = isAwaited || !masterTable.isResting() || view.nowNanos - tableAskedNanos >= RESTING_EVERY_NANOS;
-        return due && masterTable.durable() != null && !masterTable.isWriteUnderWay();
+        boolean due = isAwaited || !ownTable.isResting() || view.nowNanos - tableAskedNanos >= RESTING_EVERY_NANOS;
+        return due && ownTable.durable() != null && !ownTable.isWriteUnderWay();
     }
 
     /** Returns why the manifest is being rewritten, or null if it is not. */
@@ -105,7 +105,7 @@ final class RegionCheck {
             differs = true;
             different = "manifest";
             repairedBy = 0;
-            if (!tableUnderWay && masterTable.durable() != null) {
+            if (!tableUnderWay && ownTable.durable() != null) {
                 // A restore rolls back the table too, so it is checked at once.
                 askedNanos -= EVERY_NANOS;
                 tableAskedNanos -= RESTING_EVERY_NANOS;
@@ -129,17 +129,17 @@ final class RegionCheck {
             return null;
         }
         tableUnderWay = false;
-        boolean unchanged = !masterTable.isWriteUnderWay() && tableWhenAsked.equals(masterTable.durable());
+        boolean unchanged = !ownTable.isWriteUnderWay() && tableWhenAsked.equals(ownTable.durable());
         if (!unchanged || status == RegionStatus.UNREADABLE) {
             return null;
         }
         boolean another = !tableWhenAsked.equals(table);
-        if (another && masterTable.repair(table)) {
+        if (another && ownTable.repair(table)) {
             different = "pool table";
             return RuleBranch.OWN_TABLE_WRITTEN_AGAIN;
         }
         if (!another && status == RegionStatus.VALID_IN_ONE_SLOT) {
-            masterTable.writeAgain();
+            ownTable.writeAgain();
             return noteDamaged("pool table");
         }
         return null;

@@ -2,30 +2,28 @@ package dev.liveset.recovery;
 
 /** The reads of one region: the one in progress, and the last one that was accepted. */
 final class RegionRead {
-    boolean isUnderWay;
+    private boolean isUnderWay;
     /** Whether the host's trailer has changed since the last read was requested. */
-    boolean isBehind = true;
+    private boolean isBehind = true;
 
-    boolean hasFailed;
-    boolean wasAsked;
-    long askedNanos;
+    private boolean hasFailed;
+    private long askedNanos = RecoveryView.NEVER;
     /** When the last completed read was requested, whatever its result. */
-    long answeredAskNanos = RecoveryView.NEVER;
+    private long answeredAskNanos = RecoveryView.NEVER;
 
     private boolean askedOut;
     private long askedTenure;
 
     /** Whether any read has been accepted. The fields below describe the last such read. */
-    boolean counts;
+    private boolean counts;
 
-    long beganNanos;
-    boolean wasOut;
+    private long beganNanos;
+    private boolean wasOut;
     private long tenure = -1;
 
     void ask(long nowNanos, boolean hostIsOut, long ofTenure) {
         isUnderWay = true;
         isBehind = false;
-        wasAsked = true;
         askedNanos = nowNanos;
         askedOut = hostIsOut;
         askedTenure = ofTenure;
@@ -45,5 +43,42 @@ final class RegionRead {
 
     boolean countsFor(long ofTenure) {
         return counts && tenure == ofTenure;
+    }
+
+    void fallBehind() {
+        isBehind = true;
+    }
+
+    /** The last accepted read no longer counts. */
+    void discard() {
+        counts = false;
+    }
+
+    boolean countsSince(long nanos) {
+        return counts && beganNanos - nanos >= 0;
+    }
+
+    boolean isUnderWay() {
+        return isUnderWay;
+    }
+
+    boolean isBehind() {
+        return isBehind;
+    }
+
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    boolean wasOut() {
+        return wasOut;
+    }
+
+    long askedNanos() {
+        return askedNanos;
+    }
+
+    long answeredAskNanos() {
+        return answeredAskNanos;
     }
 }

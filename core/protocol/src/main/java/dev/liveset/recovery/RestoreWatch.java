@@ -84,7 +84,7 @@ final class RestoreWatch {
     }
 
     /** Writes the table that this host last followed to its master region, if it is newer than all stored tables. */
-    void recoverTable(long newestSequence, MasterTable region) {
+    void recoverTable(long newestSequence, OwnTable region) {
         if (mark.table().sequence() > newestSequence) {
             rewrite(mark.table(), region);
             news = RESTORED;
@@ -96,7 +96,7 @@ final class RestoreWatch {
         }
     }
 
-    private boolean hasLostOwnTable(MasterTable region) {
+    private boolean hasLostOwnTable(OwnTable region) {
         PoolTable stored = region.durable();
         // A master promises its own epoch only after it has written a table of that epoch.
         return stored != null
@@ -110,7 +110,7 @@ final class RestoreWatch {
     }
 
     /** Checks a new master's table. The statefile may have been restored after this agent had read the tables. */
-    void compare(PoolTable ofMaster, MasterTable region) {
+    void compare(PoolTable ofMaster, OwnTable region) {
         boolean isOwnNewer = region.durable() != null && region.durable().sequence() > ofMaster.sequence();
         if (isOwnNewer) {
             rewrite(ofMaster, region); // The pool has continued without that table. No later master may go back to it.
@@ -118,7 +118,7 @@ final class RestoreWatch {
         // A master that had copied the remembered table, or a newer one, would have added its leap to that number.
         boolean isMissed = mark.table().epoch() > 0
                 && mark.table().epoch() != ofMaster.epoch()
-                && mark.table().sequence() + MasterTable.TENURE_LEAP >= ofMaster.sequence();
+                && mark.table().sequence() + OwnTable.TENURE_LEAP >= ofMaster.sequence();
         if (isOwnNewer || isMissed || mark.table().sequence() > ofMaster.sequence()) {
             news = RESTORED;
             claimGoneVms();
@@ -126,13 +126,13 @@ final class RestoreWatch {
     }
 
     /** Writes a table to this host's master region, where the next master finds it. */
-    static void rewrite(PoolTable remembered, MasterTable region) {
+    static void rewrite(PoolTable remembered, OwnTable region) {
         region.keep(remembered);
         region.writeAgain();
     }
 
     /** Runs one pass. Called only after the previous manifest has been dealt with. */
-    void advance(RecoveryView view, MasterTable region, RecoveryActions actions) {
+    void advance(RecoveryView view, OwnTable region, RecoveryActions actions) {
         for (int host = 0; host < view.hostCount; host++) {
             if (host != settings.self()) {
                 if (!begun) {
@@ -159,7 +159,7 @@ final class RestoreWatch {
     }
 
     /** Whether the writer of the table that this host has followed is gone, and its regions were rolled back. */
-    private boolean isFollowedTableLost(long absent, MasterTable region) {
+    private boolean isFollowedTableLost(long absent, OwnTable region) {
         int writer = Permit.epochMaster(mark.table().epoch());
         return HostSet.contains(absent, writer)
                 && regionCache.isRolledBack(writer)

@@ -49,9 +49,8 @@ final class RunningList {
     /** Whether {@link #states} is from a listing, so that an end that it lacks is new. */
     private boolean hasListed;
 
-    private boolean silent;
-    private long silentNanos;
-    private boolean reportedSilent;
+    private final HypervisorSilence silence;
+
     /** When this host's leave became durable. {@code hasLookedLast} refers to a listing since then. */
     private long saidNanos;
 
@@ -61,6 +60,7 @@ final class RunningList {
         this.settings = settings;
         this.own = own;
         this.wake = wake;
+        silence = new HypervisorSilence(settings, wake);
     }
 
     /** Returns the number of the last listing that was requested. */
@@ -74,7 +74,9 @@ final class RunningList {
     }
 
     /** Whether a listing has arrived that was requested after the first call of this method for the claim. */
-boolean hasLookedSince(LocalClaim claim) { return takenLists > claim.listing.arrivalFloor(lists); }
+    boolean hasLookedSince(LocalClaim claim) {
+        return takenLists > claim.listing.arrivalFloor(lists);
+    }
 
     /**
      * Returns when the newest listing was requested. A listing counts only once the durable manifest fully reflects it.
@@ -116,7 +118,7 @@ boolean hasLookedSince(LocalClaim claim) { return takenLists > claim.listing.arr
             actions.warn("More VMs run on this host than the statefile was formatted for (" + view.room(settings)
                     + "), so not all of them are known to the pool; move the pool to a disk for more.");
         }
-        watchSilence(view, actions);
+        silence.watch(underWay && view.nowNanos - askedNanos > 2 * LIST_NANOS, view, actions);
         if (underWay) {
             return;
         }
@@ -156,36 +158,6 @@ boolean hasLookedSince(LocalClaim claim) { return takenLists > claim.listing.arr
         askedNanos = view.nowNanos;
         lists++;
         actions.listVms();
-    }
-
-    /** An unresponsive hypervisor does no harm while its VMs keep running, but the operator needs to know. */
-    private void watchSilence(RecoveryView view, RecoveryActions actions) {
-        boolean late = silent || underWay && view.nowNanos - askedNanos > 2 * LIST_NANOS;
-        if (!late) {
-            silentNanos = 0;
-            if (reportedSilent) {
-                reportedSilent = false;
-                reportSilence(false, "tells again which VMs run", actions);
-            }
-            return;
-        }
-        silentNanos = silentNanos == 0 ? view.nowNanos : silentNanos;
-        if (!reportedSilent && view.nowNanos - silentNanos >= REPORT_SILENCE_NANOS) {
-            reportedSilent = true;
-            reportSilence(
-                    true,
-                    "does not tell which VMs run; those go on, but none is started, stopped or restarted in place there."
-                            + " Look after its service",
-                    actions);
-        } else if (!reportedSilent) {
-            wake.at(silentNanos + REPORT_SILENCE_NANOS);
-        }
-    }
-
-    private void reportSilence(boolean now, String what, RecoveryActions actions) {
-        int self = settings.self();
-        actions.tell(new PoolNews.HypervisorSilent(
-                self, now, "The hypervisor of host " + settings.name(self) + " " + what + "."));
     }
 
     /** Processes a listing that includes the state of each VM. */
@@ -232,8 +204,8 @@ boolean hasLookedSince(LocalClaim claim) { return takenLists > claim.listing.arr
             return;
         }
         underWay = false;
-        silent = running == null;
-        if (silent) {
+        silence.onListing(running != null);
+        if (running == null) {
             return;
         }
         int claimed = 0;
@@ -253,20 +225,6 @@ boolean hasLookedSince(LocalClaim claim) { return takenLists > claim.listing.arr
         }
     }
 
-    
-
-    
-
-
-
-    
-
-    
-
-    
-
-
-
     private void findUnclaimed(Set<VmId> running) {
         for (VmId vm : running) {
             Long floor = ended.get(vm);
@@ -281,7 +239,8 @@ boolean hasLookedSince(LocalClaim claim) { return takenLists > claim.listing.arr
      * running (E2).
      */
     private void find(VmId vm) {
-        LocalClaim found = LocalClaim.found(own, vm, state(vm) == VmState.ARRIVING); found.listing.ignoreUpTo(lists);
+        LocalClaim found = LocalClaim.found(own, vm, state(vm) == VmState.ARRIVING);
+        found.listing.ignoreUpTo(lists);
         own.add(found);
     }
 
@@ -290,14 +249,12 @@ boolean hasLookedSince(LocalClaim claim) { return takenLists > claim.listing.arr
      */
     boolean asksHowVmsEnded() {
         // A listing without an ended VM does not show whether the hypervisor reports ends.
-        isUrgent = (reportsEnds || settings.movesRunningVms()) && !reportedSilent;
+        isUrgent = (reportsEnds || settings.movesRunningVms()) && !silence.isReported();
         return isUrgent;
     }
 
     /** Whether the hypervisor has been unresponsive for long enough to be reported. */
     boolean isSilent() {
-        return reportedSilent;
+        return silence.isReported();
     }
-
-    
 }

@@ -160,7 +160,7 @@ final class TableEditor {
             vm = vm.withAttributes(Attributes.NONE.merge(given.attributes()));
         }
         vm = VmNote.strip(vm); // The command may carry a record that was read from the table.
-if (known != null && command.mode() == PoolCommand.DefineVm.Mode.ADD && !vm.equals(known)) {
+        if (known != null && command.mode() == PoolCommand.DefineVm.Mode.ADD && !vm.equals(known)) {
             return "The pool has a VM " + known.name() + " with other settings; change that one instead.";
         }
         int nameBytes = vm.name().getBytes(StandardCharsets.UTF_8).length;

@@ -33,11 +33,13 @@ public final class TableRecovery implements VmRecovery {
     private final Probes probes = new Probes();
     private final HostMonitor hostMonitor;
     private final ClaimLedger ledger;
+    private final OwnTable ownTable;
     private final MasterTable masterTable;
     private final AgentStart start;
     private final RegionCheck check;
     private final MasterFollower follower;
     private final MasterRole master;
+    private final DrainWatch drain;
     private final MaintenanceGate gate;
     private final RestoreWatch restores;
     private boolean touched = true;
@@ -78,12 +80,14 @@ public final class TableRecovery implements VmRecovery {
         VmMonitor monitor = new VmMonitor(settings, list, hostMonitor, probes);
         VmLocator locator = new VmLocator(settings, regionCache, wake);
         ledger = new ClaimLedger(settings, rules, own, calls, list, locator, monitor, wake);
-        masterTable = new MasterTable(settings, sequence, own, wake);
+        ownTable = new OwnTable(sequence, wake);
+        masterTable = new MasterTable(settings, ownTable, own);
         restores = new RestoreWatch(settings, regionCache, own, wake);
-        start = new AgentStart(settings, own, regionCache, masterTable, restores, wake);
-        check = new RegionCheck(settings, own, masterTable, wake);
-        gate = new MaintenanceGate(settings, wake);
-        follower = new MasterFollower(settings, regionCache, own, ledger, masterTable, restores);
+        start = new AgentStart(settings, own, regionCache, ownTable, restores, wake);
+        check = new RegionCheck(settings, own, ownTable, wake);
+        drain = new DrainWatch(settings, wake);
+        gate = new MaintenanceGate(settings, drain, wake);
+        follower = new MasterFollower(settings, regionCache, own, ledger, ownTable, restores);
         master = new MasterRole(settings, rules, planner, regionCache, own, ledger, masterTable, probes, wake);
     }
 
@@ -115,7 +119,7 @@ public final class TableRecovery implements VmRecovery {
         wake.clear();
         own.limitTo(view.room(settings));
         if (start.isTaken()) {
-            restores.advance(view, masterTable, actions);
+            restores.advance(view, ownTable, actions);
         }
         restores.report(actions);
         if (start.isDone()) {
@@ -130,12 +134,12 @@ public final class TableRecovery implements VmRecovery {
             rules.hit(master.advance(view, actions));
             ledger.converge(view, check.isVerified(), actions);
             hostMonitor.advance(view, actions);
-            gate.follow(ledger.table().table(), view, check.isVerified(), own.hasPoolVms());
+            drain.follow(ledger.table().table(), view, check.isVerified(), own.hasPoolVms());
         } else if (gate.advance(view, actions)) {
             boolean wasTaken = start.isTaken();
             rules.hit(start.advance(view, actions));
             if (!wasTaken && start.isTaken()) {
-                restores.recoverTable(gate.newestSequence(), masterTable);
+                restores.recoverTable(gate.newestSequence(), ownTable);
                 restores.reclaimGoneVms();
             }
         }
@@ -246,7 +250,7 @@ public final class TableRecovery implements VmRecovery {
 
     @Override
     public void onCommand(long commandId, PoolCommand command, RecoveryView view, RecoveryActions actions) {
-        gate.onCommand(command, view);
+        drain.onCommand(command, view);
         batched = true;
         if (start.takesWord(command)) {
             actions.answer(commandId, CommandResult.OK);
@@ -328,7 +332,7 @@ public final class TableRecovery implements VmRecovery {
 
     @Override
     public boolean isDrained() {
-        return gate.isToLeave() && !hostsPoolVms();
+        return drain.isToLeave() && !hostsPoolVms();
     }
 
     @Override

@@ -17,7 +17,7 @@ final class UnmanagedVms {
 
     private final RecoverySettings settings;
     private final RegionCache regionCache;
-    private final MasterTable ownTable;
+    private final OwnTable ownTable;
     private final WakeTime wake;
     /** Stops in progress. */
     private final Map<VmId, Long> stops = new HashMap<>();
@@ -26,7 +26,7 @@ final class UnmanagedVms {
     private long sinceNanos;
     private long calls;
 
-    UnmanagedVms(RecoverySettings settings, RegionCache regionCache, MasterTable ownTable, WakeTime wake) {
+    UnmanagedVms(RecoverySettings settings, RegionCache regionCache, OwnTable ownTable, WakeTime wake) {
         this.ownTable = ownTable;
         this.settings = settings;
         this.regionCache = regionCache;

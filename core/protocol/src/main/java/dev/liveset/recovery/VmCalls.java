@@ -38,7 +38,8 @@ final class VmCalls {
 
     /** Starts the VM under its durable claim, unless the last attempt or run has only just failed. */
     void start(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
-        if (claim.call.isDue(view.nowNanos, wake) && claim.shortRuns.isPauseOver(view.nowNanos, wake)) { claim.beginStart(++calls, view.nowNanos);
+        if (claim.call.isDue(view.nowNanos, wake) && claim.shortRuns.isPauseOver(view.nowNanos, wake)) {
+            claim.beginStart(++calls, view.nowNanos);
             actions.startVm(record, claim.permit(), claim.call.id());
         }
     }
@@ -49,28 +50,27 @@ final class VmCalls {
      */
     boolean keepsEnding(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
         boolean hasEnded = claim.presence.sinceNanos() != 0 || claim.listing.state() == VmState.CRASHED;
-        long endedNanos = claim.presence.sinceNanos() == 0 ? view.nowNanos : claim.presence.sinceNanos(); if (hasEnded && claim.shortRuns.onEnd(endedNanos) && claim.shortRuns.count() == MAX_FAILURES) {
-                actions.tell(
-                        new PoolNews.KeepsEnding(
-                                claim.vm,
-                                settings.self(),
-                                claim.shortRuns.count(),
-                                "VM " + record.name() + " has ended " + claim.shortRuns.count()
-                                        + " times soon after its start on host "
-                                        + settings.name(settings.self())
-                                        + "; other hosts are tried, with growing pauses. Look at its console, or shut it down."));
-            } return claim.shortRuns.count() >= MAX_FAILURES;
+        long endedNanos = claim.presence.sinceNanos() == 0 ? view.nowNanos : claim.presence.sinceNanos();
+        if (hasEnded && claim.shortRuns.onEnd(endedNanos) && claim.shortRuns.count() == MAX_FAILURES) {
+            actions.tell(new PoolNews.KeepsEnding(
+                    claim.vm,
+                    settings.self(),
+                    claim.shortRuns.count(),
+                    "VM " + record.name() + " has ended " + claim.shortRuns.count()
+                            + " times soon after its start on host "
+                            + settings.name(settings.self())
+                            + "; other hosts are tried, with growing pauses. Look at its console, or shut it down."));
+        }
+        return claim.shortRuns.count() >= MAX_FAILURES;
     }
 
     /** Hands a VM that keeps ending back to the master, which treats that like a failed start. */
     void giveUp(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
         claim.stop.answerWith(Answer.Kind.FAILED);
-        claim.call.explain("it " + (claim.listing.state() == VmState.CRASHED ? "crashed " : "ended ") + claim.shortRuns.count()
-                + " times within a minute of starting");
+        claim.call.explain("it " + (claim.listing.state() == VmState.CRASHED ? "crashed " : "ended ")
+                + claim.shortRuns.count() + " times within a minute of starting");
         stop(claim, VmStop.Reason.UNDO, -1, view, actions);
     }
-
-    
 
     /**
      * Live-migrates the VM to the host that the table assigns it to. If the move fails, this host refuses it and the VM
@@ -84,21 +84,26 @@ final class VmCalls {
                     record, claim.permit(), claim.call.id(), record.assignment().host());
             return RuleBranch.E6_MOVED_WHILE_IT_RUNS;
         }
-        LastListing.Verdict verdict = claim.listing.verdict(); claim.listing.awaitVerdict();
-if (verdict == LastListing.Verdict.STILL_HERE) { return refuseMove(claim); }
-if (verdict == LastListing.Verdict.ABSENT) { if (list.reportsMigration(claim.vm)) { claim.move.onLeftUnconfirmed(); } else { claim.move.onLeft(); }
+        LastListing.Verdict verdict = claim.listing.verdict();
+        claim.listing.awaitVerdict();
+        if (verdict == LastListing.Verdict.STILL_HERE) {
+            return refuseMove(claim);
+        }
+        if (verdict == LastListing.Verdict.ABSENT) {
+            if (list.reportsMigration(claim.vm)) {
+                claim.move.onLeftUnconfirmed();
+            } else {
+                claim.move.onLeft();
+            }
             wake.at(view.nowNanos);
         }
         return null;
     }
 
-    
-
-    
-
-    
-
-RuleBranch refuseMove(LocalClaim claim) { claim.onMoveFailed(); return RuleBranch.E6_MOVE_FAILED_AND_STAYS; }
+    RuleBranch refuseMove(LocalClaim claim) {
+        claim.onMoveFailed();
+        return RuleBranch.E6_MOVE_FAILED_AND_STAYS;
+    }
 
     private RuleBranch onMoved(LocalClaim claim, CallOutcome outcome) {
         if (outcome == CallOutcome.TIMED_OUT) {
@@ -110,7 +115,9 @@ RuleBranch refuseMove(LocalClaim claim) { claim.onMoveFailed(); return RuleBranc
             return refuseMove(claim);
         }
         // After a late return, the next listing decides.
-if (outcome == CallOutcome.DONE) { claim.move.onLeft(); }
+        if (outcome == CallOutcome.DONE) {
+            claim.move.onLeft();
+        }
         awaitListing(claim);
         return null;
     }
@@ -140,12 +147,16 @@ if (outcome == CallOutcome.DONE) { claim.move.onLeft(); }
      * any more.
      */
     private boolean mustStopAgain(LocalClaim claim) {
-        boolean isDown = claim.listing.verdict() == LastListing.Verdict.ABSENT && list.takenNanos() - claim.inheritance.mayComeUpNanos() >= 0;
+        boolean isDown = claim.listing.verdict() == LastListing.Verdict.ABSENT
+                && list.takenNanos() - claim.inheritance.mayComeUpNanos() >= 0;
         if (isDown || !claim.inheritance.mayHaveCalled() && list.isSilent()) {
             end(claim, claim.stop.answer());
         }
         boolean again = claim.listing.verdict() == LastListing.Verdict.STILL_HERE;
-        if (again) { claim.stop.onStillListed(); } claim.listing.awaitVerdict();
+        if (again) {
+            claim.stop.onStillListed();
+        }
+        claim.listing.awaitVerdict();
         return again;
     }
 
@@ -153,10 +164,6 @@ if (outcome == CallOutcome.DONE) { claim.move.onLeft(); }
         list.ended(claim.vm);
         own.end(claim, kind);
     }
-
-
-
-
 
     /** Returns the failed calls that have not been reported yet. The caller clears the map. */
     Map<VmId, Trouble> troubles() {
@@ -179,7 +186,8 @@ if (outcome == CallOutcome.DONE) { claim.move.onLeft(); }
             return null;
         }
         keepWords(vm, outcome, -1, "could not be started: ", why);
-        claim.call.explain(why); claim.call.onUnlocked();
+        claim.call.explain(why);
+        claim.call.onUnlocked();
         return switch (outcome) {
             case DONE -> {
                 claim.onStarted(list.lists());
@@ -204,11 +212,10 @@ if (outcome == CallOutcome.DONE) { claim.move.onLeft(); }
                     + " locks until its lease expires. The hypervisor says: ";
             keepWords(vm, CallOutcome.FAILED, -1, what, why);
         }
-        claim.call.onLocked(); claim.shortRuns.onNotStarted();
+        claim.call.onLocked();
+        claim.shortRuns.onNotStarted();
         claim.onNotStarted(list.lists());
     }
-
-
 
     private RuleBranch failed(LocalClaim claim) {
         claim.call.onFailed();
@@ -216,7 +223,8 @@ if (outcome == CallOutcome.DONE) { claim.move.onLeft(); }
         if (claim.call.failures() < MAX_FAILURES) {
             return null;
         }
-        if (claim.start().isInDoubt() || claim.start().hasRun()) { // A VM that ran here may still be here, paused or unlisted.
+        if (claim.start().isInDoubt()
+                || claim.start().hasRun()) { // A VM that ran here may still be here, paused or unlisted.
             claim.stop.begin();
             claim.stop.answerWith(Answer.Kind.FAILED);
             return RuleBranch.E5_DOUBT_ENDED_BY_A_STOP;
@@ -252,9 +260,8 @@ if (outcome == CallOutcome.DONE) { claim.move.onLeft(); }
         return outcome == CallOutcome.TIMED_OUT ? RuleBranch.STOP_TIMED_OUT : null;
     }
 
-
-
-
-
-private void awaitListing(LocalClaim claim) { claim.listing.awaitVerdict(); claim.listing.ignoreUpTo(list.lists()); }
+    private void awaitListing(LocalClaim claim) {
+        claim.listing.awaitVerdict();
+        claim.listing.ignoreUpTo(list.lists());
+    }
 }

@@ -59,7 +59,8 @@ final class VmLocator {
     /** Fencing a host does not stop a VM that another tool has moved there and then onward. */
     private int lostHostThatPassedItOn(LocalClaim claim, RecoveryView view) {
         for (int host = 0; host < settings.hostCount(); host++) {
-            KnownManifest last = isLostSince(host, claim.presence.sinceNanos(), view) ? regionCache.anyManifest(host) : null;
+            KnownManifest last =
+                    isLostSince(host, claim.presence.sinceNanos(), view) ? regionCache.anyManifest(host) : null;
             Claim there = last == null ? null : last.claim(claim.vm);
             if (there != null && there.permit().epoch() == 0 && there.migration() != Claim.Migration.NONE) {
                 return host;
@@ -142,7 +143,9 @@ final class VmLocator {
             wake.at(view.nowNanos + LOOK_AGAIN_NANOS);
             return UNKNOWN;
         }
-        if (isMember ? !regionCache.isReadSince(host, claim.move.endedNanos()) : !regionCache.isReadSinceLeft(host, view)) {
+        if (isMember
+                ? !regionCache.isReadSince(host, claim.move.endedNanos())
+                : !regionCache.isReadSinceLeft(host, view)) {
             regionCache.wantManifest(host, view, actions);
             long sinceNanos = Math.max(view.leftNanos[host], claim.move.endedNanos());
             return isMember || !staysUnread(host, sinceNanos, view) ? UNKNOWN : OUTSIDE;

@@ -46,7 +46,7 @@ final class VmMonitor {
         if (claim.listing.diskError() != VmSight.DiskError.NONE) {
             return disks.problem(claim);
         }
-        if ( claim.guest.isHung()) {
+        if (claim.guest.isHung()) {
             return Claim.Problem.HUNG;
         }
         return claim.shortRuns.count() > 1 ? Claim.Problem.KEEPS_ENDING : Claim.Problem.NONE;

@@ -7,13 +7,17 @@ enum VmNote {
 
     private final String prefix;
 
-    VmNote(String key) { prefix = key + "="; }
+    VmNote(String key) {
+        prefix = key + "=";
+    }
 
     /** Returns the text of this note, which is empty if the VM has none. */
     String of(VmRecord record) {
         if (record.attributes().text().contains(prefix)) {
             for (String pair : record.attributes().text().split(" ", -1)) {
-                if (pair.startsWith(prefix)) { return pair.substring(prefix.length()); }
+                if (pair.startsWith(prefix)) {
+                    return pair.substring(prefix.length());
+                }
             }
         }
         return "";
@@ -21,7 +25,8 @@ enum VmNote {
 
     /** Returns the record unchanged if its attributes leave no room for the note. */
     VmRecord addTo(VmRecord record, String text) {
-        boolean fits = AttributeSpace.bytes(record.attributes()) + prefix.length() + text.length() < Attributes.MAX_BYTES;
+        boolean fits =
+                AttributeSpace.bytes(record.attributes()) + prefix.length() + text.length() < Attributes.MAX_BYTES;
         return fits ? record.withAttributes(record.attributes().merge(new Attributes(prefix + text))) : record;
     }
 

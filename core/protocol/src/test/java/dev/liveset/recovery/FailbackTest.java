@@ -61,21 +61,21 @@ class FailbackTest {
         assertNull(record(fixture, ONE).move());
     }
 
-@Test
-void shouldWaitLongerAfterAFailbackThatDidNotLast() {
-set("prefer=2 failback=yes");
-assertMovesOnlyAfter(30);
-completeMove(1, 2);
-fixture.pass(3000);
-done(fixture, new PoolCommand.MoveVm(ONE, 1));
-completeMove(2, 1);
-assertMovesOnlyAfter(54);
-}
+    @Test
+    void shouldWaitLongerAfterAFailbackThatDidNotLast() {
+        set("prefer=2 failback=yes");
+        assertMovesOnlyAfter(30);
+        completeMove(1, 2);
+        fixture.pass(3000);
+        done(fixture, new PoolCommand.MoveVm(ONE, 1));
+        completeMove(2, 1);
+        assertMovesOnlyAfter(54);
+    }
 
-private void completeMove(int from, int to) {
-VmRecord moving = record(fixture, ONE);
-fixture.promise(to, List.of(new Claim(ONE, moving.move(), ClaimState.INCOMING)), List.of());
-fixture.promise(from, List.of(), List.of(new Answer(ONE, moving.assignment(), Answer.Kind.STOPPED)));
-MasterFixture.claims(fixture, ONE, ClaimState.RUNNING);
-}
+    private void completeMove(int from, int to) {
+        VmRecord moving = record(fixture, ONE);
+        fixture.promise(to, List.of(new Claim(ONE, moving.move(), ClaimState.INCOMING)), List.of());
+        fixture.promise(from, List.of(), List.of(new Answer(ONE, moving.assignment(), Answer.Kind.STOPPED)));
+        MasterFixture.claims(fixture, ONE, ClaimState.RUNNING);
+    }
 }

@@ -12,53 +12,61 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class FailureRecordTest {
-private static final long MINUTE = 60_000_000_000L;
+    private static final long MINUTE = 60_000_000_000L;
 
-@Test
-void shouldDoubleThePauseOfAWorkingVmAcrossMasters() {
-FailureRecord first = new FailureRecord();
-first.onFailure(63, 0);
-assertEquals(HostSet.EMPTY, first.barredForFailback(5 * MINUTE));
-first.onFailure(63, 7 * MINUTE);
+    @Test
+    void shouldDoubleThePauseOfAWorkingVmAcrossMasters() {
+        FailureRecord first = new FailureRecord();
+        first.onFailure(63, 0);
+        assertEquals(HostSet.EMPTY, first.barredForFailback(5 * MINUTE));
+        first.onFailure(63, 7 * MINUTE);
 
-FailureRecord next = FailureRecord.parse(first.format(), 0);
-assertEquals(HostSet.of(63), next.barredForFailback(9 * MINUTE));
-assertEquals(HostSet.EMPTY, next.barredForFailback(10 * MINUTE));
-}
+        FailureRecord next = FailureRecord.parse(first.format(), 0);
+        assertEquals(HostSet.of(63), next.barredForFailback(9 * MINUTE));
+        assertEquals(HostSet.EMPTY, next.barredForFailback(10 * MINUTE));
+    }
 
-@Test
-void shouldSkipWhatItCannotRead() {
-assertEquals("move:4:0", FailureRecord.parse("later:1:0,outage:x:1,,move:4:0,restart", 0).format());
-}
+    @Test
+    void shouldSkipWhatItCannotRead() {
+        assertEquals(
+                "move:4:0",
+                FailureRecord.parse("later:1:0,outage:x:1,,move:4:0,restart", 0).format());
+    }
 
-@Test
-void shouldKeepTheRecordWhenAVmIsRedefinedAndDropItWhenTheVmIsShutDown() {
-RecoveryFixture fixture = MasterFixture.runningOnHostOne(3, VmRecord.Protection.RESTART);
-VmRecord defined = record(fixture, ONE);
-MasterFixture.answers(fixture, ONE, Answer.Kind.FAILED);
+    @Test
+    void shouldKeepTheRecordWhenAVmIsRedefinedAndDropItWhenTheVmIsShutDown() {
+        RecoveryFixture fixture = MasterFixture.runningOnHostOne(3, VmRecord.Protection.RESTART);
+        VmRecord defined = record(fixture, ONE);
+        MasterFixture.answers(fixture, ONE, Answer.Kind.FAILED);
 
-done(fixture, PoolCommand.add(defined));
-done(fixture, PoolCommand.add(record(fixture, ONE)));
-done(fixture, new PoolCommand.DefineVm(defined));
-assertEquals("failed=restart:2:0,outage:2:0", record(fixture, ONE).attributes().text());
+        done(fixture, PoolCommand.add(defined));
+        done(fixture, PoolCommand.add(record(fixture, ONE)));
+        done(fixture, new PoolCommand.DefineVm(defined));
+        assertEquals(
+                "failed=restart:2:0,outage:2:0",
+                record(fixture, ONE).attributes().text());
 
-done(fixture, new PoolCommand.ShutdownVm(ONE));
-assertEquals(Attributes.NONE, record(fixture, ONE).attributes());
-}
+        done(fixture, new PoolCommand.ShutdownVm(ONE));
+        assertEquals(Attributes.NONE, record(fixture, ONE).attributes());
+    }
 
-@Test
-void shouldStoreOnlyAsManyRecordsAsFitInAFullTable() {
-RecoveryFixture fixture = RecoveryFixture.online(0, 2, 15, new WorstFitPlanner());
-fixture.view.lockHolder = 0;
-fixture.settle();
-fixture.promise(1, List.of(), List.of());
-done(fixture, new PoolCommand.EnableHa(true));
-for (int i = 1; i <= 15; i++) {
-VmId vm = new VmId(0, i);
-MasterFixture.run(fixture, MasterFixture.vm(vm, 1, VmRecord.Protection.RESTART), 1);
-MasterFixture.answers(fixture, vm, Answer.Kind.FAILED);
-assertEquals(0, record(fixture, vm).assignment().host());
-}
-assertEquals(2, fixture.ownTable.vms().stream().filter(vm -> !vm.attributes().isEmpty()).count());
-}
+    @Test
+    void shouldStoreOnlyAsManyRecordsAsFitInAFullTable() {
+        RecoveryFixture fixture = RecoveryFixture.online(0, 2, 15, new WorstFitPlanner());
+        fixture.view.lockHolder = 0;
+        fixture.settle();
+        fixture.promise(1, List.of(), List.of());
+        done(fixture, new PoolCommand.EnableHa(true));
+        for (int i = 1; i <= 15; i++) {
+            VmId vm = new VmId(0, i);
+            MasterFixture.run(fixture, MasterFixture.vm(vm, 1, VmRecord.Protection.RESTART), 1);
+            MasterFixture.answers(fixture, vm, Answer.Kind.FAILED);
+            assertEquals(0, record(fixture, vm).assignment().host());
+        }
+        assertEquals(
+                2,
+                fixture.ownTable.vms().stream()
+                        .filter(vm -> !vm.attributes().isEmpty())
+                        .count());
+    }
 }

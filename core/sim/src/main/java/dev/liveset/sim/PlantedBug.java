@@ -218,7 +218,7 @@ public enum PlantedBug {
      */
     MANIFEST_READ_TOO_EARLY(edit(
             "recovery/RegionCache",
-            "return manifest(host) != null && read.counts && read.wasOut",
+            "return manifest(host) != null && read.wasOut",
             "return manifests[host] != null || read.wasOut")),
     /** A host obeys an earlier master after promising to follow a newer one. It should ignore the earlier master. */
     LOWER_EPOCH_ACCEPTED(
@@ -241,7 +241,9 @@ public enum PlantedBug {
      * first host, where it may be running.
      */
     TIMED_OUT_START_GIVEN_AWAY(edit(
-            "recovery/VmCalls", "claim.onStartTimedOut();", "if (true) { end(claim, Answer.Kind.FAILED); yield null; }")),
+            "recovery/VmCalls",
+            "claim.onStartTimedOut();",
+            "if (true) { end(claim, Answer.Kind.FAILED); yield null; }")),
     /**
      * If a host's list of VMs cannot be read from the statefile, the pool assumes that the host runs no VMs. It should
      * assume that the host may be running some.
@@ -286,8 +288,8 @@ public enum PlantedBug {
      * When a VM is moved, the destination host starts the VM at once. It should wait until the source host has given up
      * the VM.
      */
-    MOVED_BEFORE_THE_SOURCE_LETS_GO(
-            edit("recovery/MoveDriver", "table.put(leaving(record, view).withAssignment(move));", "assign(record, view);")),
+    MOVED_BEFORE_THE_SOURCE_LETS_GO(edit(
+            "recovery/MoveDriver", "table.put(leaving(record, view).withAssignment(move));", "assign(record, view);")),
     /**
      * An agent that restarts without a reboot forgets which VMs the previous agent process was responsible for. It
      * should take those VMs over, because they may still be running.
