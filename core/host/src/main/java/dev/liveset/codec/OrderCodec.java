@@ -25,6 +25,7 @@ import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.Operation;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
@@ -186,37 +187,42 @@ public final class OrderCodec implements AutoCloseable {
 
     /** Writes the command's content and returns the number of its kind. */
     private int putCommand(PoolCommand order) {
-        if (order instanceof PoolCommand.EnableHa enable) {
-            return put(ENABLE_HA, enable.enabled() ? 1 : 0, null);
-        } else if (order instanceof PoolCommand.SetHostFailuresToTolerate tolerate) {
-            return put(TOLERATE, tolerate.target(), null);
-        } else if (order instanceof PoolCommand.DefineVm define) {
+        if (order instanceof PoolCommand.DefineVm define) {
             PoolTableCodec.encodeVm(define.vm(), memory, COMMAND_VM);
-            return define.hasAttributes()
-                    ? putAttributes(define)
-                    : switch (define.mode()) {
-                        case ADD_OR_REPLACE -> DEFINE_VM;
-                        case ADD -> put(DEFINE_VM, ONLY_IF_NEW, null);
-                        default -> put(EDIT_VM, bits(define.settings()) & ~bits(Set.of(VmSetting.ATTRIBUTES)), null);
-                    };
-        } else if (order instanceof PoolCommand.RemoveVm remove) {
+            if (define.hasAttributes()) {
+                return putAttributes(define);
+            }
+        }
+        Operation operation = Operation.of(order);
+        if (operation instanceof Operation.EnableHa enable) {
+            return put(ENABLE_HA, enable.enabled() ? 1 : 0, null);
+        } else if (operation instanceof Operation.Tolerate tolerate) {
+            return put(TOLERATE, tolerate.hostFailures(), null);
+        } else if (operation instanceof Operation.DefineVm) {
+            return DEFINE_VM;
+        } else if (operation instanceof Operation.AddVm) {
+            return put(DEFINE_VM, ONLY_IF_NEW, null);
+        } else if (operation instanceof Operation.EditVm edit) {
+            return put(EDIT_VM, bits(edit.settings()) & ~bits(Set.of(VmSetting.ATTRIBUTES)), null);
+        } else if (operation instanceof Operation.RemoveVm remove) {
             return put(REMOVE_VM, 0, remove.vm());
-        } else if (order instanceof PoolCommand.StartVm start) {
-            return switch (start.scope()) {
-                case VM -> put(START_VM, start.preferredHost(), start.vm());
-                case POOL -> POOL_ON;
-                case HOST, REBOOT -> put(HOST_ON, start.preferredHost(), null);
-            };
-        } else if (order instanceof PoolCommand.ShutdownVm shutdown) {
-            return switch (shutdown.scope()) {
-                case VM -> put(SHUT_DOWN_VM, 0, shutdown.vm());
-                case POOL -> POOL_OFF;
-                case HOST -> put(MAINTENANCE, shutdown.host(), null);
-                case REBOOT -> put(LEAVE_FOR_REBOOT, shutdown.host(), null);
-            };
-        } else if (order instanceof PoolCommand.MoveVm move) {
+        } else if (operation instanceof Operation.StartVm start) {
+            return put(START_VM, start.preferredHost(), start.vm());
+        } else if (operation instanceof Operation.ShutdownVm shutdown) {
+            return put(SHUT_DOWN_VM, 0, shutdown.vm());
+        } else if (operation instanceof Operation.MoveVm move) {
             return put(MOVE_VM, move.toHost(), move.vm());
-        } else if (order instanceof PoolCommand.ConfirmHostDead confirm) {
+        } else if (operation instanceof Operation.Maintenance maintenance) {
+            return put(MAINTENANCE, maintenance.host(), null);
+        } else if (operation instanceof Operation.LeaveForReboot reboot) {
+            return put(LEAVE_FOR_REBOOT, reboot.host(), null);
+        } else if (operation instanceof Operation.HostOn on) {
+            return put(HOST_ON, on.host(), null);
+        } else if (operation instanceof Operation.PoolOff) {
+            return POOL_OFF;
+        } else if (operation instanceof Operation.PoolOn) {
+            return POOL_ON;
+        } else if (operation instanceof Operation.ConfirmDead confirm) {
             memory.putLong(COMMAND_INCARNATION, confirm.incarnation());
             return put(CONFIRM_DEAD, confirm.host(), null);
         }

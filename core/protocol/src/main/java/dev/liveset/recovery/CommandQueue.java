@@ -75,7 +75,7 @@ final class CommandQueue {
             Waiting next = waiting.peek();
             boolean current = next.incarnation() == incarnation(next.command(), view);
             String trouble = current
-                    ? editor.apply(next.command(), view, actions)
+                    ? editor.apply(Operation.of(next.command()), view, actions)
                     : "The host has started since that was said, so it is not off; look again.";
             if (planning.hasPassStopped()) {
                 return;

@@ -29,10 +29,10 @@ final class DrainWatch {
      * Called for every command submitted on this host. A command that ends this host's maintenance lets it start,
      * because there may be no master until it has.
      */
-    void onCommand(PoolCommand command, RecoveryView view) {
-        if (!view.online && command.equals(PoolCommand.hostOn(settings.self()))) {
+    void onCommand(Operation operation, RecoveryView view) {
+        if (!view.online && operation instanceof Operation.HostOn on && on.host() == settings.self()) {
             letIn = true;
-        } else if (command.equals(PoolCommand.maintenance(settings.self()))) {
+        } else if (operation instanceof Operation.Maintenance maintenance && maintenance.host() == settings.self()) {
             letIn = false;
         }
     }

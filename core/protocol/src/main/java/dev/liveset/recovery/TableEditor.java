@@ -39,40 +39,43 @@ final class TableEditor {
         this.attributeCheck = attributeCheck;
     }
 
-    String apply(PoolCommand command, RecoveryView view, RecoveryActions actions) {
-        if (command instanceof PoolCommand.EnableHa enable) {
+    String apply(Operation operation, RecoveryView view, RecoveryActions actions) {
+        if (operation instanceof Operation.EnableHa enable) {
             table.enableHa(enable.enabled());
             return null;
-        } else if (command instanceof PoolCommand.SetHostFailuresToTolerate tolerate) {
-            return tolerate(tolerate.target(), view);
-        } else if (command instanceof PoolCommand.DefineVm define) {
-            return switch (define.mode()) {
-                case ADD_OR_REPLACE, ADD, EDIT -> define(define, view);
-                case EDIT_HOST ->
-                    editHost(
-                            Long.numberOfTrailingZeros(define.vm().allowedHosts()),
-                            define.vm().attributes(),
-                            view);
-                case EDIT_POOL -> editPool(define.vm().attributes(), view);
-            };
-        } else if (command instanceof PoolCommand.RemoveVm remove) {
+        } else if (operation instanceof Operation.Tolerate tolerate) {
+            return tolerate(tolerate.hostFailures(), view);
+        } else if (operation instanceof Operation.DefineVm define) {
+            return store(defined(define.vm()), view);
+        } else if (operation instanceof Operation.AddVm add) {
+            return add(defined(add.vm()), view);
+        } else if (operation instanceof Operation.EditVm edit) {
+            return edit(edit, view);
+        } else if (operation instanceof Operation.EditHost edit) {
+            return editHost(edit.host(), edit.changes(), view);
+        } else if (operation instanceof Operation.EditPool edit) {
+            return editPool(edit.changes(), view);
+        } else if (operation instanceof Operation.RemoveVm remove) {
             return remove(remove.vm(), view);
-        } else if (command instanceof PoolCommand.StartVm start) {
-            return switch (start.scope()) {
-                case VM -> start(start.vm(), start.preferredHost(), view);
-                case POOL -> switchPool(true, view);
-                case HOST, REBOOT -> hostOn(start.preferredHost(), view);
-            };
-        } else if (command instanceof PoolCommand.ShutdownVm shutdown) {
-            return switch (shutdown.scope()) {
-                case VM -> shutdown(shutdown.vm(), view);
-                case POOL -> switchPool(false, view);
-                case HOST -> maintenance(shutdown.host(), view, actions);
-                case REBOOT -> reboot(shutdown.host(), view);
-            };
-        } else if (command instanceof PoolCommand.MoveVm move) {
+        } else if (operation instanceof Operation.StartVm start) {
+            return start(start.vm(), start.preferredHost(), view);
+        } else if (operation instanceof Operation.ShutdownVm shutdown) {
+            return shutdown(shutdown.vm(), view);
+        } else if (operation instanceof Operation.MoveVm move) {
             return move(move.vm(), move.toHost(), view);
-        } else if (command instanceof PoolCommand.ConfirmHostDead confirm) {
+        } else if (operation instanceof Operation.Maintenance maintenance) {
+            return maintenance(maintenance.host(), view, actions);
+        } else if (operation instanceof Operation.LeaveForReboot reboot) {
+            return reboot(reboot.host(), view);
+        } else if (operation instanceof Operation.HostOn on) {
+            return hostOn(on.host(), view);
+        } else if (operation instanceof Operation.PoolOff) {
+            stops.poolOff(view);
+            return null;
+        } else if (operation instanceof Operation.PoolOn) {
+            stops.poolOn(view);
+            return null;
+        } else if (operation instanceof Operation.ConfirmDead confirm) {
             return confirm(confirm.host(), view);
         }
         return "This command is not known.";
@@ -85,15 +88,6 @@ final class TableEditor {
                     + " was asked for.";
         }
         table.tolerate(target);
-        return null;
-    }
-
-    private String switchPool(boolean on, RecoveryView view) {
-        if (on) {
-            stops.poolOn(view);
-        } else {
-            stops.poolOff(view);
-        }
         return null;
     }
 
@@ -147,22 +141,31 @@ final class TableEditor {
         return refusal;
     }
 
-    private String define(PoolCommand.DefineVm command, RecoveryView view) {
-        VmRecord given = command.vm();
+    /** Returns the record with all the given settings. They may have been read from a table, with its notes. */
+    private VmRecord defined(VmRecord given) {
         VmRecord known = table.find(given.vm());
-        if (known == null && command.mode() == PoolCommand.DefineVm.Mode.EDIT) {
-            return unknown(given.vm());
-        }
         VmRecord vm = known == null
                 ? given.withDesired(false).withAssignment(null).withMove(null)
-                : known.withSettings(given, command.settings());
-        if (command.mode() != PoolCommand.DefineVm.Mode.EDIT) {
-            vm = vm.withAttributes(Attributes.NONE.merge(given.attributes()));
-        }
-        vm = VmNote.strip(vm); // The command may carry a record that was read from the table.
-        if (known != null && command.mode() == PoolCommand.DefineVm.Mode.ADD && !vm.equals(known)) {
-            return "The pool has a VM " + known.name() + " with other settings; change that one instead.";
-        }
+                : known.withSettings(given, VmSetting.ALL);
+        return VmNote.strip(vm.withAttributes(Attributes.NONE.merge(given.attributes())));
+    }
+
+    private String add(VmRecord vm, RecoveryView view) {
+        VmRecord known = table.find(vm.vm());
+        return known == null || vm.equals(known)
+                ? store(vm, view)
+                : "The pool has a VM " + known.name() + " with other settings; change that one instead.";
+    }
+
+    private String edit(Operation.EditVm command, RecoveryView view) {
+        VmRecord known = table.find(command.values().vm());
+        return known == null
+                ? unknown(command.values().vm())
+                : store(VmNote.strip(known.withSettings(command.values(), command.settings())), view);
+    }
+
+    private String store(VmRecord vm, RecoveryView view) {
+        VmRecord known = table.find(vm.vm());
         int nameBytes = vm.name().getBytes(StandardCharsets.UTF_8).length;
         if (vm.name().isBlank() || nameBytes > MAX_NAME_BYTES) {
             return "A VM's name has 1 to " + MAX_NAME_BYTES + " bytes; '" + vm.name() + "' has " + nameBytes + ".";

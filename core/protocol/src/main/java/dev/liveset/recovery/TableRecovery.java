@@ -250,7 +250,7 @@ public final class TableRecovery implements VmRecovery {
 
     @Override
     public void onCommand(long commandId, PoolCommand command, RecoveryView view, RecoveryActions actions) {
-        drain.onCommand(command, view);
+        drain.onCommand(Operation.of(command), view);
         batched = true;
         if (start.takesWord(command)) {
             actions.answer(commandId, CommandResult.OK);
