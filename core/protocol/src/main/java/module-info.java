@@ -27,6 +27,14 @@ module dev.liveset.protocol {
             dev.liveset.host;
     opens dev.liveset.recovery to
             dev.liveset.host;
+    opens dev.liveset.recovery.master to
+            dev.liveset.host;
+    opens dev.liveset.recovery.local to
+            dev.liveset.host;
+    opens dev.liveset.recovery.regions to
+            dev.liveset.host;
+    opens dev.liveset.recovery.support to
+            dev.liveset.host;
     opens dev.liveset.agent to
             dev.liveset.host;
 }

@@ -47,6 +47,9 @@ class ArchitectureTest {
     private static final Set<String> PROTOCOL_AND_CODEC =
             Set.of("", "heartbeat", "statefile", "quorum", "fencing", "failover", "recovery", "agent", "codec");
 
+    /** Released classes that cannot move, and so may use the packages below their own. */
+    private static final Set<String> FACADES = Set.of(BASE + ".recovery.TableRecovery", BASE + ".recovery.VacantSlots");
+
     /** What the packages below {@code runtime} may use. None of them may use {@code runtime} itself. */
     private static final Set<String> HOST_BASE =
             and(PROTOCOL_AND_CODEC, "observer", "observer.protocol", "runtime.metrics", "runtime.support");
@@ -67,6 +70,12 @@ class ArchitectureTest {
             Map.entry("fencing", Set.of("")),
             Map.entry("failover", Set.of("")),
             Map.entry("recovery", Set.of("", "failover")),
+            Map.entry("recovery.support", Set.of("recovery")),
+            Map.entry("recovery.regions", Set.of("", "recovery", "recovery.support")),
+            Map.entry("recovery.local", Set.of("", "recovery", "recovery.support", "recovery.regions")),
+            Map.entry(
+                    "recovery.master",
+                    Set.of("", "failover", "recovery", "recovery.support", "recovery.regions", "recovery.local")),
             Map.entry(
                     "agent",
                     Set.of("", "heartbeat", "statefile", "quorum", "quorum.roles", "fencing", "failover", "recovery")),
@@ -121,8 +130,20 @@ class ArchitectureTest {
                             "sim.stories",
                             "sim.pairs")));
 
-    private static final Set<String> PURE =
-            Set.of("", "heartbeat", "statefile", "quorum", "quorum.roles", "fencing", "failover", "recovery", "agent");
+    private static final Set<String> PURE = Set.of(
+            "",
+            "heartbeat",
+            "statefile",
+            "quorum",
+            "quorum.roles",
+            "fencing",
+            "failover",
+            "recovery",
+            "recovery.support",
+            "recovery.regions",
+            "recovery.local",
+            "recovery.master",
+            "agent");
 
     /** What a pure package may use although a wider entry below is forbidden: values and exceptions, no I/O. */
     private static final List<String> PURE_EXCEPTIONS = List.of(
@@ -237,7 +258,8 @@ class ArchitectureTest {
             for (String used : references.classes()) {
                 if (used.startsWith(BASE + ".")
                         && !packageOf(used).equals(packageOf(name))
-                        && !allowed.contains(packageOf(used))) {
+                        && !allowed.contains(packageOf(used))
+                        && !isPartOfFacade(used, name)) {
                     violations.add(name + " knows " + used);
                 }
             }
@@ -250,6 +272,7 @@ class ArchitectureTest {
         Map<String, Set<String>> uses = new TreeMap<>();
         forEachClass((name, references) -> references.classes().stream()
                 .filter(used -> used.startsWith(BASE + ".") && !packageOf(used).equals(packageOf(name)))
+                .filter(used -> !isPartOfFacade(used, name))
                 .forEach(used -> uses.computeIfAbsent(packageOf(name), unused -> new TreeSet<>())
                         .add(packageOf(used))));
         assertTrue(uses.get("io").contains("fencing"), "the test reads every module");
@@ -354,6 +377,10 @@ class ArchitectureTest {
         assertTrue(found.contains("Impure uses java.util.Random"), found::toString);
         assertTrue(found.contains("Impure uses java.time.Clock"), found::toString);
         assertFalse(found.toString().contains("java.time.Duration"), found::toString);
+    }
+
+    private static boolean isPartOfFacade(String used, String user) {
+        return FACADES.contains(user) && packageOf(used).startsWith(packageOf(user) + ".");
     }
 
     /** An entry that ends in a dot is a package with all below it, any other one class with its nested ones. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.recovery.regions.OwnTable;
 import dev.liveset.sim.Planted;
 import dev.liveset.sim.PlantedBug;
 import java.util.List;

@@ -24,12 +24,12 @@ final class ClassShape {
     private static final Set<String> IMMUTABLE = Set.of(
             "dev.liveset.VmId",
             "dev.liveset.failover.PlannerPool",
-            "dev.liveset.recovery.KnownManifest",
+            "dev.liveset.recovery.regions.KnownManifest",
             "dev.liveset.recovery.Manifest",
-            "dev.liveset.recovery.Planning$Calculation",
-            "dev.liveset.recovery.PoolModel$Settled",
+            "dev.liveset.recovery.master.Planning$Calculation",
+            "dev.liveset.recovery.master.PoolModel$Settled",
             "dev.liveset.recovery.PoolTable",
-            "dev.liveset.recovery.TableIndex",
+            "dev.liveset.recovery.regions.TableIndex",
             "dev.liveset.recovery.VmRecord");
 
     private static final ClassValue<ClassShape> SHAPES = new ClassValue<>() {

@@ -1,5 +1,6 @@
 package dev.liveset.recovery;
 
+import dev.liveset.Internal;
 import dev.liveset.LivesetException;
 import java.util.List;
 import java.util.Optional;
@@ -129,7 +130,13 @@ public enum Attribute {
         return value.isEmpty() || value.matches(type.stored);
     }
 
-    boolean namesHosts() {
+    /**
+     * Returns whether the value is a list of hosts.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean namesHosts() {
         return type == Type.HOSTS;
     }
 }

@@ -1,6 +1,7 @@
 package dev.liveset.recovery;
 
 import dev.liveset.HostSet;
+import dev.liveset.Internal;
 import dev.liveset.LivesetException;
 import dev.liveset.NearestWord;
 import java.nio.charset.StandardCharsets;
@@ -24,8 +25,13 @@ public record Attributes(String text) {
     /** No attribute is set. */
     public static final Attributes NONE = new Attributes("");
 
-    /** The longest text that fits in a command, in bytes. */
-    static final int MAX_BYTES = 480;
+    /**
+     * The longest text that fits in a command, in bytes.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final int MAX_BYTES = 480;
 
     /**
      * Validates and sorts the pairs.
@@ -139,8 +145,13 @@ public record Attributes(String text) {
         return pairs.isEmpty() ? NONE : new Attributes(join(pairs));
     }
 
-    /** Returns a copy in which no attribute lists one of the given hosts. */
-    Attributes withoutHosts(long hosts) {
+    /**
+     * Returns a copy in which no attribute lists one of the given hosts.
+     *
+     * @hidden
+     */
+    @Internal
+    public Attributes withoutHosts(long hosts) {
         Attributes rest = this;
         for (Attribute attribute : Attribute.values()) {
             if (attribute.namesHosts() && (hosts(attribute) & hosts) != 0) {
@@ -153,8 +164,13 @@ public record Attributes(String text) {
         return rest;
     }
 
-    /** Returns the keys, including those that this release does not know. */
-    Set<String> keys() {
+    /**
+     * Returns the keys, including those that this release does not know.
+     *
+     * @hidden
+     */
+    @Internal
+    public Set<String> keys() {
         return split(text).keySet();
     }
 

@@ -1,5 +1,6 @@
 package dev.liveset.recovery;
 
+import dev.liveset.Internal;
 import dev.liveset.VmId;
 
 /**
@@ -24,8 +25,13 @@ public record Claim(
         boolean arrived,
         Problem problem,
         int largerMib) {
-    /** The largest size that a claim can hold, just under 16 TiB. */
-    static final int MAX_MIB = (1 << 24) - 1;
+    /**
+     * The largest size that a claim can hold, just under 16 TiB.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final int MAX_MIB = (1 << 24) - 1;
 
     /** What is wrong with a VM whose host is alive. The ordinal is the number stored on disk. */
     public enum Problem {

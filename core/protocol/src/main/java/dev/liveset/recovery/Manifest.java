@@ -1,5 +1,6 @@
 package dev.liveset.recovery;
 
+import dev.liveset.Internal;
 import java.util.List;
 
 /**
@@ -203,8 +204,13 @@ public record Manifest(
         return with(answers, new Fitness(fitness.unresponsive(), fitness.degraded(), reason));
     }
 
-    /** Returns a copy without the messages for operators, which the statefile may store truncated or not at all. */
-    Manifest withoutMessages() {
+    /**
+     * Returns a copy without the messages for operators, which the statefile may store truncated or not at all.
+     *
+     * @hidden
+     */
+    @Internal
+    public Manifest withoutMessages() {
         return withAnswers(answers.stream().map(answer -> answer.withWords("")).toList())
                 .withFitnessReason("");
     }

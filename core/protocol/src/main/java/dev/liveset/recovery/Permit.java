@@ -43,10 +43,6 @@ public record Permit(long epoch, long sequence, int host, long incarnation) {
         return incarnation == 0;
     }
 
-    Permit revoked() {
-        return new Permit(epoch, sequence, host, 0);
-    }
-
     /** Returns whether this permit is the same as the other one or was issued after it. */
     public boolean notOlderThan(Permit other) {
         return epoch != other.epoch ? epoch > other.epoch : sequence >= other.sequence;

@@ -15,6 +15,9 @@ public final class RecoveryRules {
     /** The instance that real hosts use. It counts nothing. */
     public static final RecoveryRules ALL = new RecoveryRules(null, false);
 
+    /** From this size on, a pass over all VMs takes long enough to be rationed. */
+    public static final int MANY_VMS = 200;
+
     private final RuleTally tally;
 
     private final boolean treatsPoolAsLarge;
@@ -42,12 +45,12 @@ public final class RecoveryRules {
         return new RecoveryRules(tally, true);
     }
 
-    boolean plansOnAnotherThread(int vms) {
-        return treatsPoolAsLarge || vms >= TableRecovery.MANY_VMS;
+    public boolean plansOnAnotherThread(int vms) {
+        return treatsPoolAsLarge || vms >= MANY_VMS;
     }
 
     /** Keeps a step short when many VMs are lost. */
-    int assignmentsPerPass() {
+    public int assignmentsPerPass() {
         return treatsPoolAsLarge ? 1 : 125;
     }
 

@@ -3,6 +3,27 @@ package dev.liveset.recovery;
 import dev.liveset.Internal;
 import dev.liveset.VmId;
 import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.recovery.local.AgentStart;
+import dev.liveset.recovery.local.ClaimLedger;
+import dev.liveset.recovery.local.DrainWatch;
+import dev.liveset.recovery.local.HostMonitor;
+import dev.liveset.recovery.local.MaintenanceGate;
+import dev.liveset.recovery.local.MasterFollower;
+import dev.liveset.recovery.local.OwnManifest;
+import dev.liveset.recovery.local.RegionCheck;
+import dev.liveset.recovery.local.RestoreWatch;
+import dev.liveset.recovery.local.RunningList;
+import dev.liveset.recovery.local.VmCalls;
+import dev.liveset.recovery.local.VmLocator;
+import dev.liveset.recovery.local.VmMonitor;
+import dev.liveset.recovery.master.MasterRole;
+import dev.liveset.recovery.master.MasterTable;
+import dev.liveset.recovery.regions.KnownManifest;
+import dev.liveset.recovery.regions.OwnTable;
+import dev.liveset.recovery.regions.RegionCache;
+import dev.liveset.recovery.regions.RegionSequence;
+import dev.liveset.recovery.support.Probes;
+import dev.liveset.recovery.support.WakeTime;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -17,8 +38,6 @@ import java.util.Set;
  */
 @Internal
 public final class TableRecovery implements VmRecovery {
-    /** From this size on, a pass over all VMs takes long enough to be rationed. */
-    static final int MANY_VMS = 200;
 
     private static final long PAUSE_NANOS_PER_VM = 2_000;
 
@@ -109,7 +128,7 @@ public final class TableRecovery implements VmRecovery {
      */
     private boolean mayPassAgain(long nowNanos) {
         int vms = table().vms().size();
-        return vms < MANY_VMS || nowNanos - passNanos >= vms * PAUSE_NANOS_PER_VM;
+        return vms < RecoveryRules.MANY_VMS || nowNanos - passNanos >= vms * PAUSE_NANOS_PER_VM;
     }
 
     private void pass(RecoveryView view, RecoveryActions actions) {

@@ -8,10 +8,4 @@
  */
 package dev.liveset.recovery;
 
-// The built-in recovery is TableRecovery. Its package-private parts form three groups:
-// - The master decides where VMs run. Start at MasterRole. AssignmentRule decides whether a VM may start,
-//   RestartPlanner chooses its host, and TableEditor executes commands.
-// - Each host follows the master's table, and claims, starts and stops its VMs. Start at ClaimLedger. AgentStart runs
-//   before the host joins.
-// - Both keep their state in the statefile: MasterTable and OwnManifest write it, and RegionCache reads what the other
-//   hosts wrote.
+// The built-in recovery is TableRecovery. Its parts are in the unexported subpackages.

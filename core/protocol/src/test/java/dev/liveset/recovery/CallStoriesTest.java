@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
+import dev.liveset.recovery.local.VmCalls;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

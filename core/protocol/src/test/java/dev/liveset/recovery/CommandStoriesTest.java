@@ -18,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.VmId;
 import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.VmRecord.Protection;
+import dev.liveset.recovery.master.CommandQueue;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

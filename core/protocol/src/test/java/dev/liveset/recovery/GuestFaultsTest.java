@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.VmId;
 import dev.liveset.recovery.VmRecord.Protection;
 import dev.liveset.recovery.VmSight.DiskError;
+import dev.liveset.recovery.local.VmCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -3,6 +3,7 @@ package dev.liveset.recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.VmId;
+import dev.liveset.recovery.regions.RegionCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

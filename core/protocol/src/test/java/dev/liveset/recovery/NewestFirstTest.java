@@ -3,6 +3,7 @@ package dev.liveset.recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.liveset.recovery.regions.KnownManifest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -184,64 +184,73 @@ public enum PlantedBug {
      */
     CLAIM_AFTER_START(
             edit(
-                    "recovery/OwnManifest",
+                    "recovery/local/OwnManifest",
                     "claimed.add(claim.claim());",
                     "if (claim.state().ordinal() > 0) { claimed.add(claim.claim()); }"),
-            edit("recovery/ClaimLedger", "if (!claim.isPermitDurable()) {", "if (false) {")),
+            edit("recovery/local/ClaimLedger", "if (!claim.isPermitDurable()) {", "if (false) {")),
     /**
      * A write that reaches the statefile late is treated as current, even if it comes from an earlier run of the host's
      * agent or newer data has already been read. Such a write should be ignored.
      */
     LATE_WRITE_BELIEVED(
             edit("quorum/Sightings", "if (!first && older) {", "if (false) {"),
-            edit("recovery/RegionCache", "known == null || isOlderThanTrailer(known, host)", "known == null"),
-            edit("recovery/RegionCache", "return isOlderThanTrailer(read, host) ?", "return false ?"),
-            edit("recovery/RegionCache", "former != null && read.isBefore(", "false && read.isBefore("),
-            edit("recovery/AssignmentFacts", "known.manifest().incarnation() == view.incarnation[host]", "true")),
+            edit("recovery/regions/RegionCache", "known == null || isOlderThanTrailer(known, host)", "known == null"),
+            edit("recovery/regions/RegionCache", "return isOlderThanTrailer(read, host) ?", "return false ?"),
+            edit("recovery/regions/RegionCache", "former != null && read.isBefore(", "false && read.isBefore("),
+            edit(
+                    "recovery/master/AssignmentFacts",
+                    "known.manifest().incarnation() == view.incarnation[host]",
+                    "true")),
     /**
      * The pool trusts an outdated copy of a host's list of VMs, although the host's heartbeat in the statefile says
      * that a newer list exists. The pool should read the newer list first.
      */
     STALE_READ_BELIEVED(
-            edit("recovery/RegionCache", "known == null || isOlderThanTrailer(known, host)", "known == null"),
-            edit("recovery/RegionCache", "return isOlderThanTrailer(read, host) ?", "return false ?")),
+            edit("recovery/regions/RegionCache", "known == null || isOlderThanTrailer(known, host)", "known == null"),
+            edit("recovery/regions/RegionCache", "return isOlderThanTrailer(read, host) ?", "return false ?")),
     /**
      * The pool trusts a list of VMs that an earlier run of a host's agent wrote. It should wait for the list from the
      * current run.
      */
     OLD_MANIFEST_BELIEVED(
-            edit("recovery/KnownManifest", "? manifest.incarnation() < incarnation", "? false"),
-            edit("recovery/AssignmentFacts", "known.manifest().incarnation() == view.incarnation[host]", "true")),
+            edit("recovery/regions/KnownManifest", "? manifest.incarnation() < incarnation", "? false"),
+            edit(
+                    "recovery/master/AssignmentFacts",
+                    "known.manifest().incarnation() == view.incarnation[host]",
+                    "true")),
     /**
      * The pool trusts a lost host's list of VMs that was read while the host was still in the liveset. The list should
      * be read again after the host's removal, because the host may have started more VMs.
      */
     MANIFEST_READ_TOO_EARLY(edit(
-            "recovery/RegionCache",
+            "recovery/regions/RegionCache",
             "return manifest(host) != null && read.wasOut",
             "return manifests[host] != null || read.wasOut")),
     /** A host obeys an earlier master after promising to follow a newer one. It should ignore the earlier master. */
     LOWER_EPOCH_ACCEPTED(
             edit(
-                    "recovery/MasterFollower",
+                    "recovery/local/MasterFollower",
                     "if (table.epoch() == own.promisedEpoch() && table.newerThan(last) && !isOutdated(table)) {",
                     "if (!table.equals(last)) {"),
-            edit("recovery/ClaimLedger", "claim.permit().epoch() == own.promisedEpoch()", "true"),
-            edit("recovery/PermitCheck", "if (permit.epoch() != promisedEpoch) {", "if (false) {")),
+            edit("recovery/local/ClaimLedger", "claim.permit().epoch() == own.promisedEpoch()", "true"),
+            edit("recovery/local/PermitCheck", "if (permit.epoch() != promisedEpoch) {", "if (false) {")),
     /**
      * A new master assigns VMs to hosts immediately. It should wait until every member has promised to ignore earlier
      * masters.
      */
     ASSIGNED_BEFORE_ALL_PROMISED(
-            edit("recovery/PromiseWatch", "return false;", "return true;"),
-            edit("recovery/AssignmentFacts", "known.manifest().promisedEpoch() == table.epoch()", "true"),
-            edit("recovery/AssignmentFacts", "if (current.manifest().promisedEpoch()", "if (true || table.epoch()")),
+            edit("recovery/master/PromiseWatch", "return false;", "return true;"),
+            edit("recovery/master/AssignmentFacts", "known.manifest().promisedEpoch() == table.epoch()", "true"),
+            edit(
+                    "recovery/master/AssignmentFacts",
+                    "if (current.manifest().promisedEpoch()",
+                    "if (true || table.epoch()")),
     /**
      * After an attempt to start a VM times out, the VM is assigned to another host. It should stay assigned to the
      * first host, where it may be running.
      */
     TIMED_OUT_START_GIVEN_AWAY(edit(
-            "recovery/VmCalls",
+            "recovery/local/VmCalls",
             "claim.onStartTimedOut();",
             "if (true) { end(claim, Answer.Kind.FAILED); yield null; }")),
     /**
@@ -249,7 +258,7 @@ public enum PlantedBug {
      * assume that the host may be running some.
      */
     UNREADABLE_TAKEN_AS_EMPTY(edit(
-            "recovery/RegionCache",
+            "recovery/regions/RegionCache",
             "RegionStatus status, Manifest manifest) {",
             "RegionStatus status, Manifest found) {"
                     + " Manifest last = manifests[host] == null ? Manifest.initial(host) : manifests[host].manifest();"
@@ -263,25 +272,25 @@ public enum PlantedBug {
      * operator confirms that the host is off.
      */
     UNARMED_HOSTS_VMS_RESTARTED(
-            edit("recovery/AssignmentFacts", "last != null && last.manifest().armed()", "last != null")),
+            edit("recovery/master/AssignmentFacts", "last != null && last.manifest().armed()", "last != null")),
     /**
      * A host starts a VM although the master gave the permission to an earlier run of the host's agent. The host should
      * accept only permissions given to the current run.
      */
     PERMIT_OF_ANOTHER_LIFE_OBEYED(
-            edit("recovery/PermitCheck", "if (permit.incarnation() != settings.incarnation()) {", "if (false) {"),
-            edit("recovery/ClaimLedger", "claim.permit().incarnation() == settings.incarnation()", "true")),
+            edit("recovery/local/PermitCheck", "if (permit.incarnation() != settings.incarnation()) {", "if (false) {"),
+            edit("recovery/local/ClaimLedger", "claim.permit().incarnation() == settings.incarnation()", "true")),
     /**
      * The master tells a host to start a VM while its previous request to start that VM is still open. It should first
      * wait for the outcome of the previous request.
      */
-    ANSWER_NOT_AWAITED(edit("recovery/AssignmentFacts", "if (permit == null) {", "if (true) {")),
+    ANSWER_NOT_AWAITED(edit("recovery/master/AssignmentFacts", "if (permit == null) {", "if (true) {")),
     /**
      * When a VM disappears from a host, the host restarts the VM at once. The host should first check whether the VM
      * has migrated to another host.
      */
     MISSING_NOT_LOOKED_FOR(edit(
-            "recovery/VmLocator",
+            "recovery/local/VmLocator",
             "boolean endedHere = claim.presence.hasEndedHere();",
             "if (true) { return NOWHERE; } boolean endedHere = claim.presence.hasEndedHere();")),
     /**
@@ -289,12 +298,15 @@ public enum PlantedBug {
      * the VM.
      */
     MOVED_BEFORE_THE_SOURCE_LETS_GO(edit(
-            "recovery/MoveDriver", "table.put(leaving(record, view).withAssignment(move));", "assign(record, view);")),
+            "recovery/master/MoveDriver",
+            "table.put(leaving(record, view).withAssignment(move));",
+            "assign(record, view);")),
     /**
      * An agent that restarts without a reboot forgets which VMs the previous agent process was responsible for. It
      * should take those VMs over, because they may still be running.
      */
-    CLAIMS_NOT_TAKEN_OVER(edit("recovery/ClaimTakeover", "if (sameBoot) {", "if (true) { return; } if (sameBoot) {")),
+    CLAIMS_NOT_TAKEN_OVER(
+            edit("recovery/local/ClaimTakeover", "if (sameBoot) {", "if (true) { return; } if (sameBoot) {")),
     /**
      * Every master writes the pool's database of VMs to the same place in the statefile. Each should have its own
      * place, so that a delayed write from an old master cannot overwrite newer data.
@@ -313,13 +325,15 @@ public enum PlantedBug {
     COPY_TAKEN_FOR_ITS_ORIGINAL(
             edit("agent/MachineIdentityCheck", "if (other && ", "if (false && "),
             edit("quorum/Sightings", "beat.machine == livesetMachine[host]", "true"),
-            edit("recovery/PreviousMachine", "isSame(last, isLost, view) ||", "true ||")),
+            edit("recovery/local/PreviousMachine", "isSame(last, isLost, view) ||", "true ||")),
     /**
      * When a clone of a hung machine boots, the original machine's VMs may be restarted at once. The pool should wait
      * until the original's watchdog has fired.
      */
     COPY_DOES_NOT_WAIT(edit(
-            "recovery/PreviousMachine", "return view.nowNanos - endNanos", "return true || view.nowNanos - endNanos")),
+            "recovery/local/PreviousMachine",
+            "return view.nowNanos - endNanos",
+            "return true || view.nowNanos - endNanos")),
     /** A host is allowed to join although its host list or its timings differ from the pool's. It should be refused. */
     OTHER_CONFIGURATION_JOINS(
             edit(
@@ -377,12 +391,12 @@ public enum PlantedBug {
      * After a live migration, the source host gives up the VM too early. It should wait until the destination host is
      * certain to know about the VM, even if the destination has rebooted meanwhile.
      */
-    DESTINATION_NOT_AWAITED(edit("recovery/VmLocator", "if (isKnown ||", "if (true ||")),
+    DESTINATION_NOT_AWAITED(edit("recovery/local/VmLocator", "if (isKnown ||", "if (true ||")),
     /**
      * A restarted agent gives up a VM that the previous agent process had asked the hypervisor to start. It should keep
      * the VM for as long as that request may still succeed.
      */
-    FORMER_START_FORGOTTEN(edit("recovery/ClaimTakeover", "= mayComeUp ?", "= false ?")),
+    FORMER_START_FORGOTTEN(edit("recovery/local/ClaimTakeover", "= mayComeUp ?", "= false ?")),
     /**
      * A new agent process keeps the host running even though the previous process had decided to fence the host. It
      * should let the watchdog reset the host.
@@ -472,22 +486,26 @@ public enum PlantedBug {
      * A VM that is stopped because its host reboots stays down, as if an operator had shut it down. It should be
      * started again.
      */
-    REBOOT_SHUTS_VMS_DOWN(
-            edit("recovery/OrderedStops", "hold(record, Hold.RESUME, view);", "table.put(record.withDesired(false));")),
+    REBOOT_SHUTS_VMS_DOWN(edit(
+            "recovery/master/OrderedStops",
+            "hold(record, Hold.RESUME, view);",
+            "table.put(record.withDesired(false));")),
     /**
      * When the master fails, the pool forgets which hosts are in maintenance and whether a pool shutdown was requested.
      * The next master should carry on with those requests.
      */
-    INTENT_LOST_WITH_ITS_HOST(edit("recovery/MasterTable", "intent = newest.intent();", "intent = PoolIntent.NONE;")),
+    INTENT_LOST_WITH_ITS_HOST(
+            edit("recovery/master/MasterTable", "intent = newest.intent();", "intent = PoolIntent.NONE;")),
     /** The master ignores a VM's preferred hosts. It should restart the VM on one of them if possible. */
     PREFERENCE_IGNORED(edit("recovery/PlacementRules", "vm.attributes().hosts(Attribute.PREFER)", "0")),
     /** Editing one setting of a VM overwrites all of its settings. The other settings should stay unchanged. */
-    EDIT_REPLACES_THE_VM(edit("recovery/TableEditor", "command.settings()", "dev.liveset.recovery.VmSetting.ALL")),
+    EDIT_REPLACES_THE_VM(
+            edit("recovery/master/TableEditor", "command.settings()", "dev.liveset.recovery.VmSetting.ALL")),
     /**
      * A host does not record that one of its VMs has migrated to a machine outside the pool. It should record the
      * migration, so that the pool does not start a second copy of the VM.
      */
-    GONE_NOT_RECORDED(edit("recovery/LocalClaim", "presence.ending() == VmState.MIGRATED", "false")),
+    GONE_NOT_RECORDED(edit("recovery/local/LocalClaim", "presence.ending() == VmState.MIGRATED", "false")),
     /**
      * The application is told that a host was fenced, although the host left the pool or had no armed watchdog. The
      * application should be told that the host's VMs may still be running.
@@ -515,7 +533,7 @@ public enum PlantedBug {
      * can start. Only the VMs that may be running on that host should be blocked.
      */
     ONE_HOST_HOLDS_UP_ALL(edit(
-            "recovery/AssignmentFacts",
+            "recovery/master/AssignmentFacts",
             "mayRun(last, vm))",
             "!(last.manifest().claims().isEmpty() && last.manifest().foreign().isEmpty()))")),
     /**
@@ -566,7 +584,7 @@ public enum PlantedBug {
      * A host without a watchdog starts a VM as soon as its claim is durable. It should first read the statefile again,
      * because it may have been paused and removed.
      */
-    UNARMED_START_WITHOUT_A_READ(edit("recovery/ClaimLedger", "!usable || mayBeRemoved(claim, view)", "!usable")),
+    UNARMED_START_WITHOUT_A_READ(edit("recovery/local/ClaimLedger", "!usable || mayBeRemoved(claim, view)", "!usable")),
     /**
      * A host follows a decided configuration that a single section shows. It should wait for that member's next section,
      * because the first may be a late write.

@@ -1,0 +1,380 @@
+package dev.liveset.recovery.local;
+
+import dev.liveset.HostSet;
+import dev.liveset.RuleBranch;
+import dev.liveset.VmId;
+import dev.liveset.recovery.CallOutcome;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.PoolNews;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.RegionKind;
+import dev.liveset.recovery.RegionStatus;
+import dev.liveset.recovery.VmSight;
+import dev.liveset.recovery.regions.KnownManifest;
+import dev.liveset.recovery.regions.OwnTable;
+import dev.liveset.recovery.regions.RegionCache;
+import dev.liveset.recovery.support.WakeTime;
+import java.util.Collection;
+import java.util.Set;
+
+/**
+ * Rule E8: prepares a new agent before its host joins. It reads the previous manifest and asks the hypervisor which VMs
+ * are running. It keeps the claims made since the machine last booted, drops older ones, and claims every running VM.
+ * It then writes a manifest that says that the host is not armed, and waits until that is durable.
+ */
+public final class AgentStart {
+    static final long RETRY_NANOS = 1_000_000_000L;
+    /**
+     * After a reboot, the previous manifest counts as lost once this many reads have returned an older one than the
+     * section names.
+     */
+    static final int MOST_STALE_READS = 3;
+
+    private static final String OLD_KEY =
+            "If you have just changed the pool key, list the old key second in the key file again.";
+
+    private static final String REGIONS_LOST =
+            "Both the manifest and the pool table of this host on the statefile have no valid slot,"
+                    + " so no epoch is known that it has not used. It waits until another host is master;"
+                    + " check the disk, and that this host's key file still has the key with which it last ran.";
+
+    private static final String TABLE_LOST = "This host's pool table on the statefile is unreadable, so the copy that"
+            + " the host remembers replaces it. Check with 'liveset status' that the latest commands still hold.";
+
+    private enum Phase {
+        READING,
+        /** This host's regions are lost, so it waits until another host is master. */
+        AWAITING_EPOCH,
+        /** The previous claims have been taken over or discarded in memory. */
+        TAKEN
+    }
+
+    private final RecoverySettings settings;
+    private final OwnManifest own;
+    private final RegionCache regionCache;
+    private final OwnTable ownTable;
+    private final WakeTime wake;
+    private final UnmanagedVms strangers;
+    private final ClaimTakeover takeover;
+    private final PreviousMachine previousMachine;
+    private KnownManifest former;
+    /**
+     * Whether the previous manifest is lost but not needed: the machine has rebooted, so none of its VMs still runs.
+     */
+    private boolean formerIsLost;
+
+    private int staleReads;
+    private boolean formerUnderWay;
+    private RegionStatus tableStatus = RegionStatus.UNREADABLE;
+    private boolean tableUnderWay;
+    /** The epoch of the table in this host's master region, or 0 if there is none. */
+    private long ownEpoch;
+
+    private boolean listUnderWay;
+    private long askedNanos = RecoveryView.NEVER;
+    private Phase phase = Phase.READING;
+    private String refusal;
+    private boolean told;
+
+    public AgentStart(
+            RecoverySettings settings,
+            OwnManifest own,
+            RegionCache regionCache,
+            OwnTable ownTable,
+            RestoreWatch restores,
+            WakeTime wake) {
+        this.settings = settings;
+        this.own = own;
+        this.regionCache = regionCache;
+        this.ownTable = ownTable;
+        this.wake = wake;
+        this.takeover = new ClaimTakeover(settings, own);
+        this.strangers = new UnmanagedVms(settings, regionCache, ownTable, wake);
+        this.previousMachine = new PreviousMachine(settings, regionCache, restores);
+    }
+
+    public boolean isDone() {
+        return isTaken() && own.durable() != null && !ownTable.isInitialWanted();
+    }
+
+    /** Whether the previous claims have been taken over or discarded in memory. The manifest may not be durable yet. */
+    public boolean isTaken() {
+        return phase == Phase.TAKEN;
+    }
+
+    /**
+     * Whether the manifest on disk belongs to the incarnation being resumed. If so, its claims stay valid whatever the
+     * hypervisor does.
+     */
+    public boolean hasFoundOwnIncarnation() {
+        return former != null
+                && refusal == null
+                && former.manifest().incarnation() == settings.incarnation()
+                && !regionCache.isOlderThanTrailer(former, settings.self());
+    }
+
+    /**
+     * Returns why the start is refused or is waiting for an operator, and what to do. Otherwise returns an empty
+     * string.
+     */
+    public String whyNotReady() {
+        if (phase == Phase.AWAITING_EPOCH) {
+            return REGIONS_LOST;
+        }
+        if (!isTaken() && refusal == null && staleReads >= MOST_STALE_READS && !formerIsLost) {
+            return "The statefile has lost this host's last manifest, so it is unknown which VMs may run here. Check"
+                    + " the disk, and reboot this machine.";
+        }
+        if (isTaken() && !isDone()) {
+            return "This host cannot write its manifest to the statefile; check the disk. " + OLD_KEY;
+        }
+        return refusal != null ? refusal : previousMachine.whyNotReady();
+    }
+
+    /**
+     * Handles an operator's confirmation that the previous machine is off. Returns whether the start was waiting for
+     * it.
+     */
+    public boolean takesWord(PoolCommand command) {
+        return !isTaken() && former != null && previousMachine.takesWord(former.manifest(), command);
+    }
+
+    public RuleBranch advance(RecoveryView view, RecoveryActions actions) {
+        if (isTaken()) {
+            return null;
+        }
+        boolean tableKnown = tableStatus != RegionStatus.UNREADABLE;
+        if (takeover.hasListingFailed()
+                && !listUnderWay
+                && tableKnown
+                && settings.goesOn()
+                && hasFoundOwnIncarnation()) {
+            // Without this host's promise, the master would assign no VMs.
+            takeover.assumeStillRunning(former.manifest());
+        }
+        RuleBranch reason = former != null && tableKnown && takeover.knowsVms() ? takeIfSafe(view, actions) : null;
+        if (refusal != null && !told) {
+            told = true;
+            actions.warn(refusal);
+        }
+        if (!isTaken() && refusal == null) {
+            askIfDue(view, actions);
+        }
+        return reason;
+    }
+
+    /**
+     * Called once everything has been read. Returns what happened to the previous claims, or what the start is waiting
+     * for.
+     */
+    private RuleBranch takeIfSafe(RecoveryView view, RecoveryActions actions) {
+        if (!isNewest()) {
+            return RuleBranch.E8_STALE_MANIFEST_READ_AGAIN;
+        }
+        boolean mayTake = previousMachine.isOver(former.manifest(), formerIsLost, view, actions);
+        if (refusal != null) {
+            return null;
+        }
+        // When an incarnation is resumed, RunningList finds unclaimed VMs as usual, and they are handled then.
+        if (!settings.goesOn() && !strangers.areHarmless(takeover.unclaimed(former.manifest()), view, actions)) {
+            return strangers.areBeingStopped() ? RuleBranch.SECOND_COPY_STOPPED_AT_START : null;
+        }
+        if (!mayTake) {
+            strangers.lookAgain(); // The wait may last until an operator comes, and the master restarts VMs meanwhile.
+            return null;
+        }
+        return take(view, actions);
+    }
+
+    private void askIfDue(RecoveryView view, RecoveryActions actions) {
+        if (view.nowNanos - askedNanos < RETRY_NANOS) {
+            wake.at(askedNanos + RETRY_NANOS);
+            return;
+        }
+        askedNanos = view.nowNanos;
+        wake.at(askedNanos + RETRY_NANOS);
+        ask(actions);
+    }
+
+    private void ask(RecoveryActions actions) {
+        if (former == null && !formerUnderWay) {
+            formerUnderWay = true;
+            actions.readRegion(settings.self(), RegionKind.MANIFEST);
+        }
+        if (tableStatus == RegionStatus.UNREADABLE && !tableUnderWay) {
+            tableUnderWay = true;
+            actions.readRegion(settings.self(), RegionKind.MASTER);
+        }
+        if (!takeover.knowsVms() && !listUnderWay) {
+            listUnderWay = true;
+            actions.listVms();
+        }
+    }
+
+    public RuleBranch onManifest(RegionStatus status, Manifest manifest) {
+        formerUnderWay = false;
+        if (status.isValid()) {
+            former = new KnownManifest(manifest);
+        }
+        if (status != RegionStatus.NO_VALID_SLOT) {
+            return null;
+        }
+        // Nothing that ran before the reboot is still running, so the manifest is not needed.
+        if (settings.firstOfBoot()) {
+            formerIsLost = true;
+            former = new KnownManifest(Manifest.initial(settings.self()));
+            return RuleBranch.E8_LOST_MANIFEST_OF_AN_OLD_BOOT;
+        }
+        refusal = "The manifest of this host on the heartbeat disk has no valid slot, so it is unknown which VMs"
+                + " may run here; check the disk, and reboot this machine: then nothing of before runs,"
+                + " and a new manifest is written. " + OLD_KEY;
+        return RuleBranch.E8_REFUSED_MANIFEST_LOST;
+    }
+
+    public void onTable(RegionStatus status, PoolTable table) {
+        tableUnderWay = false;
+        tableStatus = status;
+        ownEpoch = table == null ? 0 : table.epoch();
+        if (table != null) {
+            ownTable.keep(table);
+        }
+    }
+
+    public void onVmsListed(Set<VmId> listed) {
+        listUnderWay = false;
+        takeover.onVmsListed(listed);
+    }
+
+    public void onVmsSeen(Collection<VmSight> sights) {
+        listUnderWay = false;
+        takeover.onVmsSeen(sights);
+    }
+
+    /** Requests a new listing, which shows whether the VM has stopped. */
+    public void onVmStopped(VmId vm, long callId, CallOutcome outcome) {
+        if (strangers.onStopped(vm, callId, outcome) && outcome != CallOutcome.TIMED_OUT) {
+            takeover.forgetListing();
+            askedNanos = RecoveryView.NEVER;
+        }
+    }
+
+    /** Whether the previous manifest is the newest one that the section names. If not, it is read again. */
+    private boolean isNewest() {
+        if (formerIsLost || !regionCache.isOlderThanTrailer(former, settings.self())) {
+            return true;
+        }
+        staleReads++;
+        // Late writes may hide the newest manifest forever. After a reboot, its claims are invalid anyway.
+        formerIsLost = settings.firstOfBoot() && staleReads >= MOST_STALE_READS;
+        former = formerIsLost ? former : null;
+        return formerIsLost;
+    }
+
+    private RuleBranch take(RecoveryView view, RecoveryActions actions) {
+        Manifest last = former.manifest();
+        if (settings.goesOn() && last.incarnation() != settings.incarnation()) {
+            refusal = "The manifest of this host on the statefile is not that of the agent whose incarnation"
+                    + " this one should resume; the watchdog resets the machine.";
+            return null;
+        }
+        if (!settings.goesOn() && last.incarnation() >= settings.incarnation()) {
+            refusal = "The statefile knows incarnation " + last.incarnation()
+                    + " of this host, and this agent has " + settings.incarnation()
+                    + "; an incarnation is never used again, check the agent's state folder.";
+            return null;
+        }
+        boolean tableMissing = tableStatus == RegionStatus.NO_VALID_SLOT;
+        Manifest remembered = settings.highWater().manifest();
+        if (formerIsLost && tableMissing && remembered != null) {
+            ownEpoch = remembered.promisedEpoch();
+            if (ownEpoch > 0 && Permit.epochMaster(ownEpoch) == settings.self()) {
+                RestoreWatch.rewrite(settings.highWater().table(), ownTable);
+            }
+        } else if (formerIsLost && tableMissing && !mayStartWithoutRegions(view, actions)) {
+            return null;
+        }
+        boolean sameBoot = last.incarnation() > 0 && last.sameBoot(settings.bootIdHigh(), settings.bootIdLow());
+        if (sameBoot && last.armed() && !settings.goesOn()) {
+            refusal = "The former agent of this host ended with the watchdog armed and the machine has not been reset"
+                    + " since; nobody may feed that watchdog now, so let it reset the machine, or reboot it.";
+            return RuleBranch.E8_REFUSED_DIED_ARMED;
+        }
+        long promised = promised(last);
+        if (promised > 0) {
+            own.promise(promised);
+            if (Permit.epochMaster(promised) != settings.self()) {
+                ownTable.outlived();
+            } else if (tableMissing && settings.highWater().table().epoch() == promised) {
+                RestoreWatch.rewrite(settings.highWater().table(), ownTable); // No master can act without it.
+                actions.tell(new PoolNews.StatefileRestored(TABLE_LOST));
+            }
+        } else if (tableMissing) {
+            ownTable.writeInitial();
+        }
+        if (tableStatus == RegionStatus.VALID_IN_ONE_SLOT) {
+            ownTable.writeAgain();
+        }
+        if (settings.goesOn()) {
+            own.resumeArmed(last.watchdogTimeoutMillis());
+            if (last.followed()) {
+                own.noteFollowed();
+            }
+        }
+        // HA may have been switched on in the meantime, so only a pool table may disarm a running watchdog.
+        own.noteHa(last.haOff() && !settings.goesOn());
+        phase = Phase.TAKEN;
+        takeover.take(former, formerIsLost && remembered != null ? remembered : last, sameBoot, view);
+        RuleBranch ofOldBoot =
+                last.claims().isEmpty() ? RuleBranch.E8_NOTHING_CLAIMED : RuleBranch.E8_CLAIMS_OF_AN_OLD_BOOT_VOID;
+        return sameBoot ? RuleBranch.E8_CLAIMS_OF_THIS_BOOT_TAKEN_OVER : ofOldBoot;
+    }
+
+    /**
+     * Whether this host may start although its manifest and table are lost. It may if a running host follows another
+     * master, whose epoch then replaces the lost promise. It also may if the pool has never had a master: this host has
+     * announced no region, and all other hosts are running and have promised nothing. Finally, it may if its whole slot
+     * still belongs to the previous owner. A restore has then undone the handover, which would have left the slot empty.
+     */
+    private boolean mayStartWithoutRegions(RecoveryView view, RecoveryActions actions) {
+        if (view.hasFormerOwner) {
+            return true;
+        }
+        long withoutPromise = HostSet.EMPTY;
+        for (long rest = HostSet.without(view.writing, settings.self()); rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            long epoch = regionCache.manifest(host) == null
+                    ? -1
+                    : regionCache.manifest(host).manifest().promisedEpoch();
+            if (epoch > 0 && Permit.epochMaster(epoch) != settings.self()) {
+                ownEpoch = epoch;
+                return true;
+            }
+            withoutPromise = epoch == 0 ? HostSet.with(withoutPromise, host) : withoutPromise;
+            regionCache.wantManifest(host, view, actions);
+        }
+        if (withoutPromise != HostSet.EMPTY
+                && HostSet.with(withoutPromise, settings.self()) == view.countedHosts()
+                && view.regionSequence[settings.self()] == 0) {
+            return true;
+        }
+        if (phase == Phase.READING) {
+            phase = Phase.AWAITING_EPOCH;
+            actions.warn(REGIONS_LOST);
+        }
+        return false;
+    }
+
+    /**
+     * Returns the epoch that the previous agent promised. If its manifest is lost, the epoch of this host's table is
+     * used, because the promise was at least that high. Without a promise, the next master would treat this host's
+     * table as empty (E1).
+     */
+    private long promised(Manifest last) {
+        return formerIsLost ? Math.max(last.promisedEpoch(), ownEpoch) : last.promisedEpoch();
+    }
+}

@@ -1,0 +1,157 @@
+package dev.liveset.recovery.local;
+
+import dev.liveset.VmId;
+import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PoolNews;
+import dev.liveset.recovery.Probe;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSight;
+import dev.liveset.recovery.regions.TableIndex;
+import dev.liveset.recovery.support.Probes;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Handles VMs that the hypervisor has paused because of a disk error. On the VM's host, it resumes the VM and measures
+ * how long the disk has been lost. On a host that is asked to take the VM, it first checks that the disks work there.
+ */
+final class DiskMonitor {
+    static final long RESUME_NANOS = 5_000_000_000L;
+    /** A resumed VM may run for a while before its request fails again, so an outage ends only after this time. */
+    static final long RECOVERED_NANOS = 120_000_000_000L;
+
+    /** How long the last attempt to resume a VM may take to show in a listing. */
+    private static final long LAST_TRY_NANOS = 2_000_000_000L;
+
+    /** What this class knows about one claim. */
+    static final class Watch {
+        /** Null unless the VM has had a disk error recently. */
+        private Outage outage;
+    }
+
+    /** A series of pauses of one VM. */
+    private static final class Outage {
+        private final Probes.Slot slot = new Probes.Slot();
+        private long lostForNanos;
+        private long lastPausedNanos;
+        private boolean wasPaused;
+        /** The move before which the VM was resumed one last time, and when. */
+        private Permit lastTryFor;
+
+        private long lastTryNanos;
+    }
+
+    private static final class Check {
+        final Probes.Slot slot = new Probes.Slot();
+        Permit move;
+        Probe.Result result;
+    }
+
+    private final RecoverySettings settings;
+    private final RunningList list;
+    private final Probes probes;
+    private final Map<VmId, Check> checks = new HashMap<>();
+
+    DiskMonitor(RecoverySettings settings, RunningList list, Probes probes) {
+        this.list = list;
+        this.settings = settings;
+        this.probes = probes;
+    }
+
+    /** Forgets the checks for moves that are over. */
+    void follow(TableIndex table) {
+        checks.entrySet().removeIf(check -> {
+            VmRecord record = table.find(check.getKey());
+            return record == null || !check.getValue().move.equals(record.move());
+        });
+    }
+
+    /** Watches a VM that is running, or paused, under its permit. */
+    void watch(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
+        boolean paused = claim.listing.diskError() != VmSight.DiskError.NONE;
+        if (!paused && claim.disk.outage == null) {
+            return;
+        }
+        if (claim.disk.outage == null) {
+            claim.disk.outage = new Outage();
+            report(claim, record, actions);
+        }
+        Outage outage = claim.disk.outage;
+        if (paused) {
+            boolean counts = outage.wasPaused && claim.listing.diskError() == VmSight.DiskError.LOST;
+            outage.lostForNanos += counts ? view.nowNanos - outage.lastPausedNanos : 0;
+            outage.lastPausedNanos = view.nowNanos;
+            if (outage.slot.isDue(RESUME_NANOS, view)) {
+                probes.send(outage.slot, new Probe(Probe.Kind.RESUME, record), view, actions);
+            }
+        } else if (view.nowNanos - outage.lastPausedNanos >= RECOVERED_NANOS) {
+            claim.disk.outage = null;
+            report(claim, record, actions);
+        }
+        outage.wasPaused = paused;
+    }
+
+    /**
+     * Resumes a VM once more before it is stopped, and returns true once a later listing still shows it paused. When
+     * the storage returns for all hosts at once, the destination may notice before the next regular attempt here.
+     */
+    boolean staysPaused(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
+        if (claim.disk.outage == null) {
+            claim.disk.outage = new Outage();
+        }
+        Outage outage = claim.disk.outage;
+        if (!record.move().equals(outage.lastTryFor)) {
+            outage.lastTryFor = record.move();
+            outage.lastTryNanos = view.nowNanos;
+            if (outage.slot.isDue(1, view)) {
+                probes.send(outage.slot, new Probe(Probe.Kind.RESUME, record), view, actions);
+            }
+        }
+        return list.takenNanos() - outage.lastTryNanos >= LAST_TRY_NANOS;
+    }
+
+    /** Returns the disk problem that the VM's claim must show. */
+    Claim.Problem problem(LocalClaim claim) {
+        return switch (claim.listing.diskError()) {
+            case NONE -> Claim.Problem.NONE;
+            case FULL -> Claim.Problem.DISK_FULL;
+            case LOST ->
+                claim.disk.outage != null
+                                && claim.disk.outage.lostForNanos
+                                        >= settings.monitoring().storageLimitNanos()
+                        ? Claim.Problem.DISK_LOST_TOO_LONG
+                        : Claim.Problem.DISK_LOST;
+        };
+    }
+
+    private void report(LocalClaim claim, VmRecord record, RecoveryActions actions) {
+        boolean failing = claim.disk.outage != null;
+        actions.tell(new PoolNews.DiskFailed(
+                claim.vm,
+                settings.self(),
+                failing,
+                "VM " + record.name() + " on host " + settings.name(settings.self())
+                        + (failing
+                                ? " is paused by an I/O error, and resumes when its disk works again. Check the storage."
+                                : " has been running without an I/O error for two minutes.")));
+    }
+
+    /** Returns whether this host can reach the disks of a VM that must be rescued, or null until that is known. */
+    Probe.Result check(VmRecord record, RecoveryView view, RecoveryActions actions) {
+        Check check = checks.get(record.vm());
+        if (check == null) {
+            check = new Check();
+            check.move = record.move();
+            checks.put(record.vm(), check);
+            probes.send(check.slot, new Probe(Probe.Kind.DISKS, record), view, actions);
+        }
+        if (check.result == null) {
+            check.result = check.slot.take();
+        }
+        return check.result;
+    }
+}

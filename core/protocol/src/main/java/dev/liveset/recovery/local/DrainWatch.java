@@ -1,0 +1,81 @@
+package dev.liveset.recovery.local;
+
+import dev.liveset.recovery.Operation;
+import dev.liveset.recovery.PoolIntent;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.support.WakeTime;
+
+/** Decides when a member must leave because the table has it in maintenance or about to reboot. */
+public final class DrainWatch {
+    /** How long a host that was let in by a local command stays if the master does not end its maintenance. */
+    private static final long LET_IN_NANOS = 15_000_000_000L;
+
+    /** How long an empty host stays so that a VM that cannot start on its new host can come back. */
+    private static final long MOVES_NANOS = 180_000_000_000L;
+
+    private final RecoverySettings settings;
+    private final WakeTime wake;
+    private boolean letIn;
+    private long letInOnlineNanos = RecoveryView.NEVER;
+    private boolean toLeave;
+    private long hadVmsNanos = RecoveryView.NEVER;
+
+    public DrainWatch(RecoverySettings settings, WakeTime wake) {
+        this.settings = settings;
+        this.wake = wake;
+    }
+
+    /** Whether a command on this host has ended its maintenance, although the table may not say so yet. */
+    boolean isLetIn() {
+        return letIn;
+    }
+
+    /**
+     * Called for every command submitted on this host. A command that ends this host's maintenance lets it start,
+     * because there may be no master until it has.
+     */
+    public void onCommand(Operation operation, RecoveryView view) {
+        if (!view.online && operation instanceof Operation.HostOn on && on.host() == settings.self()) {
+            letIn = true;
+        } else if (operation instanceof Operation.Maintenance maintenance && maintenance.host() == settings.self()) {
+            letIn = false;
+        }
+    }
+
+    /**
+     * Processes the table that a member follows.
+     *
+     * @param answered whether this host has claimed or refused every permit in it
+     * @param hasVms whether this host claims a pool VM
+     */
+    public void follow(PoolTable table, RecoveryView view, boolean answered, boolean hasVms) {
+        PoolIntent intent = table.intent();
+        boolean inMaintenance = intent.isInMaintenance(settings.self());
+        if (!view.online || !view.statefileUsable || view.lockHolder < 0) {
+            letInOnlineNanos = RecoveryView.NEVER;
+        } else if (letIn && table.epoch() > 0) {
+            letInOnlineNanos = letInOnlineNanos == RecoveryView.NEVER ? view.nowNanos : letInOnlineNanos;
+            letIn = inMaintenance && view.nowNanos - letInOnlineNanos < LET_IN_NANOS;
+            wake.at(letInOnlineNanos + LET_IN_NANOS);
+        }
+        boolean reboots = intent.isRebooting(settings.self())
+                && intent.rebootStamp() == PoolIntent.stamp(intent.rebooting(), view.incarnation);
+        toLeave = view.online && view.statefileUsable && answered && (inMaintenance && !letIn || reboots);
+        hadVmsNanos = hasVms ? view.nowNanos : hadVmsNanos;
+        if (toLeave && view.nowNanos - hadVmsNanos < MOVES_NANOS && hasOpenMove(table)) {
+            toLeave = false;
+            wake.at(hadVmsNanos + MOVES_NANOS);
+        }
+    }
+
+    private static boolean hasOpenMove(PoolTable table) {
+        return table.vms().stream().anyMatch(vm -> vm.hold().isMoving());
+    }
+
+    /** Whether the host must leave as soon as it has no pool VMs. */
+    public boolean isToLeave() {
+        return toLeave;
+    }
+}

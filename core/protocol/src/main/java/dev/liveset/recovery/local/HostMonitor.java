@@ -1,0 +1,75 @@
+package dev.liveset.recovery.local;
+
+import dev.liveset.recovery.PoolNews;
+import dev.liveset.recovery.Probe;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.support.Probes;
+
+/**
+ * Decides whether this host is fit to take VMs, and records that in its manifest. It is unfit while its hypervisor is
+ * unresponsive or its host check fails.
+ */
+public final class HostMonitor {
+    static final long INTERVAL_NANOS = 5_000_000_000L;
+    static final int FAILURES_TO_DEGRADE = 3;
+    /** Higher than the number of failures, so that VMs do not move back and forth while a link flaps. */
+    static final int PASSES_TO_RECOVER = 6;
+
+    private static final Probe CHECK = new Probe(Probe.Kind.HOST, null);
+
+    private final RecoverySettings settings;
+    private final OwnManifest own;
+    private final RunningList list;
+    private final Probes probes;
+    private final Probes.Slot slot = new Probes.Slot();
+    private boolean degraded;
+    private String reason = "";
+    /** How many checks in a row have contradicted {@code degraded}. */
+    private int streak;
+
+    public HostMonitor(RecoverySettings settings, OwnManifest own, RunningList list, Probes probes) {
+        this.settings = settings;
+        this.own = own;
+        this.list = list;
+        this.probes = probes;
+    }
+
+    public void advance(RecoveryView view, RecoveryActions actions) {
+        if (settings.monitoring().checksHost()) {
+            Probe.Result result = slot.take();
+            if (result != null) {
+                count(result, actions);
+            }
+            if (slot.isDue(INTERVAL_NANOS, view)) {
+                probes.send(slot, CHECK, view, actions);
+            }
+        }
+        own.noteFitness(list.isSilent(), degraded, reason);
+    }
+
+    /** Whether the last host check failed, or the host has not recovered yet. */
+    boolean isSuspect() {
+        return degraded || streak > 0;
+    }
+
+    private void count(Probe.Result result, RecoveryActions actions) {
+        boolean failed = result.outcome() != Probe.Outcome.PASSED;
+        streak = failed == degraded ? 0 : streak + 1;
+        if (streak < (degraded ? PASSES_TO_RECOVER : FAILURES_TO_DEGRADE)) {
+            return;
+        }
+        streak = 0;
+        degraded = failed;
+        reason = failed ? result.detail() : "";
+        String host = "Host " + settings.name(settings.self());
+        actions.tell(new PoolNews.HostDegraded(
+                settings.self(),
+                degraded,
+                degraded
+                        ? host + " is degraded: " + reason + ". While another host is healthy, it takes no new VMs"
+                                + " and its VMs move away."
+                        : host + " passes its health check again and takes VMs."));
+    }
+}

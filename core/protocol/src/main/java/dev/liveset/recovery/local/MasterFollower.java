@@ -1,0 +1,89 @@
+package dev.liveset.recovery.local;
+
+import dev.liveset.RuleBranch;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.regions.KnownManifest;
+import dev.liveset.recovery.regions.OwnTable;
+import dev.liveset.recovery.regions.RegionCache;
+
+/** Rule E2 on a member: reads the master region of the lock holder, promises its epoch, and follows its table. */
+public final class MasterFollower {
+    private final RecoverySettings settings;
+    private final RegionCache regionCache;
+    private final OwnManifest own;
+    private final ClaimLedger ledger;
+    private final OwnTable ownTable;
+    private final RestoreWatch restores;
+    private int followed = -1;
+
+    public MasterFollower(
+            RecoverySettings settings,
+            RegionCache regionCache,
+            OwnManifest own,
+            ClaimLedger ledger,
+            OwnTable ownTable,
+            RestoreWatch restores) {
+        this.restores = restores;
+        this.settings = settings;
+        this.regionCache = regionCache;
+        this.own = own;
+        this.ledger = ledger;
+        this.ownTable = ownTable;
+    }
+
+    public RuleBranch advance(RecoveryView view, RecoveryActions actions) {
+        int master = view.lockHolder;
+        if (!view.online || !view.statefileUsable || master < 0 || master == settings.self()) {
+            followed = -1;
+            return null;
+        }
+        if (master != followed) {
+            followed = master;
+            regionCache.forgetTableRead(master);
+        }
+        regionCache.followTable(master, view, actions);
+        PoolTable table = regionCache.table(master);
+        if (table == null) {
+            return null;
+        }
+        boolean promises = table.epoch() > own.promisedEpoch()
+                && Permit.epochMaster(table.epoch()) == master
+                && restores.isSettled()
+                && !mayBeAbandoned(table, master, view, actions);
+        if (promises) {
+            own.promise(table.epoch());
+            ownTable.outlived();
+            restores.compare(table, ownTable);
+        }
+        PoolTable last = ledger.table().table();
+        if (table.epoch() == own.promisedEpoch() && table.newerThan(last) && !isOutdated(table)) {
+            ledger.follow(table);
+        }
+        return promises ? RuleBranch.E2_PROMISED : null;
+    }
+
+    /**
+     * A table that is older than one this host knows may be the lock holder's first write of an earlier term, which
+     * the next master did not wait for. It counts only if the lock holder has promised its epoch, as after a restore.
+     */
+    private boolean mayBeAbandoned(PoolTable table, int master, RecoveryView view, RecoveryActions actions) {
+        PoolTable stored = ownTable.durable();
+        long known = Math.max(settings.highWater().table().sequence(), stored == null ? 0 : stored.sequence());
+        KnownManifest manifest = regionCache.anyManifest(master);
+        if (table.sequence() >= known || manifest != null && manifest.manifest().promisedEpoch() == table.epoch()) {
+            return false;
+        }
+        regionCache.wantManifest(master, view, actions);
+        return true;
+    }
+
+    /** After a restore, a resumed agent may read an old table, with permits that its predecessor has already used. */
+    private boolean isOutdated(PoolTable table) {
+        PoolTable followedBefore = settings.highWater().table();
+        return settings.goesOn() && followedBefore.epoch() == table.epoch() && followedBefore.newerThan(table);
+    }
+}

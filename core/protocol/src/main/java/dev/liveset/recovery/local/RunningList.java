@@ -1,0 +1,266 @@
+package dev.liveset.recovery.local;
+
+import dev.liveset.VmId;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmSight;
+import dev.liveset.recovery.VmState;
+import dev.liveset.recovery.support.WakeTime;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Asks the hypervisor once a second which VMs are running, and compares them with the claims. It allocates nothing if
+ * the answer is unchanged.
+ */
+public final class RunningList {
+    static final long LIST_NANOS = 1_000_000_000L;
+    static final long REPORT_SILENCE_NANOS = 8_000_000_000L;
+
+    private final RecoverySettings settings;
+    private final OwnManifest own;
+    private final WakeTime wake;
+    private long lists;
+    private boolean underWay;
+    private boolean isUrgent;
+    private long askedNanos;
+    /**
+     * For each VM whose claim has ended: the number of the last listing requested by then. Only a later listing says
+     * anything about that VM.
+     */
+    private final Map<VmId, Long> ended = new HashMap<>();
+
+    /** The state of each VM if the last listing included states; otherwise empty. */
+    private final Map<VmId, VmSight> states = new HashMap<>();
+
+    /** The VMs that began and ended a run here between the last two listings. */
+    private final Set<VmId> shortRuns = new HashSet<>();
+
+    /**
+     * When the last processed listing was requested. The next field is the version of the manifest that reflects it.
+     */
+    private long takenNanos = RecoveryView.NEVER;
+
+    private long takenVersion;
+    private long takenLists;
+    private long shownNanos = RecoveryView.NEVER;
+
+    private boolean reportedFull;
+    private boolean reportsEnds;
+    /** Whether {@link #states} is from a listing, so that an end that it lacks is new. */
+    private boolean hasListed;
+
+    private final HypervisorSilence silence;
+
+    /** When this host's leave became durable. {@code hasLookedLast} refers to a listing since then. */
+    private long saidNanos;
+
+    private boolean hasLookedLast;
+
+    public RunningList(RecoverySettings settings, OwnManifest own, WakeTime wake) {
+        this.settings = settings;
+        this.own = own;
+        this.wake = wake;
+        silence = new HypervisorSilence(settings, wake);
+    }
+
+    /** Returns the number of the last listing that was requested. */
+    long lists() {
+        return lists;
+    }
+
+    /** Returns when the newest listing received was requested. */
+    long takenNanos() {
+        return takenNanos;
+    }
+
+    /** Whether a listing has arrived that was requested after the first call of this method for the claim. */
+    boolean hasLookedSince(LocalClaim claim) {
+        return takenLists > claim.listing.arrivalFloor(lists);
+    }
+
+    /**
+     * Returns when the newest listing was requested. A listing counts only once the durable manifest fully reflects it.
+     */
+    public long shownNanos() {
+        if (own.isDurable(takenVersion)) {
+            shownNanos = takenNanos;
+        }
+        return shownNanos;
+    }
+
+    /** Whether the hypervisor may still report a migration that ended an earlier run of the VM here. */
+    boolean mayReportMigration(VmId vm) {
+        return reportsMigration(vm) || ended.containsKey(vm);
+    }
+
+    /** Whether this agent has received a listing. Until then, it cannot tell a new end of a VM from an old one. */
+    boolean hasListed() {
+        return hasListed;
+    }
+
+    /** Whether the last listing reported that the VM was migrated away. */
+    boolean reportsMigration(VmId vm) {
+        return state(vm) == VmState.MIGRATED;
+    }
+
+    private VmState state(VmId vm) {
+        VmSight sight = states.get(vm);
+        return sight == null ? null : sight.state();
+    }
+
+    void ended(VmId vm) {
+        ended.put(vm, lists);
+    }
+
+    void poll(RecoveryView view, RecoveryActions actions) {
+        if (own.overflows() && !reportedFull) {
+            reportedFull = true;
+            actions.warn("More VMs run on this host than the statefile was formatted for (" + view.room(settings)
+                    + "), so not all of them are known to the pool; move the pool to a disk for more.");
+        }
+        silence.watch(underWay && view.nowNanos - askedNanos > 2 * LIST_NANOS, view, actions);
+        if (underWay) {
+            return;
+        }
+        if (lists > 0 && !isUrgent && view.nowNanos - askedNanos < LIST_NANOS) {
+            wake.at(askedNanos + LIST_NANOS);
+            return;
+        }
+        ask(view, actions);
+    }
+
+    /**
+     * Keeps listing VMs while the host leaves, and lists them once more when the leave is durable. Until then, another
+     * tool may move a VM here. An unresponsive hypervisor accepts no VMs, so the wait for it is limited.
+     */
+    void pollWhileLeaving(RecoveryView view, RecoveryActions actions) {
+        if (!own.isDurablyDisarmed()) {
+            saidNanos = view.nowNanos;
+            hasLookedLast = false;
+            poll(view, actions);
+            return;
+        }
+        hasLookedLast = takenNanos >= saidNanos || view.nowNanos - saidNanos > REPORT_SILENCE_NANOS;
+        if (!hasLookedLast && !underWay) {
+            ask(view, actions);
+        }
+        wake.at(saidNanos + REPORT_SILENCE_NANOS + 1);
+    }
+
+    /** Whether a listing has arrived that was requested after the leave became durable, or the wait for it is over. */
+    public boolean hasLookedLast() {
+        return hasLookedLast;
+    }
+
+    private void ask(RecoveryView view, RecoveryActions actions) {
+        underWay = true;
+        isUrgent = false;
+        askedNanos = view.nowNanos;
+        lists++;
+        actions.listVms();
+    }
+
+    /** Processes a listing that includes the state of each VM. */
+    public void onVmsSeen(Collection<VmSight> sights) {
+        Set<VmId> running = new TreeSet<>();
+        shortRuns.clear();
+        for (VmSight sight : sights) {
+            if (sight.state().isHere()) {
+                running.add(sight.vm());
+            } else if (hasListed && isEndOfUnseenRun(sight)) {
+                shortRuns.add(sight.vm());
+            }
+        }
+        remember(sights);
+        take(running);
+    }
+
+    /** Also called with the listing at the agent's start, so that an end reported in it does not look new later. */
+    public void remember(Collection<VmSight> sights) {
+        states.clear();
+        sights.forEach(sight -> states.put(sight.vm(), sight));
+        reportsEnds |= !sights.isEmpty();
+        hasListed = true;
+    }
+
+    private boolean isEndOfUnseenRun(VmSight end) {
+        VmSight before = states.get(end.vm());
+        boolean wasSeen = before != null && before.state().isHere() && before.state() != VmState.ARRIVING;
+        return end.state() != VmState.GONE && !end.equals(before) && !wasSeen && !ended.containsKey(end.vm());
+    }
+
+    /** Processes a listing, which is null if the hypervisor could not provide one. */
+    public void onVmsListed(Set<VmId> running) {
+        if (running != null) {
+            states.clear();
+            hasListed = true;
+            shortRuns.clear();
+        }
+        take(running);
+    }
+
+    private void take(Set<VmId> running) {
+        if (!underWay) {
+            return;
+        }
+        underWay = false;
+        silence.onListing(running != null);
+        if (running == null) {
+            return;
+        }
+        int claimed = 0;
+        for (LocalClaim claim : own.claimArray()) {
+            boolean runs = running.contains(claim.vm);
+            claimed += runs ? 1 : 0;
+            claim.onListing(lists, runs, states.get(claim.vm), shortRuns.contains(claim.vm));
+        }
+        if (claimed < running.size()) {
+            findUnclaimed(running);
+        }
+        takenLists = lists;
+        takenNanos = askedNanos;
+        takenVersion = own.version();
+        if (!ended.isEmpty()) {
+            ended.values().removeIf(floor -> floor < lists);
+        }
+    }
+
+    private void findUnclaimed(Set<VmId> running) {
+        for (VmId vm : running) {
+            Long floor = ended.get(vm);
+            if (own.claim(vm) == null && (floor == null || floor < lists)) {
+                find(vm);
+            }
+        }
+    }
+
+    /**
+     * Claims a VM that runs here without a claim, or lists it as foreign. Together, the two lists say what may be
+     * running (E2).
+     */
+    private void find(VmId vm) {
+        LocalClaim found = LocalClaim.found(own, vm, state(vm) == VmState.ARRIVING);
+        found.listing.ignoreUpTo(lists);
+        own.add(found);
+    }
+
+    /**
+     * Whether the hypervisor is responding and may report how VMs ended. If so, the next listing is requested immediately.
+     */
+    boolean asksHowVmsEnded() {
+        // A listing without an ended VM does not show whether the hypervisor reports ends.
+        isUrgent = (reportsEnds || settings.movesRunningVms()) && !silence.isReported();
+        return isUrgent;
+    }
+
+    /** Whether the hypervisor has been unresponsive for long enough to be reported. */
+    boolean isSilent() {
+        return silence.isReported();
+    }
+}

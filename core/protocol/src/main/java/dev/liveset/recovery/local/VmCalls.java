@@ -1,0 +1,277 @@
+package dev.liveset.recovery.local;
+
+import dev.liveset.RuleBranch;
+import dev.liveset.VmId;
+import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.CallOutcome;
+import dev.liveset.recovery.PoolNews;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmState;
+import dev.liveset.recovery.VmStop;
+import dev.liveset.recovery.support.WakeTime;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Starts, stops and moves VMs through the hypervisor, and updates their claims with the results. Each VM has at most
+ * one call in progress. A call that misses its deadline is still in progress. Its claim becomes UNKNOWN, and remains
+ * until the call has returned and a stop is confirmed (E5).
+ */
+public final class VmCalls {
+    static final long RETRY_NANOS = 1_000_000_000L;
+    public static final int MAX_FAILURES = 3;
+
+    private final RecoverySettings settings;
+    private final OwnManifest own;
+    private final RunningList list;
+    private final WakeTime wake;
+    private long calls;
+    /**
+     * The hypervisor's message about a failed call.
+     *
+     * @param to the destination if the call was a live migration, or else -1
+     */
+    record Trouble(String words, int to) {}
+
+    /** The last failed call for each VM, until it is reported. */
+    private final Map<VmId, Trouble> troubles = new LinkedHashMap<>();
+
+    public VmCalls(RecoverySettings settings, OwnManifest own, RunningList list, WakeTime wake) {
+        this.settings = settings;
+        this.own = own;
+        this.list = list;
+        this.wake = wake;
+    }
+
+    /** Starts the VM under its durable claim, unless the last attempt or run has only just failed. */
+    void start(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
+        if (claim.call.isDue(view.nowNanos, wake) && claim.shortRuns.isPauseOver(view.nowNanos, wake)) {
+            claim.beginStart(++calls, view.nowNanos);
+            actions.startVm(record, claim.permit(), claim.call.id());
+        }
+    }
+
+    /**
+     * Counts the end of the VM's last run, whether its process is gone or its guest has crashed. Returns whether the VM
+     * has ended soon after its start so often that another host should try.
+     */
+    boolean keepsEnding(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
+        boolean hasEnded = claim.presence.sinceNanos() != 0 || claim.listing.state() == VmState.CRASHED;
+        long endedNanos = claim.presence.sinceNanos() == 0 ? view.nowNanos : claim.presence.sinceNanos();
+        if (hasEnded && claim.shortRuns.onEnd(endedNanos) && claim.shortRuns.count() == MAX_FAILURES) {
+            actions.tell(new PoolNews.KeepsEnding(
+                    claim.vm,
+                    settings.self(),
+                    claim.shortRuns.count(),
+                    "VM " + record.name() + " has ended " + claim.shortRuns.count()
+                            + " times soon after its start on host "
+                            + settings.name(settings.self())
+                            + "; other hosts are tried, with growing pauses. Look at its console, or shut it down."));
+        }
+        return claim.shortRuns.count() >= MAX_FAILURES;
+    }
+
+    /** Hands a VM that keeps ending back to the master, which treats that like a failed start. */
+    void giveUp(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
+        claim.stop.answerWith(Answer.Kind.FAILED);
+        claim.call.explain("it " + (claim.listing.state() == VmState.CRASHED ? "crashed " : "ended ")
+                + claim.shortRuns.count() + " times within a minute of starting");
+        stop(claim, VmStop.Reason.UNDO, -1, view, actions);
+    }
+
+    /**
+     * Live-migrates the VM to the host that the table assigns it to. If the move fails, this host refuses it and the VM
+     * stays. If the outcome is unknown, the first listing after the call returns decides.
+     */
+    RuleBranch move(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
+        if (!claim.move.hasBegun()) {
+            claim.move.begin(record.assignment());
+            claim.call.begin(++calls);
+            actions.moveVm(
+                    record, claim.permit(), claim.call.id(), record.assignment().host());
+            return RuleBranch.E6_MOVED_WHILE_IT_RUNS;
+        }
+        LastListing.Verdict verdict = claim.listing.verdict();
+        claim.listing.awaitVerdict();
+        if (verdict == LastListing.Verdict.STILL_HERE) {
+            return refuseMove(claim);
+        }
+        if (verdict == LastListing.Verdict.ABSENT) {
+            if (list.reportsMigration(claim.vm)) {
+                claim.move.onLeftUnconfirmed();
+            } else {
+                claim.move.onLeft();
+            }
+            wake.at(view.nowNanos);
+        }
+        return null;
+    }
+
+    RuleBranch refuseMove(LocalClaim claim) {
+        claim.onMoveFailed();
+        return RuleBranch.E6_MOVE_FAILED_AND_STAYS;
+    }
+
+    private RuleBranch onMoved(LocalClaim claim, CallOutcome outcome) {
+        if (outcome == CallOutcome.TIMED_OUT) {
+            claim.onOutcomeUnknown();
+            return null;
+        }
+        claim.call.onReturned();
+        if (outcome == CallOutcome.FAILED) {
+            return refuseMove(claim);
+        }
+        // After a late return, the next listing decides.
+        if (outcome == CallOutcome.DONE) {
+            claim.move.onLeft();
+        }
+        awaitListing(claim);
+        return null;
+    }
+
+    /**
+     * Ends a claim. This is immediate if no start was ever attempted under it. Otherwise the VM is stopped once
+     * STOPPING is durable.
+     */
+    void stop(LocalClaim claim, VmStop.Reason reason, int next, RecoveryView view, RecoveryActions actions) {
+        if (!claim.start().wasTried()) {
+            end(claim, Answer.Kind.REFUSED);
+            return;
+        }
+        claim.beginStop(reason, next);
+        if (claim.stop.isConfirming() && !mustStopAgain(claim)) {
+            return;
+        }
+        if (claim.isStateDurable() && claim.call.isDue(view.nowNanos, wake)) {
+            claim.call.begin(++calls);
+            actions.stopVm(claim.vm, claim.permit(), claim.call.id(), claim.stop.reason(), claim.stop.nextHost());
+        }
+    }
+
+    /**
+     * Whether an inherited VM must be stopped again, because the previous agent's start took effect late and a listing
+     * shows the VM after its stop. Ends the claim once a listing does not show the VM and no such start can take effect
+     * any more.
+     */
+    private boolean mustStopAgain(LocalClaim claim) {
+        boolean isDown = claim.listing.verdict() == LastListing.Verdict.ABSENT
+                && list.takenNanos() - claim.inheritance.mayComeUpNanos() >= 0;
+        if (isDown || !claim.inheritance.mayHaveCalled() && list.isSilent()) {
+            end(claim, claim.stop.answer());
+        }
+        boolean again = claim.listing.verdict() == LastListing.Verdict.STILL_HERE;
+        if (again) {
+            claim.stop.onStillListed();
+        }
+        claim.listing.awaitVerdict();
+        return again;
+    }
+
+    void end(LocalClaim claim, Answer.Kind kind) {
+        list.ended(claim.vm);
+        own.end(claim, kind);
+    }
+
+    /** Returns the failed calls that have not been reported yet. The caller clears the map. */
+    Map<VmId, Trouble> troubles() {
+        return troubles;
+    }
+
+    void noteDisksUnreachable(VmId vm, String why) {
+        keepWords(vm, CallOutcome.FAILED, -1, "cannot be restarted, because this host lacks its disks too: ", why);
+    }
+
+    private void keepWords(VmId vm, CallOutcome outcome, int to, String what, String why) {
+        if (outcome == CallOutcome.FAILED || outcome == CallOutcome.TIMED_OUT) {
+            troubles.put(vm, new Trouble(what + (why.isBlank() ? "the hypervisor gave no reason" : why), to));
+        }
+    }
+
+    public RuleBranch onVmStarted(VmId vm, long callId, CallOutcome outcome, String why) {
+        LocalClaim claim = own.claim(vm);
+        if (claim == null || claim.call.id() != callId) {
+            return null;
+        }
+        keepWords(vm, outcome, -1, "could not be started: ", why);
+        claim.call.explain(why);
+        claim.call.onUnlocked();
+        return switch (outcome) {
+            case DONE -> {
+                claim.onStarted(list.lists());
+                yield null;
+            }
+            case FAILED, RETURNED_LATE -> failed(claim);
+            case TIMED_OUT -> {
+                claim.onStartTimedOut();
+                yield RuleBranch.E5_START_TIMED_OUT;
+            }
+        };
+    }
+
+    /** A lock is not the fault of this host, and would stop any other host too, so the start uses up no attempt. */
+    public void onVmLocked(VmId vm, long callId, String why) {
+        LocalClaim claim = own.claim(vm);
+        if (claim == null || claim.call.id() != callId) {
+            return;
+        }
+        if (!claim.call.isLocked()) {
+            String what = "is waiting for a lock on its disk. After a host failure, an NFS server keeps that host's"
+                    + " locks until its lease expires. The hypervisor says: ";
+            keepWords(vm, CallOutcome.FAILED, -1, what, why);
+        }
+        claim.call.onLocked();
+        claim.shortRuns.onNotStarted();
+        claim.onNotStarted(list.lists());
+    }
+
+    private RuleBranch failed(LocalClaim claim) {
+        claim.call.onFailed();
+        claim.onNotStarted(list.lists());
+        if (claim.call.failures() < MAX_FAILURES) {
+            return null;
+        }
+        if (claim.start().isInDoubt()
+                || claim.start().hasRun()) { // A VM that ran here may still be here, paused or unlisted.
+            claim.stop.begin();
+            claim.stop.answerWith(Answer.Kind.FAILED);
+            return RuleBranch.E5_DOUBT_ENDED_BY_A_STOP;
+        }
+        end(claim, Answer.Kind.FAILED);
+        return null;
+    }
+
+    public RuleBranch onVmStopped(VmId vm, long callId, CallOutcome outcome, String why) {
+        LocalClaim claim = own.claim(vm);
+        if (claim == null || claim.call.id() != callId) {
+            return null;
+        }
+        if (claim.move.hasBegun() && !claim.stop.hasBegun()) {
+            keepWords(vm, outcome, claim.move.destination().host(), "could not be moved and runs on: ", why);
+            return onMoved(claim, outcome);
+        }
+        keepWords(vm, outcome, -1, "could not be stopped: ", why);
+        switch (outcome) {
+            case DONE -> {
+                claim.call.onReturned();
+                // Stopping a VM that another tool has just migrated away also succeeds. Only a listing can tell.
+                if (claim.inheritance.mayHaveCalled() || claim.runsAgain() && list.asksHowVmsEnded()) {
+                    claim.stop.onCallSucceeded();
+                    awaitListing(claim);
+                } else {
+                    end(claim, claim.stop.answer());
+                }
+            }
+            case TIMED_OUT -> claim.onOutcomeUnknown();
+            case FAILED, RETURNED_LATE -> claim.call.onFailed();
+        }
+        return outcome == CallOutcome.TIMED_OUT ? RuleBranch.STOP_TIMED_OUT : null;
+    }
+
+    private void awaitListing(LocalClaim claim) {
+        claim.listing.awaitVerdict();
+        claim.listing.ignoreUpTo(list.lists());
+    }
+}

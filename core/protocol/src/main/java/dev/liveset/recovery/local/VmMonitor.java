@@ -1,0 +1,64 @@
+package dev.liveset.recovery.local;
+
+import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.Probe;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSight;
+import dev.liveset.recovery.regions.TableIndex;
+import dev.liveset.recovery.support.Probes;
+
+/** Watches the VMs on this host for failures short of the host's death, and records their problems in the claims. */
+public final class VmMonitor {
+    private final DiskMonitor disks;
+    private final GuestMonitor guests;
+
+    public VmMonitor(RecoverySettings settings, RunningList list, HostMonitor host, Probes probes) {
+        disks = new DiskMonitor(settings, list, probes);
+        guests = new GuestMonitor(settings, list, host, probes);
+    }
+
+    void follow(TableIndex table) {
+        disks.follow(table);
+        guests.follow(table);
+    }
+
+    /** Watches a VM that is running under its permit. Returns whether to reset it now. */
+    boolean mustReset(LocalClaim claim, VmRecord record, boolean mayReset, RecoveryView view, RecoveryActions actions) {
+        claim.shortRuns.onRunning(view.nowNanos);
+        disks.watch(claim, record, view, actions);
+        return guests.mustReset(claim, record, mayReset, view, actions);
+    }
+
+    /** See {@link DiskMonitor#staysPaused}. */
+    boolean staysPaused(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
+        return disks.staysPaused(claim, record, view, actions);
+    }
+
+    /** See {@link DiskMonitor#check}. */
+    Probe.Result checkDisks(VmRecord record, RecoveryView view, RecoveryActions actions) {
+        return disks.check(record, view, actions);
+    }
+
+    /** Updates what the claim tells the other hosts about the VM's problem and size. */
+    void publish(LocalClaim claim, VmRecord record) {
+        int size = (int) Math.min(Claim.MAX_MIB, claim.listing.memoryMib());
+        int larger = record != null && size > record.memoryMib() ? size : 0;
+        claim.publish(problem(claim), larger);
+    }
+
+    private Claim.Problem problem(LocalClaim claim) {
+        if (claim.call.isLocked()) {
+            return Claim.Problem.DISK_LOCKED;
+        }
+        if (claim.listing.diskError() != VmSight.DiskError.NONE) {
+            return disks.problem(claim);
+        }
+        if (claim.guest.isHung()) {
+            return Claim.Problem.HUNG;
+        }
+        return claim.shortRuns.count() > 1 ? Claim.Problem.KEEPS_ENDING : Claim.Problem.NONE;
+    }
+}

@@ -1,0 +1,450 @@
+package dev.liveset.recovery.master;
+
+import dev.liveset.HostSet;
+import dev.liveset.RuleBranch;
+import dev.liveset.ShellWords;
+import dev.liveset.VmId;
+import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.ConfirmedDead;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoveryRules;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.local.OwnManifest;
+import dev.liveset.recovery.master.AssignmentRule.Judgement;
+import dev.liveset.recovery.regions.KnownManifest;
+import dev.liveset.recovery.regions.RegionCache;
+
+/** Collects the inputs of the {@link AssignmentRule} (E4) from the view, the manifests and the table. */
+final class AssignmentFacts {
+    /** The minimum time between a leaving host's last sign of life and its removal. */
+    private static final long LAST_SIGN_NANOS = 1_000_000_000L;
+
+    private static final long PATIENCE_NANOS = 10_000_000_000L;
+
+    private final RecoverySettings settings;
+    private final RecoveryRules rules;
+    private final RegionCache regionCache;
+    private final OwnManifest own;
+    private final MasterTable table;
+    private final ClaimIndex claims;
+    /** The hosts that some member lists as rolled back. */
+    private long rolledBackForMembers;
+
+    AssignmentFacts(
+            RecoverySettings settings,
+            RecoveryRules rules,
+            RegionCache regionCache,
+            OwnManifest own,
+            MasterTable table,
+            ClaimIndex claims) {
+        this.claims = claims;
+        this.settings = settings;
+        this.rules = rules;
+        this.regionCache = regionCache;
+        this.own = own;
+        this.table = table;
+    }
+
+    /** Called before each of the master's passes. */
+    void update(RecoveryView view) {
+        claims.update(view);
+        rolledBackForMembers = HostSet.EMPTY;
+        for (long rest = view.liveset; rest != 0; rest &= rest - 1) {
+            KnownManifest known = current(HostSet.lowest(rest), view);
+            rolledBackForMembers |=
+                    known == null ? HostSet.EMPTY : known.manifest().rolledBack();
+        }
+    }
+
+    /** Decides whether the given host prevents the VM from starting elsewhere. */
+    Judgement judge(int host, VmId vm, RecoveryView view) {
+        Judgement judgement = AssignmentRule.judge(facts(host, vm, view));
+        rules.hit(judgement.branch);
+        return judgement;
+    }
+
+    /** Whether every configured host except the target allows the VM to start on the target. */
+    boolean isClear(VmId vm, int target, RecoveryView view) {
+        for (int host = 0; host < settings.hostCount(); host++) {
+            if (host != target && !judge(host, vm, view).clear) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns why the VM cannot start until an operator has dealt with a host outside the liveset, or else null. */
+    String whyHeld(VmId vm, RecoveryView view) {
+        for (long rest = view.countedHosts() & ~view.liveset; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            Judgement judgement = AssignmentRule.judge(facts(host, vm, view));
+            String name = settings.name(host);
+            if (judgement == Judgement.UNARMED) {
+                return "host " + name + " was last seen without an armed watchdog, so it may still run there; start"
+                        + " that host's agent, or confirm that the host is off ("
+                        + ShellWords.cited("confirm-dead", name) + ")";
+            }
+            if (judgement == Judgement.UNKNOWN
+                    && (regionCache.isRolledBack(host) || isRolledBackForOthers(host, view))) {
+                return "the statefile was restored or has lost writes, so it is unknown what runs on host " + name
+                        + "; start that host's agent, or confirm that the host is off ("
+                        + ShellWords.cited("confirm-dead", name) + ")";
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Whether a member has seen a newer manifest of the host than the one now on the statefile. This master may have
+     * been down at the time. If it has seen the rollback itself, it either knows that manifest or knows that it is
+     * missing.
+     */
+    private boolean isRolledBackForOthers(int host, RecoveryView view) {
+        return HostSet.contains(rolledBackForMembers & ~(view.liveset | view.rolledBack), host);
+    }
+
+    /**
+     * Returns the last claim on the VM by a host outside the liveset. Returns null if there is none, or if the host's
+     * manifest has not been read yet.
+     */
+    Claim lastClaim(int host, VmId vm, RecoveryView view) {
+        KnownManifest last = regionCache.anyManifest(host);
+        return last == null || isUnknown(host, view) ? null : last.claim(vm);
+    }
+
+    /** Whether the destination of the VM's move has seen the VM, or its manifest must still be read. */
+    boolean mayHaveArrived(VmRecord record, RecoveryView view) {
+        int host = record.move().host();
+        KnownManifest known =
+                HostSet.contains(view.liveset, host) ? current(host, view) : regionCache.anyManifest(host);
+        return isUnknown(host, view) || known != null && known.showsArrival(record.vm(), record.move());
+    }
+
+    /**
+     * Whether the destination of the VM's move saw the VM and was then lost. A source whose hypervisor hangs may not
+     * know that yet. If the table dropped the move, that source would later blame another tool for the migration.
+     */
+    private boolean wasLostAfterArrival(VmRecord record, RecoveryView view) {
+        if (!record.hasMoveTurned()) {
+            return false;
+        }
+        Permit move = record.move();
+        boolean isLost =
+                !HostSet.contains(view.liveset, move.host()) || view.incarnation[move.host()] != move.incarnation();
+        return isLost && refuser(record, view) < 0 && mayHaveArrived(record, view);
+    }
+
+    /** Whether the VM can never run under this permit again. */
+    boolean isEnded(VmId vm, Permit permit, RecoveryView view) {
+        if (permit == null) {
+            return true;
+        }
+        RuleBranch decision = judgePermit(vm, permit, view);
+        rules.hit(decision);
+        return decision != RuleBranch.E4_PERMIT_NOT_ANSWERED;
+    }
+
+    private RuleBranch judgePermit(VmId vm, Permit permit, RecoveryView view) {
+        boolean answered = answer(vm, permit) != null;
+        Judgement host = judge(permit.host(), vm, view);
+        boolean ended = AssignmentRule.ended(true, answered, host, settings.acceptsUnarmed())
+                || host == Judgement.MAY_STILL_CLAIM && isOfFormerAgent(permit);
+        if (!ended) {
+            return RuleBranch.E4_PERMIT_NOT_ANSWERED;
+        }
+        return answered ? RuleBranch.E4_PERMIT_ANSWERED : RuleBranch.E4_PERMIT_OF_A_HOST_THAT_IS_OUT;
+    }
+
+    /**
+     * Whether a later agent of the permit's host wrote the newest manifest. Such an agent takes over all claims, but
+     * accepts no earlier permit (E8).
+     */
+    private boolean isOfFormerAgent(Permit permit) {
+        return permit.incarnation()
+                < regionCache.anyManifest(permit.host()).manifest().incarnation();
+    }
+
+    /**
+     * Returns the answer from the permit's host, or null. An answer is final, so any manifest ever read is good enough.
+     */
+    Answer answer(VmId vm, Permit permit) {
+        KnownManifest known = permit.host() == settings.self() ? own.durable() : regionCache.anyManifest(permit.host());
+        return known == null ? null : known.answer(vm, permit);
+    }
+
+    /** Returns a member's claim on the VM, or null. */
+    Claim claim(int host, VmId vm, RecoveryView view) {
+        KnownManifest known = current(host, view);
+        return known == null ? null : known.claim(vm);
+    }
+
+    /** Returns the member that claims the VM, other than as the destination of a move, or -1 if there is none. */
+    int claimer(VmId vm, RecoveryView view) {
+        return claimer(vm, claims.claimers(vm), view);
+    }
+
+    private int claimer(VmId vm, long among, RecoveryView view) {
+        for (long rest = among; rest != 0; rest &= rest - 1) {
+            Claim claim = claim(HostSet.lowest(rest), vm, view);
+            if (claim != null && claim.state() != ClaimState.INCOMING) {
+                return HostSet.lowest(rest);
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Whether the VM is exactly as the table wants it: either shut down and claimed by no member, or running without a
+     * problem on its assigned host and claimed by no other member. This must depend only on the VM's record and on what
+     * {@link ClaimIndex} follows.
+     */
+    boolean isSettled(VmRecord record, RecoveryView view) {
+        if (record.move() != null || record.hold() != VmRecord.Hold.NONE) {
+            return false;
+        }
+        long claimers = claims.claimers(record.vm());
+        if (!record.desiredRunning()) {
+            return claimers == HostSet.EMPTY;
+        }
+        Permit given = record.assignment();
+        if (given == null || claimers != HostSet.of(given.host()) || HostSet.contains(view.vacant, given.host())) {
+            return false;
+        }
+        Claim claim = claim(given.host(), record.vm(), view);
+        return claim != null
+                && claim.state() == ClaimState.RUNNING
+                && claim.permit().equals(given)
+                && claim.migration() == Claim.Migration.NONE
+                && claim.problem() == Claim.Problem.NONE
+                && claim.largerMib() <= record.memoryMib()
+                && answer(record.vm(), given) == null;
+    }
+
+    /** Whether the host that moved the VM away is still trying to find out where the VM is running (E6). */
+    boolean isAwaited(VmRecord record, RecoveryView view) {
+        int claimer = claimer(record.vm(), view);
+        Claim claim = claimer < 0 ? null : claim(claimer, record.vm(), view);
+        return claim != null
+                && (claim.state() == ClaimState.UNKNOWN
+                        || claim.state() == ClaimState.RUNNING && wasLostAfterArrival(record, view))
+                && claim.permit().epoch() > 0
+                && !claim.permit().equals(record.assignment());
+    }
+
+    /**
+     * Whether every member has listed its VMs since shortly before the VM's host was removed. Another tool may have
+     * moved the VM to a member that could not write its claim yet.
+     */
+    boolean isKnownWhereItWent(VmRecord record, RecoveryView view) {
+        Permit last = record.assignment();
+        if (!settings.movesRunningVms() || last == null || HostSet.contains(view.liveset, last.host())) {
+            return true;
+        }
+        if (view.nowNanos - view.leftNanos[last.host()] > PATIENCE_NANOS) {
+            // A member with a hung hypervisor must not block every restart.
+            return true;
+        }
+        return view.haveOthersListedSince(settings.self(), view.leftNanos[last.host()] - LAST_SIGN_NANOS);
+    }
+
+    /**
+     * Whether the claims of all other members have been read since the given time. The VM's previous host may have
+     * learned of the new host from packets that do not reach this host.
+     */
+    boolean areClaimsReadSince(long nanos, RecoveryView view, RecoveryActions actions) {
+        boolean read = true;
+        for (long rest = HostSet.without(view.liveset, settings.self()); rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if (!regionCache.isReadSince(host, nanos)) {
+                regionCache.wantManifest(host, view, actions);
+                read = false;
+            }
+        }
+        return read;
+    }
+
+    /**
+     * Returns the member that runs the VM without a permit, ignoring the host {@code except}. Returns -1 if there is
+     * none, or if a member claims the VM under a permit.
+     */
+    int finder(VmId vm, int except, RecoveryView view) {
+        int finder = -1;
+        for (long rest = claims.claimers(vm); rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            Claim claim = host == except ? null : claim(host, vm, view);
+            if (claim != null && claim.permit().epoch() > 0) {
+                return -1;
+            }
+            finder = claim == null ? finder : host;
+        }
+        return finder;
+    }
+
+    /** Whether a member other than the VM's assigned host may be running it, as during another tool's move. */
+    boolean isClaimedElsewhere(VmRecord record, RecoveryView view) {
+        long others = HostSet.without(
+                claims.claimers(record.vm()), record.assignment().host());
+        return claimer(record.vm(), others, view) >= 0;
+    }
+
+    /** Returns the member that still runs the VM because its move failed, or -1 if there is none. */
+    int refuser(VmRecord record, RecoveryView view) {
+        for (int host = 0; host < settings.hostCount(); host++) {
+            KnownManifest known = host == record.move().host() ? null : current(host, view);
+            if (known != null && known.claim(record.vm()) != null && known.answer(record.vm(), record.move()) != null) {
+                return host;
+            }
+        }
+        return -1;
+    }
+
+    /** Returns the manifest of a member's current incarnation, or null while it is unknown. */
+    KnownManifest current(int host, RecoveryView view) {
+        if (!HostSet.contains(view.liveset, host)) {
+            return null;
+        }
+        if (host == settings.self()) {
+            return own.durable();
+        }
+        KnownManifest known = regionCache.manifest(host);
+        boolean current = known != null && known.manifest().incarnation() == view.incarnation[host];
+        return current ? known : null;
+    }
+
+    /**
+     * Whether VMs may be assigned to the host: it is a member, has promised this epoch, and has a watchdog that would
+     * reset it. No watchdog is needed while HA is off.
+     */
+    boolean isReceiving(int host, RecoveryView view) {
+        KnownManifest known = current(host, view);
+        return known != null
+                && !HostSet.contains(view.withoutStatefile, host)
+                && known.manifest().promisedEpoch() == table.epoch()
+                && (known.manifest().armed()
+                        || settings.acceptsUnarmed()
+                        || table.isHaOff() && known.manifest().mayClaim());
+    }
+
+    /** Returns what a member says about its fitness. A host that is not known to be unfit counts as fit. */
+    Manifest.Fitness fitness(int host, RecoveryView view) {
+        KnownManifest known = current(host, view);
+        return known == null ? Manifest.Fitness.FIT : known.manifest().fitness();
+    }
+
+    private int facts(int host, VmId vm, RecoveryView view) {
+        int facts = 0;
+        boolean self = host == settings.self();
+        if (HostSet.contains(view.liveset, host) || self) {
+            facts |= AssignmentRule.IN_LIVESET;
+        }
+        KnownManifest current = current(host, view);
+        if (current != null) {
+            facts |= AssignmentRule.CURRENT;
+            if (current.manifest().promisedEpoch() == table.epoch()
+                    && (!self || own.promisedEpoch() == table.epoch())) {
+                facts |= AssignmentRule.PROMISED;
+            }
+            if (current.claim(vm) != null) {
+                facts |= AssignmentRule.CLAIMS_VM;
+            }
+        }
+        if (self) {
+            return own.claim(vm) != null ? facts | AssignmentRule.CLAIMS_VM : facts;
+        }
+        KnownManifest last = regionCache.anyManifest(host);
+        if (last != null
+                && regionCache.isArmedIncarnationGone(host, last.manifest().incarnation(), view)) {
+            facts |= AssignmentRule.SILENT;
+        }
+        if (last != null && regionCache.isReadSinceLeft(host, view) && !isRolledBackForOthers(host, view)) {
+            facts |= AssignmentRule.READ_SINCE_LEFT;
+        }
+        if (last != null && last.manifest().armed()) {
+            facts |= AssignmentRule.ARMED;
+        }
+        if (last != null && mayRun(last, vm)) {
+            facts |= AssignmentRule.CLAIMS_ANY;
+        }
+        if (last != null && last.manifest().mayClaim()) {
+            facts |= AssignmentRule.MAY_CLAIM;
+        }
+        return isConfirmedDead(host, view) ? facts | AssignmentRule.CONFIRMED : facts;
+    }
+
+    /** A claim that only carries over an earlier agent's record of a migration does not block the VM. */
+    private static boolean mayRun(KnownManifest last, VmId vm) {
+        Claim claim = last.claim(vm);
+        return claim != null
+                && (claim.migration() == Claim.Migration.NONE
+                        || claim.permit().epoch() == 0
+                        || claim.permit().incarnation() >= last.manifest().incarnation());
+    }
+
+    /** Whether the host is outside the liveset, is not confirmed off, and its last manifest has not been read (E4). */
+    boolean isUnknown(int host, RecoveryView view) {
+        return host != settings.self()
+                && !HostSet.contains(view.liveset, host)
+                && !regionCache.isReadSinceLeft(host, view)
+                && !isConfirmedDead(host, view);
+    }
+
+    /**
+     * A vacant slot counts as confirmed off, because an operator has removed its host. {@link MigrationWatch} handles
+     * its VMs.
+     */
+    private boolean isConfirmedDead(int host, RecoveryView view) {
+        return HostSet.contains(view.vacant, host) || isConfirmedByPerson(host, view);
+    }
+
+    /**
+     * Whether the VM was assigned to a host that has since been removed from the pool without being confirmed off, and
+     * whose manifest does not show that it was armed.
+     */
+    boolean mayRunOnRemovedHost(VmRecord record, RecoveryView view) {
+        int host = record.assignment().host();
+        if (!HostSet.contains(view.vacant, host)
+                || record.assignment().isRevoked()
+                || isConfirmedByPerson(host, view)) {
+            return false;
+        }
+        KnownManifest last = regionCache.anyManifest(host);
+        if (last == null) {
+            return true;
+        }
+        boolean mayStillClaim = last.manifest().mayClaim()
+                && last.answer(record.vm(), record.assignment()) == null
+                && !isOfFormerAgent(record.assignment());
+        return !last.manifest().armed() && (last.claim(record.vm()) != null || mayStillClaim);
+    }
+
+    /** Whether the host claimed the VM while unarmed, and was removed from the pool without being confirmed off. */
+    boolean isClaimedByRemovedHost(int host, VmId vm, RecoveryView view) {
+        KnownManifest last = regionCache.anyManifest(host);
+        return HostSet.contains(view.vacant, host)
+                && !isConfirmedByPerson(host, view)
+                && last != null
+                && !last.manifest().armed()
+                && last.claim(vm) != null;
+    }
+
+    private boolean isConfirmedByPerson(int host, RecoveryView view) {
+        for (int i = 0; i < table.confirmedDead().size(); i++) {
+            ConfirmedDead word = table.confirmedDead().get(i);
+            if (word.host() == host && word.incarnation() >= view.incarnation[host]) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the epoch that the host last promised. Its manifest must be known. */
+    long lastPromise(int host) {
+        return regionCache.anyManifest(host).manifest().promisedEpoch();
+    }
+}

@@ -1,0 +1,73 @@
+package dev.liveset.recovery.master;
+
+import dev.liveset.HostSet;
+import dev.liveset.NearestWord;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.regions.AttributeSpace;
+import dev.liveset.recovery.regions.KnownManifest;
+import dev.liveset.recovery.regions.RegionCache;
+
+/** Decides whether the master may store {@link Attributes}: every host must know them, and the table must still fit. */
+final class AttributeCheck {
+
+    private final RecoverySettings settings;
+    private final MasterTable table;
+    private final RegionCache regionCache;
+
+    AttributeCheck(RecoverySettings settings, MasterTable table, RegionCache regionCache) {
+        this.settings = settings;
+        this.table = table;
+        this.regionCache = regionCache;
+    }
+
+    /**
+     * Returns why one owner's attributes cannot change as given, or null if they can.
+     *
+     * @param addsVm whether the same command adds a VM record
+     */
+    String refusal(Attribute.Scope scope, Attributes before, Attributes after, boolean addsVm, RecoveryView view) {
+        for (String key : after.keys()) {
+            Attribute attribute =
+                    Attribute.named(key).filter(known -> known.scope() == scope).orElse(null);
+            if (attribute == null && !before.keys().contains(key)) {
+                return "The master does not know the setting '" + key + "'; "
+                        + NearestWord.hint(key, Attribute.keys(scope)) + ".";
+            }
+            if (attribute != null && !after.get(attribute).equals(before.get(attribute))) {
+                int older = olderHost(view);
+                if (older >= 0) {
+                    return "Host " + settings.name(older) + " runs an older release, which would ignore the setting '"
+                            + key + "' and erase it as master. Upgrade that host first.";
+                }
+                if (attribute.namesHosts() && !HostSet.isSubset(after.hosts(attribute), view.countedHosts())) {
+                    return "The setting '" + key + "' names a host that is not in the pool; remove it.";
+                }
+            }
+        }
+        return fits(AttributeSpace.bytes(after) - AttributeSpace.bytes(before), addsVm, view)
+                ? null
+                : "The statefile has no room for more VMs and settings; remove some, or move the pool to a larger"
+                        + " statefile: liveset ha disk PATH vms=N";
+    }
+
+    /** A host that has never started has no release yet, so it does not count. */
+    private int olderHost(RecoveryView view) {
+        for (long rest = HostSet.without(view.countedHosts(), settings.self()); rest != 0; rest &= rest - 1) {
+            KnownManifest known = regionCache.anyManifest(HostSet.lowest(rest));
+            if (known != null
+                    && known.manifest().incarnation() > 0
+                    && !known.manifest().knowsAttributes()) {
+                return HostSet.lowest(rest);
+            }
+        }
+        return -1;
+    }
+
+    private boolean fits(int growth, boolean addsVm, RecoveryView view) {
+        long used = table.attributeBytes() + growth;
+        return used == 0 || used <= AttributeSpace.room(table.size() + (addsVm ? 1 : 0), settings, view);
+    }
+}

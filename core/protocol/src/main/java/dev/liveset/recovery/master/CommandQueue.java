@@ -1,0 +1,142 @@
+package dev.liveset.recovery.master;
+
+import dev.liveset.RuleBranch;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.Operation;
+import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.support.WakeTime;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * The master's queue of commands. A command waits until the master may act, and then until the changed table is
+ * durable. The queue holds at most {@link #CAPACITY} commands.
+ */
+public final class CommandQueue {
+    public static final int CAPACITY = 256;
+    static final long PATIENCE_NANOS = 30_000_000_000L;
+
+    /**
+     * A command, with the incarnation of the host that it confirms to be off. The confirmation does not apply to a
+     * newer incarnation.
+     */
+    private record Waiting(long id, PoolCommand command, long untilNanos, long incarnation) {}
+
+    private record Applied(long id, long edits) {}
+
+    private final RecoverySettings settings;
+    private final MasterTable table;
+    private final TableEditor editor;
+    private final Planning planning;
+    private final WakeTime wake;
+    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private final Deque<Applied> applied = new ArrayDeque<>();
+
+    CommandQueue(RecoverySettings settings, MasterTable table, TableEditor editor, Planning planning, WakeTime wake) {
+        this.settings = settings;
+        this.table = table;
+        this.editor = editor;
+        this.planning = planning;
+        this.wake = wake;
+    }
+
+    RuleBranch take(long id, PoolCommand command, RecoveryView view, RecoveryActions actions) {
+        if (!view.holdsLock() || !view.online) {
+            actions.passOn(id, command, notMaster(view));
+        } else if (!view.statefileUsable) {
+            actions.answer(id, CommandResult.POOL_BUSY);
+            return RuleBranch.E9_COMMAND_REFUSED;
+        } else if (waiting.size() + applied.size() >= CAPACITY) {
+            actions.answer(id, CommandResult.refused("Too many commands are under way; wait for their answers first."));
+        } else {
+            waiting.add(new Waiting(id, command, view.nowNanos + PATIENCE_NANOS, said(command, view)));
+        }
+        return null;
+    }
+
+    /** False for a confirmation that a host is off if a different incarnation of that host is now known. */
+    static boolean isCurrent(PoolCommand command, RecoveryView view) {
+        return said(command, view) == incarnation(command, view);
+    }
+
+    private static long said(PoolCommand command, RecoveryView view) {
+        if (command instanceof PoolCommand.ConfirmHostDead word
+                && word.incarnation() != PoolCommand.ConfirmHostDead.NOT_SAID) {
+            return word.incarnation();
+        }
+        return incarnation(command, view);
+    }
+
+    private static long incarnation(PoolCommand command, RecoveryView view) {
+        return command instanceof PoolCommand.ConfirmHostDead word && word.host() >= 0 && word.host() < view.hostCount
+                ? view.incarnation[word.host()]
+                : 0;
+    }
+
+    /** Applies the commands that have not timed out. Called only while the master may act. */
+    void apply(RecoveryView view, RecoveryActions actions) {
+        while (!waiting.isEmpty() && view.nowNanos < waiting.peek().untilNanos()) {
+            Waiting next = waiting.peek();
+            boolean current = next.incarnation() == incarnation(next.command(), view);
+            String trouble = current
+                    ? editor.apply(Operation.of(next.command()), view, actions)
+                    : "The host has started since that was said, so it is not off; look again.";
+            if (planning.hasPassStopped()) {
+                return;
+            }
+            waiting.remove();
+            if (trouble == null) {
+                applied.add(new Applied(next.id(), table.edits()));
+            } else {
+                actions.answer(next.id(), CommandResult.refused(trouble));
+            }
+        }
+    }
+
+    /** Answers the commands that are durable, and those that timed out before the master could act. */
+    void answer(RecoveryView view, RecoveryActions actions) {
+        while (!applied.isEmpty() && applied.peek().edits() <= table.durableEdits()) {
+            actions.answer(applied.poll().id(), CommandResult.OK);
+        }
+        while (!waiting.isEmpty() && view.nowNanos >= waiting.peek().untilNanos()) {
+            actions.answer(
+                    waiting.poll().id(),
+                    CommandResult.refused(
+                            "The master may not act yet: not all hosts of the liveset follow it, or the statefile"
+                                    + " cannot be read completely."));
+        }
+        if (!waiting.isEmpty()) {
+            wake.at(waiting.peek().untilNanos());
+        }
+    }
+
+    /** Answers UNKNOWN to commands whose changes are not durable, because this host has stopped writing that table. */
+    void giveUp(RecoveryActions actions) {
+        while (!applied.isEmpty()) {
+            actions.answer(
+                    applied.poll().id(),
+                    new CommandResult(
+                            CommandResult.Status.UNKNOWN,
+                            "This host ceased to be master before the change was durable; look before asking again."));
+        }
+    }
+
+    /** Called when this host has lost the master lock. */
+    void lose(RecoveryView view, RecoveryActions actions) {
+        giveUp(actions);
+        while (!waiting.isEmpty()) {
+            Waiting next = waiting.poll();
+            actions.passOn(next.id(), next.command(), notMaster(view));
+        }
+    }
+
+    private CommandResult notMaster(RecoveryView view) {
+        String master = view.lockHolder >= 0 && view.lockHolder != settings.self()
+                ? "The master is host " + settings.name(view.lockHolder) + "; ask there."
+                : "There is no master now; try again.";
+        return new CommandResult(CommandResult.Status.NOT_MASTER, master);
+    }
+}

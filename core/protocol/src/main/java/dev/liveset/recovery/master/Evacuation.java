@@ -1,0 +1,395 @@
+package dev.liveset.recovery.master;
+
+import dev.liveset.HostSet;
+import dev.liveset.VmId;
+import dev.liveset.failover.CounterExample;
+import dev.liveset.failover.FailoverPlan;
+import dev.liveset.failover.FailoverPromise;
+import dev.liveset.failover.PlannerVm;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmRecord.Hold;
+import dev.liveset.recovery.master.Planning.Stage;
+import dev.liveset.recovery.regions.KnownManifest;
+import dev.liveset.recovery.support.WakeTime;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Moves VMs off hosts that are entering maintenance, about to reboot or degraded, and off a host that has lost the VM's
+ * disk. Before maintenance, it checks whether the pool can spare the host. A VM that cannot move gets {@link Hold#CANNOT_MOVE} and is retried. Before a reboot,
+ * {@link OrderedStops} stops it instead.
+ */
+final class Evacuation {
+    /** How long a VM that is still starting may take to become movable. */
+    private static final long SETTLE_NANOS = 10_000_000_000L;
+
+    private static final long RETRY_PLACE_NANOS = 5_000_000_000L;
+    private static final long RETRY_MOVE_NANOS = 60_000_000_000L;
+    private static final long DEGRADED_NANOS = 15_000_000_000L;
+    private static final int MOST_NAMED = 4;
+    private static final int NOWHERE = PlannerVm.NO_HOST;
+
+    /** What this master has tried for a VM. */
+    private static final class Attempt {
+        Permit source;
+        long sinceNanos;
+        /** The destination of the move that was ordered. */
+        int to = NOWHERE;
+        /** Whether live migration has failed everywhere, so that the VM is stopped and started instead. */
+        boolean cold;
+
+        long retryNanos;
+    }
+
+    private final RecoverySettings settings;
+    private final Planning planning;
+    private final Placer placer;
+    private final MasterTable table;
+    private final AssignmentFacts assignmentFacts;
+    private final FailureRecords failures;
+    private final PoolModel model;
+    private final WakeTime wake;
+    private final Map<VmId, Attempt> attempts = new HashMap<>();
+    /** During a pass: the table positions of the VMs that need a destination. */
+    private final BitSet due = new BitSet();
+
+    private final long[] degradedNanos = new long[HostSet.MAX_HOSTS];
+    private long wereDegraded;
+
+    Evacuation(
+            RecoverySettings settings,
+            Planning planning,
+            MasterTable table,
+            AssignmentFacts assignmentFacts,
+            FailureRecords failures,
+            PoolModel model,
+            WakeTime wake) {
+        this.failures = failures;
+        this.settings = settings;
+        this.planning = planning;
+        placer = new Placer(table);
+        this.table = table;
+        this.assignmentFacts = assignmentFacts;
+        this.model = model;
+        this.wake = wake;
+    }
+
+    void clear() {
+        wereDegraded = HostSet.EMPTY;
+        attempts.clear();
+    }
+
+    /** Immediately retries the host's VMs that could not move, because the command for that host was repeated. */
+    void tryAgain(int host) {
+        attempts.values().removeIf(attempt -> attempt.source.host() == host);
+        for (int place = 0; place < table.size(); place++) {
+            VmRecord record = table.at(place);
+            Permit given = record.assignment();
+            if (given != null && given.host() == host) {
+                failures.of(record.vm()).forgetMoves();
+                if (record.hold().isStuck()) {
+                    table.put(record.withHold(Hold.NONE));
+                }
+            }
+        }
+    }
+
+    void advance(RecoveryView view, RecoveryActions actions) {
+        long hosts = table.intent().draining() & view.liveset | degraded(view);
+        boolean isBusy = false;
+        for (int place = next(0, hosts); place >= 0; place = next(place + 1, hosts)) {
+            VmRecord record = table.at(place);
+            boolean mustGo = isToGo(record, hosts, view) || needsRescue(record, view);
+            isBusy |= mustGo || record.move() != null;
+            if (!mustGo) {
+                if (record.move() == null) {
+                    failures.of(record.vm()).forgetMoves();
+                }
+                if (record.hold() == Hold.CANNOT_MOVE
+                        || record.hold() == Hold.RETURNED && !isToGo(record, wereDegraded, view)) {
+                    table.put(record.withHold(Hold.NONE));
+                }
+            } else if (record.move() == null && record.hold() != Hold.RETURNED && isDue(record, view)) {
+                due.set(place);
+            }
+        }
+        if (!isBusy) {
+            attempts.clear();
+        }
+        if (!due.isEmpty()) {
+            FailoverPlan plan = planning.ask(
+                    Stage.EVACUATION,
+                    due.hashCode(),
+                    () -> question(placer.question(model.build(view, true)), hosts, view),
+                    view,
+                    actions);
+            if (plan != null && allowsLastResorts(plan)) {
+                wake.at(view.nowNanos);
+            } else if (plan != null) {
+                due.stream().forEach(place -> move(table.at(place), plan.hostOf(place), view));
+            }
+            due.clear();
+        }
+    }
+
+    /** If the plan leaves a VM behind, the VMs may also go where they have failed before. Returns whether to plan again. */
+    private boolean allowsLastResorts(FailoverPlan plan) {
+        boolean widens = false;
+        if (due.stream().anyMatch(place -> plan.hostOf(place) == NOWHERE)) {
+            for (int place = due.nextSetBit(0); place >= 0; place = due.nextSetBit(place + 1)) {
+                widens |= failures.of(table.at(place).vm())
+                        .allowLastResort(table.at(place).assignment());
+            }
+        }
+        return widens;
+    }
+
+    /** Returns the next VM to look at, or -1. A settled VM matters only while a host is being evacuated. */
+    private int next(int place, long hosts) {
+        return hosts != HostSet.EMPTY && place < table.size() ? place : table.nextUnsettled(place);
+    }
+
+    /**
+     * Returns the hosts that have been worse than another host for a while. A fault that hits all hosts, and its
+     * repair, show on one host after the other, and must not move any VM.
+     */
+    private long degraded(RecoveryView view) {
+        long now = table.isHaEnabled() ? model.degraded(view) : HostSet.EMPTY;
+        long settled = HostSet.EMPTY;
+        for (long rest = now; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if (!HostSet.contains(wereDegraded, host)) {
+                degradedNanos[host] = view.nowNanos;
+            }
+            if (view.nowNanos - degradedNanos[host] >= DEGRADED_NANOS) {
+                settled = HostSet.with(settled, host);
+            } else {
+                wake.at(degradedNanos[host] + DEGRADED_NANOS);
+            }
+        }
+        wereDegraded = now;
+        return settled;
+    }
+
+    /** Whether the VM has been without its disk for too long, and would be restarted if its host were lost. */
+    private boolean needsRescue(VmRecord record, RecoveryView view) {
+        Permit given = record.assignment();
+        Claim claim = given == null ? null : assignmentFacts.claim(given.host(), record.vm(), view);
+        return claim != null
+                && claim.problem() == Claim.Problem.DISK_LOST_TOO_LONG
+                && table.isHaEnabled()
+                && record.protection() != VmRecord.Protection.UNPROTECTED
+                && isToGo(record, HostSet.of(given.host()), view);
+    }
+
+    /** Returns the members that check a VM's disks before they accept it. An earlier release would not. */
+    private long rescuers(RecoveryView view) {
+        long hosts = HostSet.EMPTY;
+        for (long rest = view.liveset; rest != 0; rest &= rest - 1) {
+            KnownManifest known = assignmentFacts.current(HostSet.lowest(rest), view);
+            if (known != null && known.manifest().knowsAttributes()) {
+                hosts = HostSet.with(hosts, HostSet.lowest(rest));
+            }
+        }
+        return hosts;
+    }
+
+    /** Whether the VM is on one of the given hosts and is not being stopped anyway. */
+    private boolean isToGo(VmRecord record, long hosts, RecoveryView view) {
+        Permit given = record.assignment();
+        return given != null
+                && HostSet.contains(hosts, given.host())
+                && record.isToRunNow()
+                && !record.hold().isOff()
+                && !assignmentFacts.isEnded(record.vm(), given, view);
+    }
+
+    /** Whether to look for a destination for a VM that is not being moved. Also records a failed move. */
+    private boolean isDue(VmRecord record, RecoveryView view) {
+        Attempt attempt = attempts.get(record.vm());
+        if (attempt == null || !attempt.source.equals(record.assignment())) {
+            attempt = new Attempt();
+            attempt.source = record.assignment();
+            attempt.sinceNanos = view.nowNanos;
+            attempt.retryNanos = view.nowNanos;
+            attempts.put(record.vm(), attempt);
+        }
+        if (attempt.to != NOWHERE && model.isTarget(attempt.to, view)) {
+            failures.open(record.vm()).onFailedMove(attempt.to, view.nowNanos);
+        }
+        attempt.to = NOWHERE;
+        if (!isMovable(record, view)) {
+            if (view.nowNanos - attempt.sinceNanos >= SETTLE_NANOS) {
+                stays(record);
+            } else {
+                wake.at(attempt.sinceNanos + SETTLE_NANOS);
+            }
+            return false;
+        }
+        if (view.nowNanos - attempt.retryNanos < 0) {
+            wake.at(attempt.retryNanos);
+            return false;
+        }
+        if (needsRescue(record, view)) {
+            failures.of(record.vm()).renew(true, view.nowNanos, wake);
+        }
+        return true;
+    }
+
+    private boolean isMovable(VmRecord record, RecoveryView view) {
+        int source = record.assignment().host();
+        Claim claim = assignmentFacts.claim(source, record.vm(), view);
+        return claim != null
+                && claim.state() == ClaimState.RUNNING
+                && claim.permit().equals(record.assignment())
+                && assignmentFacts.finder(record.vm(), source, view) < 0;
+    }
+
+    private void move(VmRecord record, int to, RecoveryView view) {
+        Attempt attempt = attempts.get(record.vm());
+        FailureRecord known = failures.of(record.vm());
+        if (to == NOWHERE && known.failedMoves() != 0 && !attempt.cold && allowsColdMoves(record)) {
+            attempt.cold = true;
+            known.forgetMoves();
+            wake.at(view.nowNanos);
+        } else if (to == NOWHERE) {
+            // Rounded so that waiting VMs share one run of the planner.
+            long again = view.nowNanos + (known.failedMoves() == 0 ? RETRY_PLACE_NANOS : RETRY_MOVE_NANOS);
+            attempt.retryNanos = again - Math.floorMod(again, RETRY_PLACE_NANOS);
+            known.forgetMoves();
+            attempt.cold = false;
+            wake.at(attempt.retryNanos);
+            stays(record);
+        } else {
+            attempt.to = to;
+            Hold hold = needsRescue(record, view) ? Hold.RESCUE : attempt.cold ? Hold.COLD_MOVE : Hold.NONE;
+            table.put(record.withHold(hold).withMove(table.permit(to, view.incarnation[to])));
+        }
+    }
+
+    private boolean allowsColdMoves(VmRecord record) {
+        return table.hostAttributes(record.assignment().host()).isSet(Attribute.COLD_MOVES);
+    }
+
+    private void stays(VmRecord record) {
+        if (record.hold() != Hold.CANNOT_MOVE) {
+            table.put(record.withHold(Hold.CANNOT_MOVE));
+        }
+    }
+
+    private EvacuationQuestion question(Placer.Question placement, long hosts, RecoveryView view) {
+        List<EvacuationQuestion.Leaver> leavers = new ArrayList<>();
+        for (int place = 0; place < table.size(); place++) {
+            VmRecord record = table.at(place);
+            boolean isRescued = due.get(place) && needsRescue(record, view);
+            if (isRescued || record.move() == null && isToGo(record, hosts, view)) {
+                PlannerVm vm = placement.pool().vm(place);
+                long failed = avoided(place, isRescued, view);
+                if (isRescued) {
+                    vm = vm.on(NOWHERE);
+                    failed |=
+                            ~HostSet.without(rescuers(view), record.assignment().host());
+                }
+                leavers.add(new EvacuationQuestion.Leaver(
+                        place,
+                        failed == 0 ? vm : vm.allowedOn(record.allowedHosts() & ~failed),
+                        record.protection() == VmRecord.Protection.RESTART));
+            }
+        }
+        return new EvacuationQuestion(placement, hosts, leavers);
+    }
+
+    private long avoided(int place, boolean isRescued, RecoveryView view) {
+        VmRecord record = table.at(place);
+        FailureRecord known = failures.of(record.vm());
+        long hosts = known.failedMoves() | (due.get(place) ? known.lastResorts(record.assignment()) : HostSet.EMPTY);
+        if (isRescued) {
+            return hosts | known.barredForRestart();
+        }
+        boolean isOrdered =
+                !due.get(place) || table.intent().isDraining(record.assignment().host());
+        return isOrdered ? hosts : hosts | known.barredWhileWorking(view.nowNanos);
+    }
+
+    private SpareHostQuestion canSpare(int host, RecoveryView view) {
+        long others = HostSet.without(table.intent().draining() & view.liveset, host);
+        Placer.Question placement = placer.question(model.build(view, false));
+        return new SpareHostQuestion(
+                question(placement, HostSet.with(others, host), view),
+                question(placement, others, view),
+                table.isHaEnabled(),
+                table.poolAttributes().isSet(Attribute.TOLERATE_RACK));
+    }
+
+    /**
+     * Returns why the pool cannot spare this host in addition to those already draining, or null if it can. The result
+     * does not count if {@link Planning#hasPassStopped}.
+     */
+    String refusal(int host, RecoveryView view, RecoveryActions actions) {
+        if (!HostSet.contains(view.liveset & ~table.intent().maintenance(), host)) {
+            return null;
+        }
+        SpareHostQuestion.Outcome outcome =
+                planning.ask(Stage.COMMANDS, host, () -> canSpare(host, view), view, actions);
+        if (outcome == null) {
+            return "The planner has not answered yet.";
+        }
+        if (outcome.brokenPromise() != null) {
+            return broken(settings.name(host), outcome.brokenPromise(), table.hostFailuresToTolerate());
+        }
+        if (outcome.brokenRacks() != null) {
+            return "HA_OPERATION_WOULD_BREAK_FAILOVER_PLAN: Without " + settings.name(host)
+                    + " the pool cannot tolerate the loss of a rack"
+                    + example(outcome.brokenRacks().counterExample().orElseThrow())
+                    + ". Bring other hosts back first, or drop that target until this one is back: liveset ha tolerate-rack no";
+        }
+        List<String> staying = new ArrayList<>();
+        for (int place = 0; place < table.size(); place++) {
+            VmRecord record = table.at(place);
+            if (record.move() == null
+                    && isToGo(record, HostSet.of(host), view)
+                    && outcome.plan().hostOf(place) == NOWHERE) {
+                staying.add(record.name());
+            }
+        }
+        return staying.isEmpty()
+                ? null
+                : "Some VMs cannot move, so " + settings.name(host) + " stays in the pool: no other host has room for "
+                        + few(staying) + ", or may run it. Make room on other hosts, or shut these VMs down.";
+    }
+
+    private String broken(String host, FailoverPromise promise, int target) {
+        int left = Math.max(0, promise.tolerate());
+        String what = target == 0
+                ? "The pool cannot do without " + host
+                : "Without " + host + " the pool can take only " + left + " host failure" + (left == 1 ? "" : "s")
+                        + ", but its target is " + target;
+        return "HA_OPERATION_WOULD_BREAK_FAILOVER_PLAN: " + what
+                + promise.simultaneous().counterExample().map(this::example).orElse("")
+                + ". Bring other hosts back first, or "
+                + (target == 0 ? "shut VMs down." : "ask for less until this one is back: liveset ha tolerate N");
+    }
+
+    private String example(CounterExample example) {
+        List<String> lost = example.lostHosts().stream().map(settings::name).toList();
+        List<String> left =
+                example.leftOver().stream().map(vm -> table.at(vm.vm()).name()).toList();
+        return (lost.isEmpty() ? ":" : ": after a loss of " + String.join(" and ", lost)) + " there is no place for "
+                + few(left);
+    }
+
+    private static String few(List<String> names) {
+        String first = String.join(", ", names.subList(0, Math.min(MOST_NAMED, names.size())));
+        return names.size() > MOST_NAMED ? first + " and " + (names.size() - MOST_NAMED) + " more" : first;
+    }
+}

@@ -1,0 +1,184 @@
+package dev.liveset.recovery.master;
+
+import dev.liveset.HostSet;
+import dev.liveset.VmId;
+import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.Protection;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.master.Planning.Stage;
+import dev.liveset.recovery.support.WakeTime;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Moves running VMs with {@link Attribute#FAILBACK} to a preferred host, one at a time. It waits until that host has
+ * been available for a while, and until the VM's {@link FailureRecord} allows it.
+ */
+final class Failback {
+    static final long STABLE_NANOS = 30_000_000_000L;
+    private static final long LOOK_NANOS = 2_000_000_000L;
+
+    /** Asks for the host to which a VM can move without breaking the pool's targets. The answer is negative for none. */
+    private record Question(Placer.Question placement, int place, long destinations)
+            implements Planning.Question<Integer> {
+        @Override
+        public Integer answer(FailoverPlanner planner) {
+            PlannerPool pool = placement.pool();
+            PlannerVm leaving = pool.vm(place)
+                    .on(PlannerVm.NO_HOST)
+                    .with(Protection.PROTECTED)
+                    .allowedOn(destinations);
+            int to = placement
+                    .answerIn(pool.toBuilder().set(place, leaving).build(), planner)
+                    .hostOf(place);
+            boolean isSafe = to >= 0
+                    && keepsTargets(
+                            pool,
+                            pool.toBuilder().set(place, pool.vm(place).on(to)).build(),
+                            planner);
+            return isSafe ? to : PlannerVm.NO_HOST;
+        }
+
+        private boolean keepsTargets(PlannerPool before, PlannerPool after, FailoverPlanner planner) {
+            int tolerated = planner.maxHostFailuresToTolerate(after).tolerate();
+            return (tolerated >= placement.target()
+                            || tolerated
+                                    >= planner.maxHostFailuresToTolerate(before).tolerate())
+                    && (planner.rackTolerance(after).survives()
+                            || !planner.rackTolerance(before).survives());
+        }
+    }
+
+    private final Planning planning;
+    private final Placer placer;
+    private final MasterTable table;
+    private final AssignmentFacts assignmentFacts;
+    private final FailureRecords failures;
+    private final PoolModel model;
+    private final WakeTime wake;
+
+    /** For each VM that is away from its preferred hosts: when to ask the planner next. */
+    private final Map<VmId, Long> dueNanos = new HashMap<>();
+
+    private long lookedNanos = RecoveryView.NEVER;
+
+    Failback(
+            Planning planning,
+            MasterTable table,
+            AssignmentFacts assignmentFacts,
+            FailureRecords failures,
+            PoolModel model,
+            WakeTime wake) {
+        this.planning = planning;
+        placer = new Placer(table);
+        this.table = table;
+        this.assignmentFacts = assignmentFacts;
+        this.failures = failures;
+        this.model = model;
+        this.wake = wake;
+    }
+
+    void clear() {
+        dueNanos.clear();
+    }
+
+    void advance(RecoveryView view, RecoveryActions actions) {
+        if (view.nowNanos - lookedNanos >= LOOK_NANOS || planning.continues(Stage.FAILBACK)) {
+            lookedNanos = view.nowNanos;
+            look(view, actions);
+        }
+        if (!dueNanos.isEmpty()) {
+            wake.at(lookedNanos + LOOK_NANOS);
+        }
+    }
+
+    private void look(RecoveryView view, RecoveryActions actions) {
+        if (!dueNanos.isEmpty()) {
+            dueNanos.keySet().removeIf(vm -> !wantsFailback(table.find(vm)));
+        }
+        int due = -1;
+        boolean isMoving = false;
+        for (int place = 0; place < table.size(); place++) {
+            VmRecord record = table.at(place);
+            isMoving |= record.move() != null;
+            if (wantsFailback(record) && isDue(record, view) && due < 0) {
+                due = place;
+            }
+        }
+        if (due >= 0 && !isMoving) {
+            move(due, view, actions);
+        }
+    }
+
+    private boolean wantsFailback(VmRecord record) {
+        return record != null
+                && table.isHaEnabled()
+                && record.attributes().isSet(Attribute.FAILBACK)
+                && record.attributes().isSet(Attribute.PREFER);
+    }
+
+    private boolean isDue(VmRecord record, RecoveryView view) {
+        if (!runsUndisturbed(record, view)) {
+            return false;
+        }
+        if (HostSet.contains(
+                record.attributes().hosts(Attribute.PREFER), record.assignment().host())) {
+            dueNanos.remove(record.vm());
+            return false;
+        }
+        if (!dueNanos.containsKey(record.vm()) || available(record, view) == 0) {
+            dueNanos.put(record.vm(), view.nowNanos + STABLE_NANOS);
+        }
+        return view.nowNanos - dueNanos.get(record.vm()) >= 0 && destinations(record, view) != 0;
+    }
+
+    private boolean runsUndisturbed(VmRecord record, RecoveryView view) {
+        Permit given = record.assignment();
+        if (given == null || record.move() != null || !record.desiredRunning() || record.hold() != VmRecord.Hold.NONE) {
+            return false;
+        }
+        Claim claim = assignmentFacts.claim(given.host(), record.vm(), view);
+        return claim != null
+                && claim.state() == ClaimState.RUNNING
+                && claim.permit().equals(given)
+                && assignmentFacts.finder(record.vm(), given.host(), view) < 0;
+    }
+
+    private long destinations(VmRecord record, RecoveryView view) {
+        return available(record, view) & ~failures.of(record.vm()).barredForFailback(view.nowNanos);
+    }
+
+    private long available(VmRecord record, RecoveryView view) {
+        long hosts = record.attributes().hosts(Attribute.PREFER) & record.allowedHosts() & view.liveset;
+        for (long rest = hosts; rest != 0; rest &= rest - 1) {
+            hosts = model.isTarget(HostSet.lowest(rest), view) ? hosts : HostSet.without(hosts, HostSet.lowest(rest));
+        }
+        return hosts;
+    }
+
+    private void move(int place, RecoveryView view, RecoveryActions actions) {
+        VmRecord record = table.at(place);
+        Integer to = planning.ask(
+                Stage.FAILBACK,
+                place,
+                () -> new Question(placer.question(model.build(view, true)), place, destinations(record, view)),
+                view,
+                actions);
+        if (to == null) {
+            return;
+        }
+        if (to >= 0) {
+            table.put(record.withMove(table.permit(to, view.incarnation[to])));
+            failures.open(record.vm()).onFailback(to, view.nowNanos);
+        }
+        dueNanos.put(record.vm(), view.nowNanos + STABLE_NANOS);
+    }
+}

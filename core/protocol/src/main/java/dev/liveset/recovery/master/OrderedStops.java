@@ -1,0 +1,204 @@
+package dev.liveset.recovery.master;
+
+import dev.liveset.HostSet;
+import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmRecord.Hold;
+import dev.liveset.recovery.support.WakeTime;
+import java.util.Arrays;
+
+/**
+ * Stops VMs that will be started again later, in reverse restart order. It stops all VMs for <i>pool off</i>, and those
+ * that cannot move before their host reboots. Each VM's hold records the progress in the table, so a new master can
+ * continue.
+ */
+final class OrderedStops {
+    /** A stop that takes longer than this no longer delays other VMs. */
+    private static final long PATIENCE_NANOS = 600_000_000_000L;
+    /** A host that has not started a stop within this time runs a release that does not support holds. */
+    private static final long UNHEEDED_NANOS = 20_000_000_000L;
+
+    private static final int NO_RANK = -1;
+
+    private final MasterTable table;
+    private final AssignmentFacts assignmentFacts;
+    private final PendingStarts needs;
+    private final WakeTime wake;
+    /** For each host: the highest rank among its VMs that have a hold and are still up. */
+    private final int[] lastOnHost = new int[HostSet.MAX_HOSTS];
+    /** When this master last ordered a host to stop a VM, or became able to act. */
+    private long changedNanos;
+
+    private boolean paused;
+
+    OrderedStops(MasterTable table, AssignmentFacts assignmentFacts, PendingStarts needs, WakeTime wake) {
+        this.table = table;
+        this.assignmentFacts = assignmentFacts;
+        this.needs = needs;
+        this.wake = wake;
+    }
+
+    /** Records that no host could act on the table until now, so that this time does not count against any host. */
+    void pause() {
+        paused = true;
+    }
+
+    /**
+     * Marks every VM that is running or about to start. A VM that has ended and would not be restarted stays down
+     * afterwards too.
+     */
+    void poolOff(RecoveryView view) {
+        for (int place = 0; place < table.size(); place++) {
+            VmRecord record = table.at(place);
+            boolean returns = record.desiredRunning()
+                    && (record.protection() == VmRecord.Protection.RESTART
+                            || isUp(record, view)
+                            || !assignmentFacts.isEnded(record.vm(), record.assignment(), view)
+                            || needs.isNeeded(record, view));
+            if (returns && !record.hold().isOff()) {
+                hold(record, record.hold() == Hold.RESUME ? Hold.OFF : Hold.OFF_PENDING, view);
+            }
+        }
+        switchPool(true);
+    }
+
+    void poolOn(RecoveryView view) {
+        for (int place = 0; place < table.size(); place++) {
+            if (table.at(place).hold().isOff()) {
+                release(table.at(place), view);
+            }
+        }
+        switchPool(false);
+    }
+
+    /**
+     * Lets a VM run again that was shut down or is waiting for the pool. If its host may have started to stop it, the
+     * stop completes first.
+     */
+    void release(VmRecord record, RecoveryView view) {
+        boolean runsOn = record.hold() == Hold.OFF_PENDING && isUp(record, view);
+        hold(record.withDesired(true), runsOn ? Hold.NONE : Hold.RESUME, view);
+    }
+
+    private void switchPool(boolean off) {
+        table.intend(table.intent().withPoolOff(off));
+    }
+
+    void advance(RecoveryView view) {
+        changedNanos = paused ? view.nowNanos : changedNanos;
+        paused = false;
+        if (!hasHolds()) {
+            return;
+        }
+        int last = findLast(view);
+        boolean unheeded = view.nowNanos - changedNanos >= UNHEEDED_NANOS;
+        for (int place = 0; place < table.size(); place++) {
+            VmRecord record = table.at(place);
+            if (!isHeld(record) || isMoving(record, view)) {
+                continue;
+            }
+            if (record.hold() == Hold.OFF_PENDING) {
+                if (RestartPacer.rank(record) >= last || isNextForReboot(record) || !isUp(record, view)) {
+                    hold(record, Hold.OFF, view);
+                }
+            } else if (record.hold().isStuck()) {
+                if (isNextForReboot(record)) {
+                    hold(record, Hold.RESUME, view);
+                }
+            } else if (unheeded && record.desiredRunning() && runsOn(record, view) && !isOnRebootingHost(record)) {
+                // Such a host obeys a plain shutdown. The hold still records that the VM must start again.
+                table.put(
+                        record.hold() == Hold.OFF
+                                ? record.withDesired(false).withHold(Hold.OFF)
+                                : record.withHold(Hold.NONE));
+            }
+        }
+        long waited = view.nowNanos - changedNanos;
+        if (waited < PATIENCE_NANOS) {
+            wake.at(changedNanos + (waited < UNHEEDED_NANOS ? UNHEEDED_NANOS : PATIENCE_NANOS));
+        }
+    }
+
+    private boolean hasHolds() {
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            if (isHeld(table.at(place))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isHeld(VmRecord record) {
+        return record.hold() != Hold.NONE && !record.gone() && !record.hold().isMoving();
+    }
+
+    /** Returns the highest rank that <i>pool off</i> must still stop, and records the same for each host. */
+    private int findLast(RecoveryView view) {
+        boolean overdue = view.nowNanos - changedNanos >= PATIENCE_NANOS;
+        int last = NO_RANK;
+        Arrays.fill(lastOnHost, NO_RANK);
+        for (int place = 0; place < table.size(); place++) {
+            VmRecord record = table.at(place);
+            if (!isHeld(record)
+                    || overdue && !record.isToRunNow()
+                    || !isUp(record, view)
+                    || isLeftAlone(record, view)) {
+                continue;
+            }
+            int rank = RestartPacer.rank(record);
+            last = record.hold().isOff() ? Math.max(last, rank) : last;
+            if (record.assignment() != null) {
+                int host = record.assignment().host();
+                lastOnHost[host] = Math.max(lastOnHost[host], rank);
+            }
+        }
+        return last;
+    }
+
+    /** No host stops a VM that another tool has started during its hold, so no other VM may wait for it. */
+    private boolean isLeftAlone(VmRecord record, RecoveryView view) {
+        int host = record.isToRunNow() ? -1 : assignmentFacts.claimer(record.vm(), view);
+        return host >= 0
+                && assignmentFacts.claim(host, record.vm(), view).permit().epoch() == 0;
+    }
+
+    /** A machine that is shutting down cannot wait for the VMs of other hosts. */
+    private boolean isNextForReboot(VmRecord record) {
+        return isOnRebootingHost(record)
+                && RestartPacer.rank(record) >= lastOnHost[record.assignment().host()];
+    }
+
+    private boolean isOnRebootingHost(VmRecord record) {
+        return record.assignment() != null
+                && table.intent().isRebooting(record.assignment().host());
+    }
+
+    private boolean isMoving(VmRecord record, RecoveryView view) {
+        return record.move() != null
+                && !(record.hasMoveTurned() && assignmentFacts.isEnded(record.vm(), record.move(), view));
+    }
+
+    /** Whether a member is running the VM or is about to. */
+    private boolean isUp(VmRecord record, RecoveryView view) {
+        Permit given = record.assignment();
+        return isMoving(record, view)
+                || assignmentFacts.claimer(record.vm(), view) >= 0
+                || given != null
+                        && HostSet.contains(view.liveset, given.host())
+                        && !assignmentFacts.isEnded(record.vm(), given, view);
+    }
+
+    private boolean runsOn(VmRecord record, RecoveryView view) {
+        Permit given = record.assignment();
+        Claim claim = given == null ? null : assignmentFacts.claim(given.host(), record.vm(), view);
+        return claim != null && claim.state() == ClaimState.RUNNING;
+    }
+
+    private void hold(VmRecord record, Hold hold, RecoveryView view) {
+        table.put(record.withHold(hold));
+        changedNanos = view.nowNanos;
+    }
+}

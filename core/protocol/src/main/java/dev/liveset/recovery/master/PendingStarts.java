@@ -1,0 +1,232 @@
+package dev.liveset.recovery.master;
+
+import dev.liveset.HostSet;
+import dev.liveset.VmId;
+import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.master.AssignmentRule.Judgement;
+import dev.liveset.recovery.regions.KnownManifest;
+import dev.liveset.recovery.support.WakeTime;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Finds the VMs that need a host now. These are VMs with a start or resume command, protected VMs that should be
+ * running but have no valid permit, and best-effort VMs whose host was lost or whose start has failed. It notes
+ * each failed start in the VM's {@link FailureRecord}, so that other hosts are tried first.
+ */
+final class PendingStarts {
+    /** How long VMs later in the restart order wait for a VM that is being retried. */
+    static final long ORDER_NANOS = 300_000_000_000L;
+
+    private final RecoverySettings settings;
+    private final MasterTable table;
+    private final AssignmentFacts assignmentFacts;
+    private final WakeTime wake;
+    private final FailureRecords failures;
+    private final Map<VmId, Integer> cameFrom = new HashMap<>();
+
+    PendingStarts(
+            RecoverySettings settings,
+            MasterTable table,
+            AssignmentFacts assignmentFacts,
+            FailureRecords failures,
+            WakeTime wake) {
+        this.failures = failures;
+        this.settings = settings;
+        this.table = table;
+        this.assignmentFacts = assignmentFacts;
+        this.wake = wake;
+    }
+
+    void clear() {
+        cameFrom.clear();
+    }
+
+    /** Forgets a VM that should no longer run. */
+    void forget(VmId vm) {
+        failures.forget(vm);
+        cameFrom.remove(vm);
+    }
+
+    /** Records that the VM is running. Its failures still count for a while, because it may end again soon. */
+    void runs(VmId vm, RecoveryView view) {
+        failures.of(vm).onRunning(view.nowNanos);
+    }
+
+    /** Records the source of a move that restarts the VM. */
+    void leaves(VmRecord record, RecoveryView view) {
+        int source = record.assignment().host();
+        cameFrom.put(record.vm(), source);
+        if (record.hold() == VmRecord.Hold.RESCUE) {
+            failures.open(record.vm()).onFailure(source, view.nowNanos);
+        }
+    }
+
+    boolean isNeeded(VmRecord record, RecoveryView view) {
+        Permit last = record.assignment();
+        if (!record.shouldRun() || record.move() != null && !record.hasMoveTurned()) {
+            return false;
+        }
+        if (last == null) {
+            return true;
+        }
+        if (!assignmentFacts.isEnded(record.vm(), last, view)
+                || record.hasMoveTurned() && assignmentFacts.isAwaited(record, view)) {
+            return false;
+        }
+        if (isOwed(record)) {
+            return true;
+        }
+        boolean bestEffort = record.protection() == VmRecord.Protection.BEST_EFFORT && table.isHaEnabled();
+        Answer answer = assignmentFacts.answer(record.vm(), last);
+        if (answer == null || answer.kind() == Answer.Kind.REFUSED && isOfFormerAgent(last, view)) {
+            return isProtected(record) || bestEffort || record.hasMoveTurned();
+        }
+        if (bestEffort && answer.kind() == Answer.Kind.FAILED && !record.hasMoveTurned()) {
+            return !failures.of(record.vm()).isExhausted();
+        }
+        return isProtected(record) || answer.kind() == Answer.Kind.REFUSED || record.hasMoveTurned();
+    }
+
+    private boolean isProtected(VmRecord record) {
+        return record.protection() == VmRecord.Protection.RESTART && table.isHaEnabled();
+    }
+
+    /** Whether the pool itself has stopped the VM, and so must start it again whatever its protection. */
+    private static boolean isOwed(VmRecord record) {
+        return record.hold() == VmRecord.Hold.RESUME || record.hold().isMoving();
+    }
+
+    boolean diedBestEffort(VmRecord record, RecoveryView view) {
+        return record.protection() == VmRecord.Protection.BEST_EFFORT
+                && !isOwed(record)
+                && record.assignment() != null
+                && !HostSet.contains(view.liveset, record.assignment().host());
+    }
+
+    private static boolean isOfFormerAgent(Permit permit, RecoveryView view) {
+        return permit.incarnation() < view.incarnation[permit.host()];
+    }
+
+    /** Returns the hosts that may be tried now. */
+    long open(VmRecord record, RecoveryView view) {
+        Permit last = record.assignment();
+        long open = -1L;
+        if (last == null) {
+            return open;
+        }
+        Answer answer = assignmentFacts.answer(record.vm(), last);
+        if (answer != null && settings.acceptsUnarmed()) {
+            KnownManifest known = assignmentFacts.current(last.host(), view);
+            if (known != null && !known.manifest().armed()) {
+                open = HostSet.of(last.host());
+            }
+        }
+        return open & ~failures.of(record.vm()).barredForRestart();
+    }
+
+    /** Returns those {@link #open} hosts that the planner may choose from. */
+    long candidates(VmRecord record, RecoveryView view) {
+        return open(record, view) & ~failures.of(record.vm()).lastResorts(record.assignment());
+    }
+
+    /** Lets all VMs that need a host go where they have failed before. Returns whether to plan again. */
+    boolean allowLastResorts(RecoveryView view) {
+        boolean widens = false;
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            VmRecord record = table.at(place);
+            widens |= candidates(record, view) != open(record, view)
+                    && isNeeded(record, view)
+                    && failures.of(record.vm()).allowLastResort(record.assignment());
+        }
+        if (widens) {
+            wake.at(view.nowNanos);
+        }
+        return widens;
+    }
+
+    /** Records how the last permit of a VM that needs a host has ended. */
+    void noteAnswer(VmRecord record, RecoveryView view) {
+        Permit last = record.assignment();
+        Answer answer = last == null ? null : assignmentFacts.answer(record.vm(), last);
+        if (answer == null || answer.kind() == Answer.Kind.STOPPED) {
+            failures.of(record.vm()).forgetRestarts(); // A new command, or a new cause: every host gets a new chance.
+            return;
+        }
+        FailureRecord known = failures.open(record.vm());
+        if (!isOfFormerAgent(last, view)) {
+            known.onAnswer(answer, last.epoch() == table.epoch(), view.nowNanos);
+        }
+        known.renew(isProtected(record) || isOwed(record), view.nowNanos, wake);
+    }
+
+    /** Whether {@link #runs} must still be called for the VM, so that its failures are forgotten in time. */
+    boolean remembersFailures(VmId vm) {
+        return failures.of(vm).isActive();
+    }
+
+    boolean hasFailed(VmId vm) {
+        return failures.of(vm).hasFailed();
+    }
+
+    /** Whether a VM that needs a host is being retried, and still holds back the VMs later in the restart order. */
+    boolean holdsOrder(VmId vm, RecoveryView view) {
+        if (!hasFailed(vm)) {
+            return false;
+        }
+        long untilNanos = failures.of(vm).firstFailureNanos() + ORDER_NANOS;
+        boolean holds = view.nowNanos - untilNanos < 0;
+        if (holds) {
+            wake.at(untilNanos);
+        }
+        return holds;
+    }
+
+    /** Records that the planner has found no host for the VM. This ends the attempts for a best-effort VM. */
+    void hasNoHost(VmId vm) {
+        failures.of(vm).exhaust();
+    }
+
+    /**
+     * Returns the host that a VM can go back to after its move has failed, or -1. A master that did not order the move
+     * assumes that the VM came from a host that is entering maintenance.
+     */
+    int wayBack(VmRecord record, RecoveryView view) {
+        if (!record.hold().isMoving() || record.hold() == VmRecord.Hold.RESCUE) {
+            return -1;
+        }
+        Integer source = cameFrom.get(record.vm());
+        long hosts = source == null ? table.intent().maintenance() : HostSet.of(source);
+        hosts &= record.allowedHosts() & open(record, view) & ~table.intent().rebooting();
+        for (long rest = hosts; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if (assignmentFacts.isReceiving(host, view)
+                    && !assignmentFacts.fitness(host, view).unresponsive()) {
+                return host;
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Returns why a VM's last host blocks it from starting elsewhere, if only an operator can resolve that; else null.
+     */
+    String blocked(VmRecord record, RecoveryView view) {
+        Permit last = record.assignment();
+        if (last == null || !record.desiredRunning() || assignmentFacts.answer(record.vm(), last) != null) {
+            return null;
+        }
+        Judgement host = assignmentFacts.judge(last.host(), record.vm(), view);
+        boolean mayHaveIt = host == Judgement.UNARMED
+                || host == Judgement.MAY_STILL_CLAIM && !assignmentFacts.isEnded(record.vm(), last, view);
+        if (!mayHaveIt) {
+            return HostSet.contains(view.liveset, last.host()) ? null : assignmentFacts.whyHeld(record.vm(), view);
+        }
+        return "host " + settings.name(last.host())
+                + " was last seen without an armed watchdog, so it may still run there; confirm that the host is off";
+    }
+}

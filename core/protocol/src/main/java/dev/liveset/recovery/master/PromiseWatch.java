@@ -1,0 +1,128 @@
+package dev.liveset.recovery.master;
+
+import dev.liveset.HostSet;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.local.OwnManifest;
+import dev.liveset.recovery.regions.KnownManifest;
+import dev.liveset.recovery.regions.RegionCache;
+import dev.liveset.recovery.support.WakeTime;
+
+/**
+ * Rule E2 on the master: checks that every member has promised this master's epoch, and that no host has promised a
+ * higher one.
+ */
+final class PromiseWatch {
+    private static final long REPORT_AFTER_NANOS = 10_000_000_000L;
+
+    private final RecoverySettings settings;
+    private final RegionCache regionCache;
+    private final OwnManifest own;
+    private final MasterTable table;
+    private final AssignmentFacts assignmentFacts;
+    private final WakeTime wake;
+    private boolean isWaiting;
+    private boolean told;
+    private long sinceNanos;
+
+    // These let a pass skip checking every host while nothing changes in the pool.
+    private long readStamp;
+    private long settledStamp = -1;
+    private long settledEpoch;
+
+    PromiseWatch(
+            RecoverySettings settings,
+            RegionCache regionCache,
+            OwnManifest own,
+            MasterTable table,
+            AssignmentFacts assignmentFacts,
+            WakeTime wake) {
+        this.settings = settings;
+        this.regionCache = regionCache;
+        this.own = own;
+        this.table = table;
+        this.assignmentFacts = assignmentFacts;
+        this.wake = wake;
+    }
+
+    /** Whether all members had promised with nothing left to read, and nothing has changed since. */
+    private boolean isSettled() {
+        return settledStamp == regionCache.stamp()
+                && settledEpoch == table.epoch()
+                && settledEpoch == own.promisedEpoch();
+    }
+
+    /**
+     * Reads the other hosts' manifests: a member's whenever it has changed, and any other host's once after it has
+     * left.
+     */
+    void read(RecoveryView view, RecoveryActions actions) {
+        if (isSettled()) {
+            return;
+        }
+        readStamp = regionCache.stamp();
+        for (int host = 0; host < settings.hostCount(); host++) {
+            if (host == settings.self()) {
+                continue;
+            }
+            boolean known = HostSet.contains(view.liveset, host)
+                    ? assignmentFacts.current(host, view) != null
+                    : regionCache.isReadSinceLeft(host, view);
+            if (!known || regionCache.isManifestBehind(host)) {
+                regionCache.wantManifest(host, view, actions);
+            }
+        }
+    }
+
+    /** Whether a host has promised a higher epoch than this master's. The master then takes a new one. */
+    boolean isOvertaken() {
+        for (int host = 0; host < settings.hostCount(); host++) {
+            KnownManifest known = regionCache.anyManifest(host);
+            if (host != settings.self() && known != null && known.manifest().promisedEpoch() > table.epoch()) {
+                return true;
+            }
+        }
+        return own.promisedEpoch() > table.epoch();
+    }
+
+    /** Whether all members have promised this epoch in valid manifests. A member that does not is reported once. */
+    boolean haveAllPromised(RecoveryView view, RecoveryActions actions) {
+        if (isSettled()) {
+            return true;
+        }
+        int missing = -1;
+        for (int host = 0; host < settings.hostCount(); host++) {
+            if (HostSet.contains(view.liveset, host)) {
+                KnownManifest known = assignmentFacts.current(host, view);
+                if (known == null || known.manifest().promisedEpoch() != table.epoch()) {
+                    missing = host;
+                }
+            }
+        }
+        if (missing < 0) {
+            settledStamp = readStamp;
+            settledEpoch = table.epoch();
+            isWaiting = false;
+            told = false;
+            return true;
+        }
+        tell(missing, view, actions);
+        return false;
+    }
+
+    private void tell(int host, RecoveryView view, RecoveryActions actions) {
+        if (!isWaiting) {
+            isWaiting = true;
+            sinceNanos = view.nowNanos;
+        }
+        if (view.nowNanos - sinceNanos < REPORT_AFTER_NANOS) {
+            wake.at(sinceNanos + REPORT_AFTER_NANOS);
+        } else if (!told) {
+            told = true;
+            actions.warn("Host " + settings.name(host)
+                    + " has not promised to follow this master, so no VM is assigned; check whether it can"
+                    + " write to the statefile.");
+        }
+    }
+}

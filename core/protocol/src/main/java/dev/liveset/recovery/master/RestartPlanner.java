@@ -1,0 +1,459 @@
+package dev.liveset.recovery.master;
+
+import dev.liveset.HostSet;
+import dev.liveset.VmId;
+import dev.liveset.failover.FailoverPlan;
+import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.LeftOver;
+import dev.liveset.failover.Placement;
+import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.RestartWave;
+import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PlacementRules;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.master.Planning.Stage;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Assigns a host to every VM that needs one. The planner chooses the host, and the {@link AssignmentRule} (E4) decides
+ * whether the VM may start.
+ */
+final class RestartPlanner {
+    private static final long SHUT_DOWN_NANOS = 30_000_000_000L;
+    private static final long ARMING_NANOS = 5_000_000_000L;
+
+    private final RecoverySettings settings;
+    private final Planning planning;
+    private final Placer placer;
+    private final MasterTable table;
+    private final AssignmentFacts assignmentFacts;
+    private final PendingStarts needs;
+    private final PoolModel model;
+    private final RestartPacer pacer;
+    private final RestartFailureReporter news;
+    private final Map<VmId, Wish> preferred = new HashMap<>();
+    /** When each VM was shut down. If another tool was moving it at the time, it soon appears on another host. */
+    private final Map<VmId, Long> shutDown = new HashMap<>();
+    /** For each VM: the permit under which it left its host, and when this master first saw that. */
+    private final Map<VmId, Heeded> heeded = new HashMap<>();
+
+    /** Each host's free memory as of edit number {@code freeAtEdits}, or null if it is unknown. */
+    private long[] freeMib;
+
+    private long freeAtEdits;
+
+    /** How many placements of the current plan have been handled. */
+    private int handled;
+
+    /** @param placements in restart order */
+    private record Plan(List<Placement> placements, List<LeftOver> leftOver) {}
+
+    private record Question(Placer.Question placement) implements Planning.Question<Plan> {
+        @Override
+        public Plan answer(FailoverPlanner planner) {
+            FailoverPlan plan = placement.answerIn(placement.pool(), planner);
+            List<Placement> placements = new ArrayList<>();
+            for (RestartWave wave : plan.waves()) {
+                placements.addAll(wave.placements());
+            }
+            return new Plan(placements, plan.leftOver());
+        }
+
+        @Override
+        public boolean isSameAs(Planning.Question<?> question) {
+            return question instanceof Question other && placement.isSameAs(other.placement);
+        }
+    }
+
+    private record Heeded(Permit permit, long nanos) {}
+
+    private record Wish(int host, long nanos) {}
+
+    RestartPlanner(
+            RecoverySettings settings,
+            Planning planning,
+            MasterTable table,
+            AssignmentFacts assignmentFacts,
+            PendingStarts needs,
+            PoolModel model,
+            RestartPacer pacer,
+            RestartFailureReporter news) {
+        this.settings = settings;
+        this.planning = planning;
+        placer = new Placer(table);
+        this.table = table;
+        this.assignmentFacts = assignmentFacts;
+        this.needs = needs;
+        this.model = model;
+        this.pacer = pacer;
+        this.news = news;
+    }
+
+    void clear() {
+        preferred.clear();
+        shutDown.clear();
+        heeded.clear();
+        placer.clear();
+        pacer.clear();
+        needs.clear();
+        news.clear();
+    }
+
+    /** Records the host on which an operator wants the VM to start. */
+    void prefer(VmId vm, int host, RecoveryView view) {
+        preferred.put(vm, new Wish(host, view.nowNanos));
+    }
+
+    /** Remembers where the VM last ran, before a start command clears its assignment. */
+    void rememberHost(VmRecord record) {
+        placer.remember(record);
+    }
+
+    /** Remembers that an operator has just shut the VM down. */
+    void shutDown(VmId vm, RecoveryView view) {
+        shutDown.put(vm, view.nowNanos);
+    }
+
+    void advance(RecoveryView view, RecoveryActions actions) {
+        if (planning.isAnswered(Stage.RESTARTS, 0, view)) {
+            plan(view, actions);
+            return;
+        }
+        handled = 0;
+        if (!shutDown.isEmpty()) {
+            shutDown.values().removeIf(since -> view.nowNanos - since > SHUT_DOWN_NANOS);
+        }
+        pacer.update(table, view);
+        boolean planNeeded = false;
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            VmRecord record = heed(table.at(place), view);
+            if (needs.isNeeded(record, view)) {
+                noteFailure(record, view);
+                planNeeded |= !goesWhereItIsClaimed(record, view) && !goesWhereItIsPreferred(record, view, actions);
+            } else {
+                tell(record, view, actions);
+                shutDownAgain(record, view);
+                if (!needs.remembersFailures(record.vm()) && assignmentFacts.isSettled(table.at(place), view)) {
+                    table.settle(place);
+                }
+            }
+        }
+        if (planNeeded) {
+            plan(view, actions);
+        }
+    }
+
+    private void noteFailure(VmRecord record, RecoveryView view) {
+        needs.noteAnswer(record, view);
+        if (needs.holdsOrder(record.vm(), view)) {
+            pacer.awaitRetry(record);
+        }
+        int back = needs.wayBack(record, view);
+        if (back >= 0 && model.isTarget(back, view)) {
+            prefer(record.vm(), back, view);
+        }
+    }
+
+    /** Updates the table for what was done to a VM outside the pool: a halt after which it stays down, or a move. */
+    private VmRecord heed(VmRecord record, RecoveryView view) {
+        if (!record.desiredRunning() || record.assignment() == null || record.move() != null) {
+            return record;
+        }
+        Answer answer = assignmentFacts.answer(record.vm(), record.assignment());
+        // A VM that is held down is not restarted when its host is lost, so nothing else would find it.
+        if (answer == null
+                && (record.isToRunNow() || !assignmentFacts.isEnded(record.vm(), record.assignment(), view))) {
+            return record;
+        }
+        if (answer != null && answer.kind() == Answer.Kind.HALTED) {
+            table.put(record.withDesired(false));
+        } else {
+            int claimer = assignmentFacts.claimer(record.vm(), view);
+            if (claimer >= 0
+                    && assignmentFacts
+                                    .claim(claimer, record.vm(), view)
+                                    .permit()
+                                    .epoch()
+                            == 0) {
+                goesWhereItIsClaimed(record, view);
+            }
+        }
+        return table.find(record.vm());
+    }
+
+    private void tell(VmRecord record, RecoveryView view, RecoveryActions actions) {
+        int claimer = assignmentFacts.claimer(record.vm(), view);
+        if (!record.shouldRun()
+                || claimer >= 0
+                        && assignmentFacts.claim(claimer, record.vm(), view).state() == ClaimState.RUNNING) {
+            news.recovered(record.vm());
+            if (record.shouldRun()) {
+                needs.runs(record.vm(), view);
+            } else {
+                needs.forget(record.vm());
+            }
+            preferred.remove(record.vm());
+            heeded.remove(record.vm());
+            return;
+        }
+        String blocked = needs.blocked(record, view);
+        if (blocked == null && record.hasMoveTurned()) {
+            blocked = assignmentFacts.whyHeld(record.vm(), view);
+        }
+        if (blocked != null) {
+            news.held(record, blocked, actions);
+        } else if (record.move() == null && record.assignment() != null) {
+            Answer answer = assignmentFacts.answer(record.vm(), record.assignment());
+            if (answer != null && answer.kind() == Answer.Kind.FAILED) {
+                news.failed(record.vm(), failure(record, answer), actions);
+            }
+        }
+    }
+
+    private String failure(VmRecord record, Answer answer) {
+        String words = answer.words().isBlank() ? "" : ": " + answer.words();
+        return "its start failed on host " + hostName(record) + words;
+    }
+
+    /**
+     * Repeats a shutdown that did not reach the VM, because another tool had moved it or a previous master's permit
+     * arrived too late. The host that runs the VM gets a new permit, and stops the VM under it.
+     */
+    private void shutDownAgain(VmRecord record, RecoveryView view) {
+        Permit last = record.assignment();
+        if (record.desiredRunning() || record.gone() || record.move() != null || last == null) {
+            return;
+        }
+        Claim claim = assignmentFacts.claim(last.host(), record.vm(), view);
+        int finder = assignmentFacts.finder(record.vm(), -1, view);
+        if (finder < 0 && assignmentFacts.claimer(record.vm(), view) >= 0) {
+            shutDown(record.vm(), view); // Still shutting down under a permit, perhaps on a previous master's command.
+        }
+        if (finder >= 0 && shutDown.containsKey(record.vm()) && assignmentFacts.isReceiving(finder, view)) {
+            assign(record, finder, view); // Another tool had moved it there, unnoticed at the shutdown.
+            return;
+        }
+        if (last.epoch() == table.epoch()) {
+            return;
+        }
+        Answer answer = assignmentFacts.answer(record.vm(), last);
+        boolean refused = answer != null && answer.kind() == Answer.Kind.REFUSED;
+        if (refused && claim != null && claim.permit().epoch() == 0 && assignmentFacts.isReceiving(last.host(), view)) {
+            assign(record, last.host(), view);
+        }
+    }
+
+    private String hostName(VmRecord record) {
+        return settings.name(record.assignment().host());
+    }
+
+    /** Leaves a VM on the member that already claims it, under a new permit. */
+    private boolean goesWhereItIsClaimed(VmRecord record, RecoveryView view) {
+        int claimer = assignmentFacts.claimer(record.vm(), view);
+        if (claimer < 0) {
+            return false;
+        }
+        if (assignmentFacts.isReceiving(claimer, view) && assignmentFacts.isClear(record.vm(), claimer, view)) {
+            assign(record, claimer, view);
+        }
+        return true;
+    }
+
+    private boolean goesWhereItIsPreferred(VmRecord record, RecoveryView view, RecoveryActions actions) {
+        Wish wish = preferred.get(record.vm());
+        if (wish == null) {
+            return false;
+        }
+        int host = wish.host();
+        if (record.hasMoveTurned() && mayHaveMoved(record, view, actions)
+                || !model.isTarget(host, view)
+                || !HostSet.contains(record.allowedHosts(), host)
+                || !assignmentFacts.isClear(record.vm(), host, view)) {
+            return false;
+        }
+        preferred.remove(record.vm());
+        if (keptApartFrom(record, host, view) != null || !takeRoom(record, host, view)) {
+            return false;
+        }
+        assign(record, host, view);
+        return true;
+    }
+
+    /**
+     * Whether to wait for the preferred host. Right after HA is turned on, it may arm its watchdog later than others.
+     */
+    private boolean awaitsPreferredHost(VmRecord record, RecoveryView view) {
+        Wish wish = preferred.get(record.vm());
+        return wish != null
+                && HostSet.contains(view.liveset & record.allowedHosts(), wish.host())
+                && !assignmentFacts.isReceiving(wish.host(), view)
+                && view.nowNanos - wish.nanos() < ARMING_NANOS;
+    }
+
+    /** Called before each pass, because claims and hosts may have changed since the last one. */
+    void forgetRoom() {
+        freeMib = null;
+    }
+
+    /**
+     * Whether the host has room for the VM. If so, the caller's next edit of the table must assign the VM to that host.
+     * A series of such edits shares one model of the pool, which is expensive to build.
+     */
+    boolean takeRoom(VmRecord record, int host, RecoveryView view) {
+        if (freeMib == null || freeAtEdits != table.edits()) {
+            PlannerPool pool = model.build(view, true);
+            freeMib = new long[pool.hostCount()];
+            Arrays.setAll(freeMib, pool::freeMib);
+            freeAtEdits = table.edits();
+        }
+        if (freeMib[host] < record.memoryMib()) {
+            return false;
+        }
+        freeMib[host] -= record.memoryMib();
+        freeAtEdits++;
+        return true;
+    }
+
+    /**
+     * Returns a VM that must always be kept apart from this one, and is on that host or moving there; null if there is none. If the group is kept apart by rack, the host's whole rack counts.
+     */
+    VmRecord keptApartFrom(VmRecord record, int host, RecoveryView view) {
+        String rack = table.hostAttributes(host).get(Attribute.RACK);
+        boolean byRack = !rack.isEmpty()
+                && record.group() != 0
+                && PlacementRules.rackGroups(table.vms()).contains(record.group());
+        for (int place = 0; place < table.size() && record.group() != 0; place++) {
+            VmRecord other = table.at(place);
+            boolean isApart = other.group() == record.group()
+                    && (record.hardGroup() || other.hardGroup())
+                    && !other.vm().equals(record.vm());
+            Permit newest = other.move() == null ? other.assignment() : other.move();
+            if (isApart
+                    && other.desiredRunning()
+                    && newest != null
+                    && (newest.host() == host
+                            || byRack
+                                    && rack.equals(
+                                            table.hostAttributes(newest.host()).get(Attribute.RACK)))
+                    && !assignmentFacts.isEnded(other.vm(), newest, view)) {
+                return other;
+            }
+        }
+        return null;
+    }
+
+    private void plan(RecoveryView view, RecoveryActions actions) {
+        Plan plan = planning.ask(
+                Stage.RESTARTS, 0, () -> new Question(placer.question(model.build(view, true))), view, actions);
+        if (plan == null || !plan.leftOver().isEmpty() && needs.allowLastResorts(view)) {
+            return;
+        }
+        for (long edits = table.edits(); handled < plan.placements().size(); handled++) {
+            if (planning.pausesAfter(table.edits() - edits, Stage.RESTARTS, view)) {
+                return;
+            }
+            Placement placement = plan.placements().get(handled);
+            place(table.at(placement.vm()), placement.host(), view, actions);
+        }
+        for (LeftOver leftOver : plan.leftOver()) {
+            VmRecord record = table.at(leftOver.vm());
+            if (needs.isNeeded(record, view)) {
+                leaveOver(record, leftOver, view, actions);
+            }
+        }
+    }
+
+    /** Handles a VM that no host can take now. If it is being moved, it goes back or waits for a host. */
+    private void leaveOver(VmRecord record, LeftOver leftOver, RecoveryView view, RecoveryActions actions) {
+        Answer answer = record.assignment() == null ? null : assignmentFacts.answer(record.vm(), record.assignment());
+        boolean failed = answer != null && answer.kind() == Answer.Kind.FAILED;
+        news.failed(record.vm(), failed ? failure(record, answer) : why(leftOver), actions);
+        needs.hasNoHost(record.vm());
+        if (!record.hold().isMoving() || assignmentFacts.claimer(record.vm(), view) >= 0) {
+            return;
+        }
+        int back = needs.wayBack(record, view);
+        if (back < 0 || keptApartFrom(record, back, view) != null || !takeRoom(record, back, view)) {
+            table.put(record.withHold(VmRecord.Hold.RESUME));
+            return;
+        }
+        long edits = table.edits();
+        place(record, back, view, actions);
+        if (table.edits() != edits) {
+            table.put(table.find(record.vm()).withHold(VmRecord.Hold.RETURNED));
+        }
+        forgetRoom();
+    }
+
+    private void place(VmRecord record, int host, RecoveryView view, RecoveryActions actions) {
+        if (!needs.isNeeded(record, view) || !pacer.mayStart(record)) {
+            return;
+        }
+        if (!assignmentFacts.isKnownWhereItWent(record, view) || awaitsPreferredHost(record, view)) {
+            pacer.lookAgain(view);
+            return;
+        }
+        Answer answer = record.assignment() == null ? null : assignmentFacts.answer(record.vm(), record.assignment());
+        boolean isGone = answer != null && answer.kind() == Answer.Kind.STOPPED || record.hasMoveTurned();
+        if (isGone && mayHaveMoved(record, view, actions)) {
+            return;
+        }
+        if (answer != null && answer.kind() == Answer.Kind.FAILED) {
+            news.failed(record.vm(), failure(record, answer), actions);
+        }
+        if (assignmentFacts.isClear(record.vm(), host, view)) {
+            assign(record, host, view);
+            pacer.assigned(record, view.nowNanos);
+            return;
+        }
+        String held = assignmentFacts.whyHeld(record.vm(), view);
+        if (held != null) {
+            news.held(record, held, actions);
+        }
+    }
+
+    /**
+     * Whether another tool may have moved the VM to a member whose claims have not been read since the VM left its
+     * host.
+     */
+    private boolean mayHaveMoved(VmRecord record, RecoveryView view, RecoveryActions actions) {
+        if (!settings.movesRunningVms()) {
+            return false;
+        }
+        Heeded first = heeded.get(record.vm());
+        if (first == null || !first.permit().equals(record.assignment())) {
+            first = new Heeded(record.assignment(), view.nowNanos);
+            heeded.put(record.vm(), first);
+        }
+        return !assignmentFacts.areClaimsReadSince(first.nanos(), view, actions);
+    }
+
+    private void assign(VmRecord record, int host, RecoveryView view) {
+        heeded.remove(record.vm());
+        Permit permit = table.permit(host, view.incarnation[host]);
+        // A VM that the pool owes a start stays owed until it runs, if it has already failed somewhere.
+        boolean isOwed =
+                record.hold().isMoving() || record.hold() == VmRecord.Hold.RESUME && needs.hasFailed(record.vm());
+        VmRecord.Hold hold = record.hold().isOff() ? record.hold() : isOwed ? VmRecord.Hold.MOVING : VmRecord.Hold.NONE;
+        table.put(record.withAssignment(permit).withMove(null).withHold(hold));
+    }
+
+    private static String why(LeftOver leftOver) {
+        return switch (leftOver.reason()) {
+            case STRANDED -> "no host that is in the liveset may run it";
+            case ANTI_AFFINITY -> "every host with room already runs a VM of its anti-affinity group";
+            case NO_ROOM -> "no host has room for it; the nearest lacks " + leftOver.missing() + " MiB of memory";
+        };
+    }
+}

@@ -1,0 +1,46 @@
+package dev.liveset.recovery.regions;
+
+import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.VmRecord;
+
+/** A fact about a VM that a master leaves for the next one. It is stored among the VM's attributes, but is no setting. */
+public enum VmNote {
+    /** Where the VM has failed. */
+    FAILED("failed");
+
+    private final String prefix;
+
+    VmNote(String key) {
+        prefix = key + "=";
+    }
+
+    /** Returns the text of this note, which is empty if the VM has none. */
+    public String of(VmRecord record) {
+        if (record.attributes().text().contains(prefix)) {
+            for (String pair : record.attributes().text().split(" ", -1)) {
+                if (pair.startsWith(prefix)) {
+                    return pair.substring(prefix.length());
+                }
+            }
+        }
+        return "";
+    }
+
+    /** Returns the record unchanged if its attributes leave no room for the note. */
+    public VmRecord addTo(VmRecord record, String text) {
+        boolean fits =
+                AttributeSpace.bytes(record.attributes()) + prefix.length() + text.length() < Attributes.MAX_BYTES;
+        return fits ? record.withAttributes(record.attributes().merge(new Attributes(prefix + text))) : record;
+    }
+
+    /** Returns the record with only its settings among the attributes. */
+    public static VmRecord strip(VmRecord record) {
+        VmRecord rest = record;
+        for (VmNote note : values()) {
+            if (!note.of(rest).isEmpty()) {
+                rest = rest.withAttributes(rest.attributes().merge(new Attributes(note.prefix)));
+            }
+        }
+        return rest;
+    }
+}
