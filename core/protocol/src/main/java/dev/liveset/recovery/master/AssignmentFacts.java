@@ -399,7 +399,10 @@ final class AssignmentFacts {
      * its VMs.
      */
     private boolean isConfirmedDead(int host, RecoveryView view) {
-        return HostSet.contains(view.vacant, host) || isConfirmedByPerson(host, view);
+        // A host that is off may have recorded that a VM left it, so its manifest is tried once in any case.
+        boolean isTried =
+                regionCache.isReadSinceLeft(host, view) || regionCache.isManifestAnswered(host, view.leftNanos[host]);
+        return HostSet.contains(view.vacant, host) || isTried && isConfirmedByPerson(host, view);
     }
 
     /**
