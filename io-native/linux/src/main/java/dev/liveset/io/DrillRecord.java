@@ -66,7 +66,7 @@ record DrillRecord(State state, String identity, int timeoutSeconds, long delayM
             sector.put((byte) '\n');
         }
         sector.flip();
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = create(file)) {
             long at = 0;
             while (sector.hasRemaining()) {
                 at += channel.write(sector, at);
@@ -78,6 +78,15 @@ record DrillRecord(State state, String identity, int timeoutSeconds, long delayM
                     "The fire drill's record " + file + " cannot be written: " + IoReason.of(e) + ".",
                     e);
         }
+    }
+
+    /** The drill is usually the first thing that a new host runs, so its directory may be missing. */
+    private static FileChannel create(Path file) throws IOException {
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory != null && !Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+        }
+        return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     }
 
     private String text() {

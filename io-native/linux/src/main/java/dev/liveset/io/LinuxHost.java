@@ -1,0 +1,106 @@
+package dev.liveset.io;
+
+import dev.liveset.LivesetException;
+import dev.liveset.member.Member;
+import dev.liveset.runtime.FileStatefileVdi;
+import dev.liveset.runtime.LivesetHost;
+import dev.liveset.statefile.StatefileVdi;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The production settings for a {@link Member} on a Linux machine. Run the {@link #drill} once on each machine, and then
+ * begin with {@link #member}. Both need root. Immutable.
+ */
+@NullMarked
+public final class LinuxHost {
+    private static final Path RUN_DIRECTORY = Path.of("/run/liveset");
+    private static final int OOM_SCORE = -900;
+
+    private final Path directory;
+    private final HardwareWatchdogConfig watchdog;
+    private final Consumer<String> warnings;
+
+    private LinuxHost(Path directory, HardwareWatchdogConfig watchdog, Consumer<String> warnings) {
+        this.directory = directory;
+        this.watchdog = Objects.requireNonNull(watchdog, "watchdog");
+        this.warnings = Objects.requireNonNull(warnings, "warnings");
+    }
+
+    /**
+     * Returns the settings for {@code /dev/watchdog}.
+     *
+     * @param directory holds this host's state and the record of its drill; it must survive a reboot
+     */
+    public static LinuxHost in(Path directory) {
+        return new LinuxHost(
+                directory,
+                HardwareWatchdogConfig.at(Path.of("/dev/watchdog")),
+                text -> LoggerFactory.getLogger("dev.liveset").warn(text));
+    }
+
+    /** Returns a copy with other watchdog settings. If they name no drill record, it stays in the directory. */
+    public LinuxHost withWatchdog(HardwareWatchdogConfig other) {
+        return new LinuxHost(directory, other, warnings);
+    }
+
+    /** Returns a copy that reports here, instead of in the log, which protections the kernel has refused. */
+    public LinuxHost withWarnings(Consumer<String> other) {
+        return new LinuxHost(directory, watchdog, other);
+    }
+
+    /** Returns the watchdog's fire drill, without starting it. The watchdog is armed only after it has passed. */
+    public FireDrill drill() {
+        return FireDrill.of(watchdog.device(), drillRecord());
+    }
+
+    private Path drillRecord() {
+        return watchdog.drillRecord().orElse(directory.resolve("drill"));
+    }
+
+    /**
+     * Returns a builder that lacks only the statefile's path, this host's identity and its VMs. The member gets:
+     *
+     * <ul>
+     *   <li>the hardware watchdog, and a {@link BootClock};
+     *   <li>the state directory, and the run directory {@code /run/liveset};
+     *   <li>a statefile that may be a block device or a file;
+     *   <li>real-time priority for its agent. The whole process is locked in RAM, and is among the last to be killed when
+     *       memory runs out; see {@link ProcessCare}.
+     * </ul>
+     *
+     * <p>If you replace the watchdog with a {@link KeeperWatchdog}, the member starts only if its hypervisor overrides
+     * {@link dev.liveset.recovery.Hypervisor#runsVmsAsChildren}.
+     *
+     * @throws LivesetException if this system is not supported
+     */
+    public Member.Builder member() {
+        BootClock clock = new BootClock();
+        Set<String> warned = ConcurrentHashMap.newKeySet();
+        return Member.builder()
+                .directory(directory)
+                .runDirectory(RUN_DIRECTORY)
+                .statefiles(place -> openStatefile(Path.of(place)))
+                .watchdog(() -> HardwareWatchdog.of(watchdog.provenBy(drillRecord())))
+                .customize(host -> host.clock(clock).assumeNothing())
+                .customize(host -> avoidPauses(host, refusal -> refusal.filter(warned::add).ifPresent(warnings)));
+    }
+
+    private static StatefileVdi openStatefile(Path path) {
+        boolean isDevice = Files.exists(path) && !Files.isRegularFile(path);
+        return isDevice ? BlockDeviceVdi.open(path) : FileStatefileVdi.open(path);
+    }
+
+    private static void avoidPauses(LivesetHost.Builder host, Consumer<Optional<String>> refusals) {
+        refusals.accept(ProcessCare.keepMemory());
+        refusals.accept(ProcessCare.outliveOthers(OOM_SCORE));
+        host.onAgentThread(() -> refusals.accept(ProcessCare.runFirst(1)));
+    }
+}
