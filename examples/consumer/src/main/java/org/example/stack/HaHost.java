@@ -1,35 +1,51 @@
 package org.example.stack;
 
-import dev.liveset.TimingPresets;
-import dev.liveset.VmId;
-import dev.liveset.io.HardwareWatchdog;
-import dev.liveset.io.HardwareWatchdogConfig;
+import dev.liveset.*;
+import dev.liveset.io.LinuxHost;
 import dev.liveset.io.libvirt.LibvirtHypervisor;
 import dev.liveset.member.Member;
-import dev.liveset.recovery.VmSpec;
+import dev.liveset.recovery.*;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.UUID;
+import java.util.*;
 
-/** The README's example: a host that protects one libvirt VM. <b>It arms this machine's watchdog.</b> */
-public final class HaHost {
-    private HaHost() {}
-
+public class HaHost {
     public static void main(String[] args) throws Exception {
-        Member member = Member.builder()
-                .statefile("/mnt/shared/statefile")
-                .createIfMissing("office", TimingPresets.balanced())
-                .self(UUID.fromString(args[0]), args[1], new InetSocketAddress(args[2], 21694))
-                .directory(Path.of("/var/lib/liveset"))
-                .watchdog(() -> HardwareWatchdog.of(HardwareWatchdogConfig.at(Path.of("/dev/watchdog"))))
-                .vms(LibvirtHypervisor.builder(Path.of("/mnt/shared/domains")).build(), 49_152)
+        LinuxHost linux = LinuxHost.in(Path.of("/var/lib/mystack"));
+        if (args[0].equals("drill")) {
+            linux.drill().resetThisMachine(16, System.out::println);
+            System.exit(1); // The watchdog has failed to reset the machine.
+        }
+        String self = args[0];
+        List<String> hosts = List.of(args).subList(1, args.length);
+        Member.Builder builder = linux.member()
+                .statefile("/mnt/shared/statefile") // a file on NFS, or a shared block device
+                .self(id(self), self, new InetSocketAddress(self, 21694))
+                .vms(LibvirtHypervisor.builder(Path.of("/mnt/shared/domains")).build(), 49_152); // MiB for VMs
+        if (!self.equals(hosts.get(0))) {
+            builder.join().get(); // The member keeps running after main has returned.
+            return;
+        }
+        Member member = builder.createIfMissing("office", TimingPresets.balanced())
                 .join()
                 .get();
-        VmId db = VmId.of(UUID.fromString("6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b77")); // a libvirt domain
-        member.orders().enableHa(true).get();
-        member.orders()
+        for (String host : hosts) {
+            member.admit(id(host), host, new InetSocketAddress(host, 21694)).get();
+        }
+        VmId db = VmId.parse("6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b77"); // the UUID of a libvirt domain
+        require(member.orders().enableHa(true).get());
+        require(member.orders()
                 .define(VmSpec.builder(db, "db1").memoryMib(4096).build())
-                .get();
-        member.orders().start(db).done().get(); // from now on, db1 restarts elsewhere if its host fails
+                .get());
+        require(member.orders().start(db).done().get());
+        System.out.println("db1 is running, and restarts elsewhere if its host fails.");
+    }
+
+    static UUID id(String host) {
+        return UUID.nameUUIDFromBytes(host.getBytes());
+    }
+
+    static void require(CommandResult result) {
+        if (result.status() != CommandResult.Status.DONE) throw new IllegalStateException(result.sentence());
     }
 }

@@ -46,7 +46,7 @@ final class ClassArchive {
     }
 
     void write(Path archive) throws Exception {
-        Path list = classList(failOver());
+        Path list = Files.copy(classList(failOver()), directory.resolve("classes"));
         try (JarFile jar = new JarFile(product.toFile())) {
             Stream<String> names = jar.stream().map(JarEntry::getName).filter(ClassArchive::isNeededByHost);
             Stream<String> loaded = Files.readAllLines(list).stream();

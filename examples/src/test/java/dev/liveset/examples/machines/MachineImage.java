@@ -30,7 +30,7 @@ final class MachineImage implements HostImage {
     static final Path SOURCES = Path.of("src/test/resources/machines");
     private static final Path PRODUCT = Path.of("target/liveset.jar");
     private static final Path MADE = Path.of("target/machines/image");
-    private static final Path PROGRAMS = MADE.resolve("programs");
+    static final Path PROGRAMS = MADE.resolve("programs");
     private static final Path APP = MADE.resolve("app.img");
     private static final Path PROVEN_STATE = MADE.resolve("state.img");
     private static final int DRILL_SECONDS = 120;
@@ -149,6 +149,13 @@ final class MachineImage implements HostImage {
         new ClassArchive(java, product.toRealPath(), Files.createDirectories(rehearsal))
                 .write(PROGRAMS.toRealPath().resolve("classes.jsa"));
         makeDisk(APP, "-O ^has_journal -d " + PROGRAMS, "96M");
+    }
+
+    /** Writes a class data archive for another class path, with the classes that the daemon's failover has used. */
+    void archiveClasses(String classPath, Path archive) throws Exception {
+        run(command(GUEST.resolve("java").toRealPath().resolve("bin/java") + " -XX:+UseSerialGC -Xshare:dump -cp "
+                + classPath + " -XX:SharedClassListFile=" + MADE.resolve("rehearsal/classes")
+                + " -XX:SharedArchiveFile=" + archive));
     }
 
     /** Runs the fire drill on one machine, which resets itself once and then powers off. */

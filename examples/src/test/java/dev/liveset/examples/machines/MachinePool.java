@@ -40,6 +40,7 @@ final class MachinePool implements AutoCloseable {
     /** The host keeps reporting that it stays out while the command's JVM starts. */
     private static final double LET_IN_SECONDS = 15;
 
+    private static final int BLANK_DISK_BYTES = 32 << 20;
     private static final long ROOM = 256L << 20;
 
     private final Timeline timeline;
@@ -62,7 +63,11 @@ final class MachinePool implements AutoCloseable {
         String text =
                 "pool = Machines\ngeneration = 5eed0000-0000-4000-8000-000000000001\nvms = 100\n" + timings + hostLines;
         image.writeInitrd(directory.resolve("initrd"), text + "statefile = serial:sf\n");
-        format(Files.writeString(directory.resolve("pool.conf"), text + "statefile = statefile\n"));
+        if (image.createsItsPool()) {
+            Files.write(directory.resolve("statefile"), new byte[BLANK_DISK_BYTES]);
+        } else {
+            format(Files.writeString(directory.resolve("pool.conf"), text + "statefile = statefile\n"));
+        }
         record = WriteRecord.create(directory.resolve("vms"));
         int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
         for (int number = 1; number <= hosts; number++) {

@@ -90,7 +90,8 @@ public final class LinuxHost {
                 .statefiles(place -> openStatefile(Path.of(place)))
                 .watchdog(() -> HardwareWatchdog.of(watchdog.provenBy(drillRecord())))
                 .customize(host -> host.clock(clock).assumeNothing())
-                .customize(host -> avoidPauses(host, refusal -> refusal.filter(warned::add).ifPresent(warnings)));
+                .customize(host ->
+                        avoidPauses(host, refusal -> refusal.filter(warned::add).ifPresent(warnings)));
     }
 
     private static StatefileVdi openStatefile(Path path) {
