@@ -145,8 +145,14 @@ class ArchitectureTest {
             "recovery.master",
             "agent");
 
+    /** The member's state machine, which shares its package with the classes that run it. */
+    private static final String PURE_LIFECYCLE = "dev\\.liveset\\.member\\."
+            + "(Lifecycle|Procedure|Step|Situation|Departure|Drain|DrainWatch|PlannedRestart|Rejoin)(\\$.*)?";
+
     /** What a pure package may use although a wider entry below is forbidden: values and exceptions, no I/O. */
     private static final List<String> PURE_EXCEPTIONS = List.of(
+            "org.jspecify.annotations.NullMarked",
+            "org.jspecify.annotations.Nullable",
             "java.time.Duration",
             "java.time.DateTimeException",
             "java.time.temporal.ChronoUnit",
@@ -304,7 +310,7 @@ class ArchitectureTest {
     void shouldKeepTimeThreadsRandomnessAndInputOutputOutOfPurePackages() throws Exception {
         Set<String> violations = new TreeSet<>();
         forEachClass((name, references) -> {
-            if (PURE.contains(packageOf(name))) {
+            if (PURE.contains(packageOf(name)) || name.matches(PURE_LIFECYCLE)) {
                 violations.addAll(impurities(name, references));
             }
         });

@@ -73,6 +73,7 @@ public final class LivesetException extends RuntimeException {
     }
 
     private final Code code;
+    private boolean isOutcomeUnknown;
 
     public LivesetException(Code code, String sentence) {
         super(sentence);
@@ -86,5 +87,20 @@ public final class LivesetException extends RuntimeException {
 
     public Code code() {
         return code;
+    }
+
+    /** Returns the failure of a call whose {@linkplain #isOutcomeUnknown outcome is unknown}. */
+    public static LivesetException outcomeUnknown(String sentence) {
+        LivesetException failure = new LivesetException(Code.INVALID_LOCALHOST_STATE, sentence);
+        failure.isOutcomeUnknown = true;
+        return failure;
+    }
+
+    /**
+     * Returns whether the failed call has had an effect, or may still have one. The message then says what remains under
+     * way. Check the pool's state before you repeat the call.
+     */
+    public boolean isOutcomeUnknown() {
+        return isOutcomeUnknown;
     }
 }

@@ -12,6 +12,7 @@ import dev.liveset.agent.Event;
 import dev.liveset.agent.FateLink;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.StatefileStore;
 import dev.liveset.observer.protocol.ObserverSession;
@@ -134,8 +135,8 @@ final class Assembly {
         int hosts = pool.hostCount();
         name = pool.host(self).name();
 
-        bootId = machine.bootId();
         files = machine.stateFiles();
+        bootId = machine.bootId();
         incarnations = new IncarnationFile(files);
         startOrResume = succeed();
         start = startOrResume.start();
@@ -218,7 +219,7 @@ final class Assembly {
                     files,
                     context,
                     diskMessages,
-                    effects::leaveToNext,
+                    (sentence, later) -> effects.leaveToNext(Occasion.NEEDED, sentence, refusal -> later.run()),
                     leave,
                     futures::call,
                     input -> queue.put(new Event.CommandGiven(input)),

@@ -4,6 +4,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.calls.EmbedderCalls;
@@ -20,6 +21,7 @@ import dev.liveset.runtime.watchdog.ResetGuard;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 
 /** Executes the effects of each step in order, on the agent's thread. It never blocks. */
 final class EffectRunner implements Effect.Taker {
@@ -306,17 +308,26 @@ final class EffectRunner implements Effect.Taker {
      * Ends only the agent at the next tick, so that a successor can take over. Any thread may call this. The agent does
      * not end during a hypervisor call, because the successor could not start until that call returns.
      *
-     * @param later runs instead if the agent cannot end now
+     * @param later gets the reason instead if the agent cannot end now
      */
-    void leaveToNext(String sentence, Runnable later) {
-        wishes.add(() -> {
-            if (!calls.isIdle() || hostContext.machine().resumeNotes().forbidsSuccessor()) {
-                later.run();
+    void leaveToNext(Occasion occasion, String sentence, Consumer<String> later) {
+        askToReplace(occasion, refusal -> {
+            if (refusal != null) {
+                later.accept(refusal);
             } else if (!ended) {
                 ended = true;
                 log.info(sentence);
                 futures.end(new HostEnd.Stopped(LivesetException.Code.INVALID_CONFIG, sentence));
             }
+        });
+    }
+
+    /** Tells at the next tick why the agent may not be replaced, or null if it may. Any thread may call this. */
+    void askToReplace(Occasion occasion, Consumer<String> answer) {
+        wishes.add(() -> {
+            String refusal = hostContext.machine().resumeNotes().refusal(occasion, futures.status());
+            answer.accept(
+                    refusal == null && !calls.isIdle() ? "A call to the hypervisor has not returned yet." : refusal);
         });
     }
 

@@ -38,7 +38,10 @@ final class EventDispatcher {
             found.lookFor(removed.verdict().host(), removed.incarnation());
         }
         futures.onEvent(news.event());
-        listener.tell(news);
+        listener.tell(
+                news.event() instanceof PoolEvent.StatusChanged && !futures.hasReadTable()
+                        ? new Effect.Notify(new PoolEvent.StatusChanged(futures.shownStatus()))
+                        : news);
     }
 
     /** Reports that the agent has ended without a fence. */

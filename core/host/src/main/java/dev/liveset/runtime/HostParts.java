@@ -195,7 +195,11 @@ final class HostParts {
     }
 
     PoolStatus status() {
-        return futures.status();
+        return futures.shownStatus();
+    }
+
+    PendingFutures futures() {
+        return futures;
     }
 
     CompletableFuture<HostEnd> ended() {

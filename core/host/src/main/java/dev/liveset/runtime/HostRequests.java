@@ -7,7 +7,7 @@ import dev.liveset.agent.ChangeInput;
 import dev.liveset.agent.Command;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.LivesetReport;
-import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.changes.ChangeRunner;
@@ -109,16 +109,38 @@ final class HostRequests {
     }
 
     /** Ends only the agent. Its end answers the request. */
-    CompletableFuture<CommandResult> handOver() {
+    CompletableFuture<CommandResult> handOver(Occasion occasion) {
         CompletableFuture<CommandResult> answer = new CompletableFuture<>();
         long id = newCommand(answer, CommandResult.Status.DONE);
         if (id >= 0) {
             runner.leaveToNext(
+                    occasion,
                     "The agent stops, and leaves its watchdog and its VMs to the next process.",
-                    () -> futures.answer(id, CommandResult.refused("The agent cannot be replaced now; try again.")));
+                    refusal -> futures.answer(id, CommandResult.refused(refusal)));
             abandonIfOver();
         }
         return answer;
+    }
+
+    CompletableFuture<CommandResult> mayHandOver() {
+        CompletableFuture<CommandResult> answer = new CompletableFuture<>();
+        long id = newCommand(answer, CommandResult.Status.REFUSED);
+        if (id >= 0) {
+            runner.askToReplace(Occasion.PLANNED, refusal -> futures.answer(id, unless(refusal)));
+            abandonIfOver();
+        }
+        return answer;
+    }
+
+    CommandResult checkForNextProcess() {
+        return unless(
+                changes == null
+                        ? "In a pool with XenServer's daemon in it, no process can take over from another."
+                        : changes.checkForNextProcess());
+    }
+
+    private static CommandResult unless(String refusal) {
+        return refusal == null ? CommandResult.OK : CommandResult.refused(refusal);
     }
 
     CompletableFuture<CommandResult> armFromShadow(Watchdog watchdog) {
@@ -164,10 +186,5 @@ final class HostRequests {
         queue.put(new Event.ReportWanted(id));
         abandonIfOver();
         return wish;
-    }
-
-    /** Returns the latest status, or null before the first. */
-    PoolStatus status() {
-        return futures.status();
     }
 }

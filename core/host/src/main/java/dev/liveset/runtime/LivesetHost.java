@@ -13,6 +13,7 @@ import dev.liveset.agent.HealthProbe;
 import dev.liveset.agent.HealthSettings;
 import dev.liveset.agent.LivesetReport;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.SearchingPlanner;
@@ -144,7 +145,67 @@ public final class LivesetHost implements AutoCloseable {
      */
     @Internal
     public CompletableFuture<CommandResult> handOver() {
-        return parts.requests().handOver();
+        return handOver(Occasion.NEEDED);
+    }
+
+    /**
+     * Like {@link #handOver()}, under the conditions for this occasion.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<CommandResult> handOver(Occasion occasion) {
+        return parts.requests().handOver(occasion);
+    }
+
+    /**
+     * Asks whether a planned hand-over would be accepted now.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<CommandResult> mayHandOver() {
+        return parts.requests().mayHandOver();
+    }
+
+    /**
+     * Checks that a new process could take over the watchdog and write its files. May block.
+     *
+     * @hidden
+     */
+    @Internal
+    public CommandResult checkForNextProcess() {
+        return parts.requests().checkForNextProcess();
+    }
+
+    /**
+     * Makes {@link #status} show the VMs of this status, if it is not null, until the agent has read them itself.
+     *
+     * @hidden
+     */
+    @Internal
+    public void inherit(PoolStatus last) {
+        parts.futures().inherit(last);
+    }
+
+    /**
+     * Returns whether this agent has read the pool's VMs, or has none to read.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean knowsVms() {
+        return !managesVms() || parts.futures().hasReadTable();
+    }
+
+    /**
+     * Returns whether the agent has stopped. {@link #ended} completes a moment later.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean isOver() {
+        return parts.futures().over();
     }
 
     /**

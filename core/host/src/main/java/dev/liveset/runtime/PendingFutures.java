@@ -54,6 +54,9 @@ final class PendingFutures {
     private final AtomicInteger continuations = new AtomicInteger();
     private final Executor completer;
     private volatile PoolStatus status;
+    /** The last status of the agent that this one replaces, or null. */
+    private volatile PoolStatus inherited;
+
     private volatile boolean over;
     private volatile HostEnd how;
 
@@ -102,6 +105,42 @@ final class PendingFutures {
     /** Returns the agent's latest status, or null before the first. */
     PoolStatus status() {
         return status;
+    }
+
+    void inherit(PoolStatus last) {
+        inherited = last;
+    }
+
+    boolean hasReadTable() {
+        PoolStatus own = status;
+        return own != null && own.table().epoch() > 0;
+    }
+
+    /** Returns the status for the embedder. It has the predecessor's VMs until this agent has read them. */
+    PoolStatus shownStatus() {
+        if (inherited == null || hasReadTable()) {
+            return status;
+        }
+        PoolStatus own = status;
+        PoolStatus base = own == null ? inherited : own;
+        return new PoolStatus(
+                base.host(),
+                own == null ? Phase.STARTING : own.phase(),
+                base.poolState(),
+                base.liveset(),
+                base.proposed(),
+                base.hbdomain(),
+                base.sfdomain(),
+                base.excluded(),
+                base.statefileAccess(),
+                base.sr2(),
+                own == null ? -1 : own.master(),
+                base.armed(),
+                base.weight(),
+                base.planExistsFor(),
+                inherited.table(),
+                inherited.table().epoch() > 0 ? inherited.claims() : base.claims(),
+                own != null && own.online());
     }
 
     boolean over() {

@@ -13,8 +13,10 @@ import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmSetting;
 import dev.liveset.recovery.VmSpec;
 import dev.liveset.runtime.commands.VmGoal;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
@@ -28,10 +30,31 @@ import java.util.function.Supplier;
 public final class PoolOrders {
     private static final int ANY = -1;
 
-    private final Supplier<LivesetHost> agent;
+    /**
+     * Takes commands to an agent.
+     *
+     * @hidden
+     */
+    @Internal
+    public interface Route {
+        /** Returns the current agent. */
+        LivesetHost host();
 
-    private PoolOrders(Supplier<LivesetHost> agent) {
-        this.agent = agent;
+        default CompletableFuture<CommandResult> submit(PoolCommand command) {
+            return host().submit(new Command.ForPool(command));
+        }
+
+        /** @param wait makes the given agent wait, for at most the given time, until a command is carried out */
+        default CompletableFuture<CommandResult> await(
+                BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+            return wait.apply(host(), limit);
+        }
+    }
+
+    private final Route route;
+
+    private PoolOrders(Route route) {
+        this.route = route;
     }
 
     /**
@@ -41,15 +64,21 @@ public final class PoolOrders {
      */
     @Internal
     public static PoolOrders of(Supplier<LivesetHost> current) {
-        return new PoolOrders(current);
+        return via(current::get);
+    }
+
+    /**
+     * Returns commands that take the given route.
+     *
+     * @hidden
+     */
+    @Internal
+    public static PoolOrders via(Route route) {
+        return new PoolOrders(route);
     }
 
     private PoolConfig pool() {
-        return agent.get().parts().pool();
-    }
-
-    private HostRequests requests() {
-        return agent.get().parts().requests();
+        return route.host().parts().pool();
     }
 
     /** Adds a VM to the pool, or replaces its settings. Does not start or stop the VM. */
@@ -170,12 +199,15 @@ public final class PoolOrders {
     }
 
     private VmOrder order(PoolCommand command, VmGoal goal) {
-        PoolStatus before = requests().status();
+        PoolStatus before = route.host().status();
         long known = before == null ? 0 : before.table().sequence();
-        return new VmOrder(submit(command), limit -> requests().await(goal, known, limit.toNanos()));
+        return new VmOrder(
+                submit(command),
+                limit ->
+                        route.await((host, left) -> host.parts().requests().await(goal, known, left.toNanos()), limit));
     }
 
     private CompletableFuture<CommandResult> submit(PoolCommand command) {
-        return requests().submit(new Command.ForPool(command), LivesetHost.COMMAND_PATIENCE.toNanos());
+        return route.submit(command);
     }
 }

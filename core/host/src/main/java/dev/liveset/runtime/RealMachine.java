@@ -15,6 +15,7 @@ import dev.liveset.replay.HostRecorder;
 import dev.liveset.runtime.calls.BlockingHypervisor;
 import dev.liveset.runtime.calls.HypervisorPort;
 import dev.liveset.runtime.disk.StatefileWork;
+import dev.liveset.runtime.state.BootFile;
 import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.MachineBoot;
 import dev.liveset.runtime.state.ResumeNotes;
@@ -57,7 +58,7 @@ final class RealMachine implements Machine {
 
     @Override
     public UUID bootId() {
-        return spec.bootId() == null ? MachineBoot.id() : spec.bootId();
+        return spec.bootId() == null ? BootFile.current(spec.stateDirectory(), MachineBoot.id()) : spec.bootId();
     }
 
     @Override
@@ -80,7 +81,17 @@ final class RealMachine implements Machine {
     @Override
     public HostFiles stateFiles() {
         directory = StateDirectory.open(spec.stateDirectory());
-        return spec.resumeDirectory() == null ? directory : directory.notingIn(spec.resumeDirectory(), spec.self());
+        HostFiles files =
+                spec.resumeDirectory() == null ? directory : directory.notingIn(spec.resumeDirectory(), spec.self());
+        try {
+            if (spec.bootId() == null && StartOrResume.wasFenced(spec, files, bootId())) {
+                BootFile.renew(files, MachineBoot.id());
+            }
+            return files;
+        } catch (RuntimeException e) {
+            files.close();
+            throw e;
+        }
     }
 
     @Override

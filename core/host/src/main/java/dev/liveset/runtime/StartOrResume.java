@@ -47,6 +47,14 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
                         LivesetException.Code.INVALID_LOCALHOST_STATE,
                         "The former agent of this host ended with the watchdog armed and the machine has not been reset"
                                 + " since; nobody may feed that watchdog now, so let it reset the machine, or reboot it.");
+            } else if (spec.bootId() == null
+                    && endsOnlyProcesses(spec)
+                    && ResumeNotes.deadlineNanos(files, bootId) != 0) {
+                // A new incarnation would overwrite the record by which a later start recognizes the fence.
+                throw new LivesetException(
+                        LivesetException.Code.INVALID_LOCALHOST_STATE,
+                        "The former process of this host ended with the watchdog armed. The host can join when that"
+                                + " watchdog has expired, and the processes that it guarded have exited.");
             }
             former = null;
             start = incarnations.next(machine.wallClockMillis(), bootId);
@@ -69,6 +77,20 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
         } catch (IOException | LivesetException e) {
             return false; // The start will report this failure.
         }
+    }
+
+    /** Returns whether the watchdog of an earlier process has stopped every VM, without a reboot. */
+    static boolean wasFenced(HostSpec spec, HostFiles files, UUID bootId) {
+        long deadlineNanos = endsOnlyProcesses(spec) ? ResumeNotes.deadlineNanos(files, bootId) : 0;
+        return deadlineNanos != 0
+                && spec.clock().getAsLong() - deadlineNanos
+                        > spec.watchdog().granularityNanos()
+                                + spec.pool().timings().watchdogGranularityNanos()
+                && !spec.watchdog().hasSurvivors();
+    }
+
+    private static boolean endsOnlyProcesses(HostSpec spec) {
+        return endsEveryVm(spec) && !spec.watchdog().resetsMachine();
     }
 
     private static boolean takeUp(HostSpec spec, LifeNote former) {

@@ -25,6 +25,11 @@ public interface StateFiles extends AutoCloseable, HostFiles {
     @Override
     void replace(String name, byte[] content) throws IOException;
 
+    /** Deletes the file, if it exists. Only a member needs this. */
+    default void remove(String name) throws IOException {
+        throw new IOException("files cannot be deleted here");
+    }
+
     /** Returns the file's location, for use in messages. */
     @Override
     String path(String name);

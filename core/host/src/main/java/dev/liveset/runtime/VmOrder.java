@@ -7,7 +7,7 @@ import java.util.function.Function;
 
 /**
  * Tracks a command to start, stop or move a VM. The command is first stored durably ({@link #written}) and then carried
- * out ({@link #done()}).
+ * out ({@link #done()}). Cancelling either future only ends the wait, so the outcome of the command is then unknown.
  */
 public final class VmOrder {
     private static final Duration USUAL = Duration.ofMinutes(3);

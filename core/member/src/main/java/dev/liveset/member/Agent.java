@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.runtime.LivesetHost;
@@ -15,5 +16,17 @@ record Agent(PoolConfig pool, LivesetHost host, boolean takesOver) {
     PoolStatus online() {
         PoolStatus status = host.status();
         return status != null && status.online() && !host.ended().isDone() ? status : null;
+    }
+
+    Situation.Stage stage() {
+        PoolStatus status = host.status();
+        if (status != null && status.online() && !host.isOver()) {
+            return host.knowsVms() ? Situation.Stage.ONLINE : Situation.Stage.LEARNING;
+        } else if (takesOver || status != null && HostSet.contains(status.liveset(), status.host())) {
+            return Situation.Stage.SWITCHING;
+        }
+        boolean isParked =
+                status != null && !status.armed() && status.table().intent().isInMaintenance(status.host());
+        return isParked ? Situation.Stage.PARKED : Situation.Stage.STARTING;
     }
 }

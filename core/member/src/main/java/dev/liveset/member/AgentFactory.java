@@ -4,20 +4,28 @@ import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
+import dev.liveset.fencing.KeptWatchdog;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.runtime.LivesetHost;
-import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Builds a member's agents, each with a heartbeat channel, a watchdog and a statefile of its own. */
+/** Builds a member's agents, each with a heartbeat channel and a statefile of its own. They share the watchdog. */
 final class AgentFactory {
     private final MemberSettings settings;
     private final MemberWorld world;
     /** Null if the host takes no part in configuration changes. */
     private final Consumer<PoolConfig> onChange;
 
-    AgentFactory(MemberSettings settings, MemberWorld world, Consumer<PoolConfig> onChange) {
+    /** Null in shadow mode. */
+    private final KeptWatchdog kept;
+
+    private final BooleanSupplier isLetIn;
+
+    AgentFactory(MemberSettings settings, MemberWorld world, Consumer<PoolConfig> onChange, BooleanSupplier isLetIn) {
+        kept = settings.watchdog() == null ? null : new KeptWatchdog(settings.watchdog());
+        this.isLetIn = isLetIn;
         this.settings = settings;
         this.world = world;
         this.onChange = onChange;
@@ -35,14 +43,17 @@ final class AgentFactory {
         if (onChange != null) {
             builder.goesOn(settings.runDirectory()).changes(onChange);
         }
+        if (isLetIn.getAsBoolean()) {
+            builder.letIn();
+        }
         settings.custom().accept(builder);
         HeartbeatChannel channel = settings.heartbeat() == null
                 ? world.openChannel(pool, pool.indexOf(self))
                 : settings.heartbeat().apply(pool);
         Watchdog watchdog = null;
         try {
-            if (settings.watchdog() != null) {
-                watchdog = Objects.requireNonNull(settings.watchdog().get(), "the watchdog supplier returned null");
+            if (kept != null) {
+                watchdog = kept.lend();
                 builder.watchdog(watchdog);
             }
             return world.build(builder.heartbeat(channel), pool);
@@ -52,6 +63,13 @@ final class AgentFactory {
                 watchdog.close();
             }
             throw e;
+        }
+    }
+
+    /** Call this after the last agent has ended. */
+    void close() {
+        if (kept != null) {
+            kept.release();
         }
     }
 

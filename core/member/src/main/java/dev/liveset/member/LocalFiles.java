@@ -30,6 +30,13 @@ final class LocalFiles implements StateFiles {
         sync(directory);
     }
 
+    @Override
+    public void remove(String name) throws IOException {
+        if (Files.deleteIfExists(directory.resolve(name))) {
+            sync(directory);
+        }
+    }
+
     static void sync(Path fileOrDirectory) throws IOException {
         try (FileChannel channel = FileChannel.open(fileOrDirectory)) {
             channel.force(true);

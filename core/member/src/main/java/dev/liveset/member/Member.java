@@ -7,7 +7,9 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
 import dev.liveset.Timings;
+import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.ReplacementRule;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.fencing.FencingPolicy;
@@ -16,7 +18,9 @@ import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.member.Contradictions.Setting;
 import dev.liveset.observer.Fate;
 import dev.liveset.quorum.QuorumAdvisor;
+import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
+import dev.liveset.recovery.PoolCommand;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.PoolListener;
@@ -47,8 +51,11 @@ import java.util.stream.Stream;
  * failed start, and follows changes of the pool's configuration while its VMs keep running. It never disarms the
  * watchdog under running VMs.
  *
- * <p>Thread-safe. Only {@link #close} blocks. Futures fail with a {@link LivesetException} that says what to do. The
- * member keeps the JVM alive until it has ended. See <a href="{@docRoot}/manual/EMBEDDING.html">EMBEDDING</a>.
+ * <p>Thread-safe. Only {@link #close} blocks. Futures fail with a {@link LivesetException} that says what to do. A call
+ * that has failed has no later effect, unless {@link LivesetException#isOutcomeUnknown} says so. Cancelling a future
+ * withdraws its call; once that is too late, {@code cancel} returns false and the future stays open.
+ *
+ * <p>The member keeps the JVM alive until it has ended. See <a href="{@docRoot}/manual/EMBEDDING.html">EMBEDDING</a>.
  */
 public final class Member implements AutoCloseable {
     private final MemberSettings settings;
@@ -56,6 +63,8 @@ public final class Member implements AutoCloseable {
     private final Tasks tasks;
     private final Supervisor supervisor;
     private final PoolEditor editor;
+    private final ProcedureRunner procedures;
+    private final PendingCommands commands;
 
     private Member(MemberSettings settings, MemberWorld world, MemberHooks hooks) {
         this.settings = settings;
@@ -63,6 +72,8 @@ public final class Member implements AutoCloseable {
         tasks = new Tasks(world);
         supervisor = new Supervisor(settings, world, hooks);
         editor = new PoolEditor(supervisor, settings, world);
+        procedures = new ProcedureRunner(supervisor, world, settings.hasVms());
+        commands = new PendingCommands(supervisor, this::host, world);
     }
 
     /** Returns a builder for a member. */
@@ -109,14 +120,28 @@ public final class Member implements AutoCloseable {
         return pool == null ? Set.of() : uuids(pool, pool.countedHosts());
     }
 
+    /** Returns where this member is in its life. */
+    public MemberState state() {
+        return supervisor.state();
+    }
+
     /**
-     * Returns the liveset: the hosts that are agreed to be alive. It is empty while this host is not in it, which
-     * includes a moment during each change of the pool. <b>A host that is missing here may still be running VMs;</b> ask for its {@link #fate}.
+     * Returns this host's view of the pool and its VMs, which is the last known one during a change of the pool. It is
+     * empty while this host is out of the pool, and until a new process has read the VMs.
+     */
+    public Optional<PoolStatus> status() {
+        return Optional.ofNullable(supervisor.view())
+                .filter(view -> view.table().epoch() > 0 || !host().managesVms());
+    }
+
+    /**
+     * Returns the liveset: the hosts that are agreed to be alive. It is empty while this host is not in it, and the last
+     * known one during a change of the pool. <b>A host that is missing here may still be running VMs;</b> ask for its
+     * {@link #fate}.
      */
     public Set<UUID> live() {
-        Agent agent = supervisor.agent();
-        PoolStatus status = agent == null ? null : agent.online();
-        return status == null ? Set.of() : uuids(agent.pool(), status.liveset());
+        PoolStatus view = supervisor.view();
+        return view == null ? Set.of() : uuids(config(), view.liveset());
     }
 
     private static Set<UUID> uuids(PoolConfig pool, long hosts) {
@@ -158,11 +183,19 @@ public final class Member implements AutoCloseable {
     }
 
     /**
-     * Returns the commands for VMs and for the whole pool. The result stays valid across changes of the pool, but a
-     * command that meets such a change may be refused or have an unknown result.
+     * Returns the commands for VMs and for the whole pool. The result stays valid across changes of the pool, and a
+     * command that meets such a change waits for it.
      */
     public PoolOrders orders() {
-        return PoolOrders.of(this::host);
+        return PoolOrders.via(commands);
+    }
+
+    /**
+     * Gives a command like {@link #orders}, but completes only when this host's {@link #status} shows its effect. Use it
+     * where the next command is built from that status.
+     */
+    public CompletableFuture<CommandResult> submit(PoolCommand command) {
+        return commands.submitAndRead(Objects.requireNonNull(command, "command"));
     }
 
     /**
@@ -200,7 +233,7 @@ public final class Member implements AutoCloseable {
      * @param addresses where the host receives heartbeats, one for each of the pool's networks
      */
     public CompletableFuture<Void> admit(UUID id, String name, InetSocketAddress... addresses) {
-        return tasks.publish(editor.admit(hostConfig(id, name, addresses)));
+        return editor.admit(hostConfig(id, name, addresses));
     }
 
     /**
@@ -208,7 +241,7 @@ public final class Member implements AutoCloseable {
      * first. Ejecting a host that is not in the pool changes nothing.
      */
     public CompletableFuture<Void> eject(UUID host) {
-        return tasks.publish(editor.eject(HostId.of(host)));
+        return editor.eject(HostId.of(host));
     }
 
     /**
@@ -219,7 +252,7 @@ public final class Member implements AutoCloseable {
      * @param edit returns the wanted configuration, given the current one; it may be called more than once
      */
     public CompletableFuture<Void> change(UnaryOperator<PoolConfig> edit) {
-        return tasks.publish(editor.change(Objects.requireNonNull(edit, "edit")));
+        return editor.change(Objects.requireNonNull(edit, "edit"));
     }
 
     /**
@@ -227,7 +260,7 @@ public final class Member implements AutoCloseable {
      * explains the arguments and how to prepare the disk.
      */
     public CompletableFuture<Void> replaceStatefile(StatefilePlace place, boolean neverReturns) {
-        return tasks.publish(editor.replaceStatefile(Objects.requireNonNull(place, "place"), neverReturns));
+        return editor.replaceStatefile(Objects.requireNonNull(place, "place"), neverReturns);
     }
 
     /**
@@ -235,19 +268,112 @@ public final class Member implements AutoCloseable {
      * member then keeps running. The host remains one of the pool's {@link #hosts}, and a new member can join again.
      */
     public CompletableFuture<Void> leave() {
-        return tasks.publish(new Departure(supervisor, world, settings.hasVms(), false).run());
+        return procedures.run(new Departure(world.nanoTime(), false));
+    }
+
+    /**
+     * Moves this host's VMs to other hosts, and takes it out of the pool until {@link #rejoin}, across reboots too. The
+     * member keeps running. The call is refused if the VMs have no room elsewhere, or if your own scheduler has VMs here.
+     *
+     * @return a future that completes when the host is out, with those of its VMs that do not run elsewhere yet
+     */
+    public CompletableFuture<Set<VmId>> enterMaintenance() {
+        return drain(Drain.SELF, false);
+    }
+
+    /** Like {@link #enterMaintenance()} for any host, even one that is down. {@link PoolOrders#hostOn} brings it back. */
+    public CompletableFuture<Set<VmId>> enterMaintenance(UUID host) {
+        return drain(target(host), false);
+    }
+
+    /**
+     * Takes this host out of the pool before its machine shuts down. Its VMs move to other hosts; one that cannot move
+     * is stopped, and starts again where there is room. The call waits up to 15 minutes, also through a fault. The
+     * member keeps running until you close it, and the next one joins again.
+     *
+     * @return a future that completes when the host is out, with those of its VMs that do not run elsewhere yet
+     */
+    public CompletableFuture<Set<VmId>> leaveForReboot() {
+        return drain(Drain.SELF, true);
+    }
+
+    /** Like {@link #leaveForReboot()} for any host. The member of another host ends when that host has left. */
+    public CompletableFuture<Set<VmId>> leaveForReboot(UUID host) {
+        return drain(target(host), true);
+    }
+
+    private int target(UUID host) {
+        if (host.equals(id())) {
+            return Drain.SELF;
+        }
+        int place = PoolEditor.placeOf(config(), HostId.of(host));
+        if (place < 0) {
+            throw new LivesetException(LivesetException.Code.INVALID_CONFIG, "The pool has no host " + host + ".");
+        }
+        return place;
+    }
+
+    private CompletableFuture<Set<VmId>> drain(int target, boolean forReboot) {
+        Drain drain = new Drain(world.nanoTime(), target, forReboot);
+        return procedures.run(drain, drain::stranded);
+    }
+
+    /**
+     * Ends this host's maintenance, drain or quarantine, even if no other host is running. The future completes when
+     * nothing keeps the host out any more; {@link #state} shows when it has joined.
+     */
+    public CompletableFuture<Void> rejoin() {
+        return procedures.run(new Rejoin());
+    }
+
+    /**
+     * Ends the member for a planned restart, such as an upgrade or a new key. The VMs and the watchdog keep running, so
+     * <b>the next member must start within the {@link #takeoverLimit}</b>.
+     *
+     * <p>The call checks that the next process can take up the watchdog, open the statefile and write the state
+     * directory. It then waits about 20 s for a moment without a fault and without a VM that starts, stops or moves, and
+     * lets another host become master. If it fails, the member keeps running, and the process must not exit.
+     */
+    public CompletableFuture<Void> handOver() {
+        return procedures.run(new PlannedRestart(world.nanoTime(), PlannedRestart.Extent.HAND_OVER));
+    }
+
+    /** Makes the checks of {@link #handOver}, and changes nothing. Call it before a restart that cannot be refused. */
+    public CompletableFuture<Void> checkHandOver() {
+        return procedures.run(new PlannedRestart(world.nanoTime(), PlannedRestart.Extent.CHECK));
+    }
+
+    /**
+     * Does everything that {@link #handOver} does before it ends the member.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<Void> prepareHandOver() {
+        return procedures.run(new PlannedRestart(world.nanoTime(), PlannedRestart.Extent.PREPARE));
+    }
+
+    /**
+     * Returns how long this host may be without a member while its watchdog is armed. After that it may be reset. The
+     * limit is a little below the heartbeat timeout, and includes the start of the next JVM.
+     *
+     * @throws LivesetException if the statefile has not been read yet
+     */
+    public Duration takeoverLimit() {
+        return Duration.ofNanos(ReplacementRule.takeoverLimitNanos(config().timings()));
     }
 
     /**
      * Ends the member. A host without VMs {@linkplain #leave leaves} the pool. A host with VMs keeps its watchdog
-     * armed, and hands both over to the next process. <b>Unless a new member starts here within the watchdog timeout,
-     * the machine is reset</b>, and its VMs restart on other hosts.
+     * armed, and hands both over to the next process. <b>Unless a new member starts here within the
+     * {@link #takeoverLimit}, the machine is reset</b>, and its VMs restart on other hosts. For a planned restart, call
+     * {@link #handOver} first, which refuses if that would fail.
      *
      * @throws LivesetException if the host could do neither within 30 s; the member then keeps running
      */
     @Override
     public void close() {
-        CompletableFuture<Void> done = new Departure(supervisor, world, settings.hasVms(), true).run();
+        CompletableFuture<Void> done = procedures.run(new Departure(world.nanoTime(), true));
         world.await(done);
         try {
             done.getNow(null);
@@ -391,8 +517,8 @@ public final class Member implements AutoCloseable {
         /**
          * Sets the watchdog, which resets this host if it drops out of the pool.
          *
-         * @param open returns a new handle to the watchdog each time. The member closes the old handle when the pool
-         *     changes, and continues with {@link Watchdog#takeUp} on a new one.
+         * @param open returns a new handle to the watchdog each time. The member keeps a handle open while its timer
+         *     runs, also across changes of the pool. Only the next process needs {@link Watchdog#takeUp}.
          */
         public Builder watchdog(Supplier<Watchdog> open) {
             watchdog = Objects.requireNonNull(open, "open");
@@ -549,8 +675,8 @@ public final class Member implements AutoCloseable {
                     heartbeat,
                     hasVms,
                     shadow ? all.andThen(host -> host.shadow().acceptsUnarmed(true)) : all);
-            Member member = new Member(
-                    settings, world == null ? new RealWorld() : world, hooks == null ? new RetryPolicy(self) : hooks);
+            MemberWorld used = world == null ? new RealWorld() : world;
+            Member member = new Member(settings, used, hooks == null ? new RetryPolicy(self, used.log()) : hooks);
             member.supervisor.start();
             if (joinTimeout != null) {
                 member.giveUpAfter(joinTimeout);
@@ -587,6 +713,12 @@ public final class Member implements AutoCloseable {
 
     /** Ends a member that the application no longer waits for. */
     private void abandon() {
-        var unused = new Departure(supervisor, world, settings.hasVms(), true).run();
+        supervisor.finishIfIdle();
+        var unused = procedures.run(new Departure(world.nanoTime(), true)).exceptionally(failure -> {
+            if (failure instanceof LivesetException) {
+                abandon(); // Nobody else can close it.
+            }
+            return null;
+        });
     }
 }

@@ -24,7 +24,12 @@ public interface MemberHooks {
     /** Announces the configuration of the next agents. It may be the same as before. */
     default void use(PoolConfig pool) {}
 
-    /** Returns when the host may start an agent. It is not called for an agent that takes over from another. */
+    /** Returns whether the member waits, instead of ending, when another host has made this one leave for a reboot. */
+    default boolean outlivesDrain() {
+        return false;
+    }
+
+    /** Called before an agent is built, unless it takes over from another without reading the statefile. */
     default void awaitTurn() {}
 
     /** Called just before an agent starts. */
@@ -33,11 +38,9 @@ public interface MemberHooks {
     /** Called when an agent has joined the pool. */
     default void joined(LivesetHost host) {}
 
-    /**
-     * Returns whether the member starts another agent.
-     *
-     * @param host the last agent, or null if there was none
-     * @param failure why the agent has ended or could not start; null if it has left cleanly
-     */
-    boolean startsAgain(LivesetHost host, LivesetException failure);
+    /** Called when the host has left the pool, and the member waits for its return. */
+    default void left() {}
+
+    /** Returns whether the member starts another agent, after one has failed or could not start. */
+    boolean startsAgain(LivesetHost last, LivesetException failure);
 }

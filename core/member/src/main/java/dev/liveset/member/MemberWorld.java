@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The time, threads and I/O of a {@link Member}. The member has none of its own, so a simulator can run it in virtual
@@ -28,6 +30,12 @@ public interface MemberWorld {
 
     /** Returns when the future is done, whether it has succeeded or failed. */
     void await(CompletableFuture<?> future);
+
+    /** Returns the log for the member's own messages. */
+    @SuppressWarnings("exports") // Only the simulator overrides it.
+    default Logger log() {
+        return LoggerFactory.getLogger("dev.liveset");
+    }
 
     /** Returns a random id for a new pool. */
     UUID newGeneration();

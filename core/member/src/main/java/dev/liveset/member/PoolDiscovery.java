@@ -8,6 +8,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.codec.FormatGuard;
 import dev.liveset.codec.PoolRecord;
 import dev.liveset.codec.StatefileFormat;
+import dev.liveset.fencing.Watchdog;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.util.List;
@@ -60,7 +61,7 @@ final class PoolDiscovery {
         }
         long bytes = StatefileFormat.sizeBytes(pool, wanted.maxVms());
         boolean isPath = settings.opener() == null || settings.place().startsWith("/");
-        if (isPath && world.createFile(settings.place(), bytes, disk -> format(disk, pool))) {
+        if (isPath && world.createFile(settings.place(), bytes, disk -> format(disk, requireRunnable(pool)))) {
             return null;
         }
         try (StatefileVdi disk = settings.open(world, "")) {
@@ -77,12 +78,26 @@ final class PoolDiscovery {
             if (disk instanceof FormatGuard guard) {
                 guard.requireFormattable(bytes);
             }
+            requireRunnable(pool);
             if (!PoolRecord.isBlank(disk)) { // Again, because the claim must follow this check promptly.
                 return null;
             }
             PoolRecord.claim(disk, pool, settings.keys());
             return pool;
         }
+    }
+
+    /** The statefile overrides the settings, so a mistake that reached it could not be corrected there any more. */
+    private PoolConfig requireRunnable(PoolConfig pool) {
+        if (settings.heartbeat() == null) {
+            world.openChannel(pool, 0).close();
+        }
+        if (settings.watchdog() != null) {
+            try (Watchdog watchdog = settings.watchdog().get()) {
+                watchdog.checkTimeout(pool.timings().watchdogTimeoutNanos());
+            }
+        }
+        return pool;
     }
 
     private Void formatIfWon(PoolConfig pool) throws IOException {

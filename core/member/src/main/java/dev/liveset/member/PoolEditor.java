@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Changes the configuration of the running pool, one change at a time and each in safe steps (EDITIONS.md). */
@@ -63,8 +63,8 @@ final class PoolEditor {
     }
 
     CompletableFuture<Void> eject(HostId id) {
-        return enqueue(() -> awaitOut(id)
-                .thenCompose(any -> apply(pool -> {
+        return enqueue(call -> awaitOut(id)
+                .thenCompose(any -> apply(call, pool -> {
                     int place = placeOf(pool, id);
                     return place < 0 ? pool : pool.withoutHost(pool.idOf(place));
                 })));
@@ -95,7 +95,7 @@ final class PoolEditor {
         return status != null && HostSet.contains(status.excluded(), place);
     }
 
-    private static int placeOf(PoolConfig pool, HostId id) {
+    static int placeOf(PoolConfig pool, HostId id) {
         for (int place = 0; place < pool.hostCount(); place++) {
             if (!pool.host(place).isVacant() && pool.host(place).id().sameOnDisk(id)) {
                 return place;
@@ -105,43 +105,51 @@ final class PoolEditor {
     }
 
     CompletableFuture<Void> change(UnaryOperator<PoolConfig> edit) {
-        return enqueue(() -> apply(edit));
+        return enqueue(call -> apply(call, edit));
     }
 
     CompletableFuture<Void> replaceStatefile(StatefilePlace place, boolean neverReturns) {
-        return enqueue(() -> {
+        return enqueue(call -> {
             Agent agent = requireOnline();
+            commit(call);
             return agent.host()
                     .replaceStatefile(place, neverReturns, patience(agent))
                     .thenCompose(result -> awaitSwitch(agent, result));
         });
     }
 
-    private synchronized CompletableFuture<Void> enqueue(Supplier<CompletableFuture<Void>> change) {
+    private synchronized CompletableFuture<Void> enqueue(Function<Call<?>, CompletableFuture<Void>> change) {
         if (!room.tryAcquire()) {
             return CompletableFuture.failedFuture(
                     refused("Too many changes of the pool are waiting. Try again when they are done."));
         }
-        CompletableFuture<Void> done = last.thenCompose(any -> tasks.begin(change));
+        Call<Void> call = new Call<>();
+        CompletableFuture<Void> done = last.thenCompose(any -> tasks.begin(() -> change.apply(call)));
         last = done.handle((result, failure) -> {
             room.release();
             return null;
         });
-        return done;
+        return tasks.publish(done, call);
     }
 
-    private CompletableFuture<Void> apply(UnaryOperator<PoolConfig> edit) {
-        return apply(edit, world.nanoTime() + SWITCH_NANOS);
+    private static void commit(Call<?> call) {
+        if (!call.commit()) {
+            throw refused("The change was cancelled.");
+        }
+    }
+
+    private CompletableFuture<Void> apply(Call<?> call, UnaryOperator<PoolConfig> edit) {
+        return apply(call, edit, world.nanoTime() + SWITCH_NANOS);
     }
 
     /** If another host's change comes first, the edit is applied to its result. */
-    private CompletableFuture<Void> apply(UnaryOperator<PoolConfig> edit, long deadlineNanos) {
+    private CompletableFuture<Void> apply(Call<?> call, UnaryOperator<PoolConfig> edit, long deadlineNanos) {
         return tasks.until(() -> !isSwitching(), SWITCH_NANOS)
-                .thenCompose(any -> applyOnce(edit))
+                .thenCompose(any -> applyOnce(call, edit))
                 .exceptionallyCompose(failure -> Tasks.cause(failure) instanceof LivesetException e
                                 && e.getMessage().startsWith(ANOTHER)
                                 && world.nanoTime() - deadlineNanos < 0
-                        ? tasks.after(AGAIN_NANOS).thenCompose(any -> apply(edit, deadlineNanos))
+                        ? tasks.after(AGAIN_NANOS).thenCompose(any -> apply(call, edit, deadlineNanos))
                         : CompletableFuture.failedFuture(failure));
     }
 
@@ -151,11 +159,14 @@ final class PoolEditor {
     }
 
     /** A change that fails halfway is reverted, because a pool between two configurations tolerates fewer faults. */
-    private CompletableFuture<Void> applyOnce(UnaryOperator<PoolConfig> edit) {
+    private CompletableFuture<Void> applyOnce(Call<?> call, UnaryOperator<PoolConfig> edit) {
         Agent agent = requireOnline();
         PoolConfig before = agent.pool();
         return tasks.call(() -> plan(agent, edit))
-                .thenCompose(steps -> steps(agent, steps))
+                .thenCompose(steps -> {
+                    commit(call);
+                    return steps(agent, steps);
+                })
                 .exceptionallyCompose(
                         failure -> revert(agent, before).thenCompose(any -> CompletableFuture.failedFuture(failure)));
     }
@@ -256,7 +267,7 @@ final class PoolEditor {
 
     /** The change may have taken effect, or may still do so. */
     private static LivesetException unfinished(String sentence) {
-        return new LivesetException(Code.INVALID_LOCALHOST_STATE, sentence);
+        return LivesetException.outcomeUnknown(sentence);
     }
 
     /** Nothing has changed. */

@@ -5,12 +5,11 @@ import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.PoolStatus;
 import dev.liveset.runtime.LivesetHost;
 import java.util.Set;
-import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 
-/** Decides when an application's member starts another agent, and logs why it has to. */
+/** Decides when an application's member tries a failed start again, and logs why it has to. */
 final class RetryPolicy implements MemberHooks {
     /** Waiting does not fix these, so a member that has never joined reports them instead. */
     private static final Set<Code> MISTAKES = Set.of(
@@ -24,11 +23,13 @@ final class RetryPolicy implements MemberHooks {
     private static final int TRIES = 3;
 
     private final HostConfig self;
+    private final Logger log;
     private boolean hasJoined;
     private String lastFailure;
     private int repeats;
 
-    RetryPolicy(HostConfig self) {
+    RetryPolicy(HostConfig self, Logger log) {
+        this.log = log;
         this.self = self;
     }
 
@@ -49,16 +50,11 @@ final class RetryPolicy implements MemberHooks {
     }
 
     @Override
-    public boolean startsAgain(LivesetHost host, LivesetException failure) {
-        if (failure == null) {
-            // The next agent waits for the end of the maintenance.
-            PoolStatus status = host.status();
-            return status != null && status.table().intent().isInMaintenance(status.host());
-        }
+    public boolean startsAgain(LivesetHost last, LivesetException failure) {
         repeats = failure.getMessage().equals(lastFailure) ? repeats + 1 : 1;
         lastFailure = failure.getMessage();
         if (repeats == 1) {
-            LoggerFactory.getLogger("dev.liveset").warn("Host {} is not in the pool. {}", self.name(), lastFailure);
+            log.warn("Host {} is not in the pool. {}", self.name(), lastFailure, failure.getCause());
         }
         return hasJoined || repeats < TRIES || !MISTAKES.contains(failure.code());
     }

@@ -6,6 +6,9 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.observer.Fate;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.PoolIntent;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.StartResult;
@@ -18,13 +21,19 @@ import java.util.function.Supplier;
 
 /**
  * Runs one agent after another: the next one at once when the pool's configuration has changed, and a second later when
- * a start has failed. Each step schedules the next, so only one runs at a time.
+ * a start has failed. Each step schedules the next, so only one runs at a time. The {@link Lifecycle} decides whether
+ * an agent may start.
  */
 final class Supervisor {
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long FATE_NANOS = 5_000_000_000L;
+    private static final HostEnd STOPPED_WHILE_OUT =
+            new HostEnd.Stopped(null, "The member has stopped while it was out of the pool.");
 
     private final MemberWorld world;
+    private final Lifecycle lifecycle;
+    private final AbsenceFile absence;
+    private final RegionReader reader;
     private final MemberHooks hooks;
     private final Tasks tasks;
     private final PoolLocator locator;
@@ -38,11 +47,16 @@ final class Supervisor {
     /** The configuration that the pool has decided on, while the current agent ends for it. */
     private volatile PoolConfig next;
 
-    private volatile Agent agent;
-    /** Whether an agent is running or is being replaced, so that the watchdog may be armed. */
-    private volatile boolean active;
+    /** The last status before a change of the pool, and how long it may stand in for a newer one. */
+    private record LastView(PoolStatus status, long untilNanos) {}
 
-    private volatile boolean handsOver;
+    /** Null unless a successor has yet to join. Without an armed watchdog, that may take several starts. */
+    private volatile LastView lastView;
+
+    private volatile Agent agent;
+    /** The last look at the statefile of a host that stays out. */
+    private volatile CompletableFuture<?> search = CompletableFuture.completedFuture(null);
+
     private volatile LivesetException failure;
     private volatile String whyNotSwitched = "";
 
@@ -51,11 +65,20 @@ final class Supervisor {
         this.hooks = hooks;
         tasks = new Tasks(world);
         locator = new PoolLocator(settings, world);
-        factory = new AgentFactory(settings, world, hooks.resumes() ? changed -> next = changed : null);
+        lifecycle = new Lifecycle(hooks.outlivesDrain());
+        absence = new AbsenceFile(world.stateFiles(settings.directory()), lifecycle);
+        reader = new RegionReader(settings, world);
+        factory = new AgentFactory(
+                settings, world, hooks.resumes() ? changed -> next = changed : null, lifecycle::isLetIn);
     }
 
     void start() {
-        step(locator::findFirst, this::begin);
+        step(
+                () -> {
+                    absence.load();
+                    return locator.findFirst();
+                },
+                this::begin);
     }
 
     private void begin(PoolLocator.Found found) {
@@ -66,7 +89,7 @@ final class Supervisor {
         if (resumed == null) {
             startAgent();
         } else {
-            launch(resumed, true);
+            launch(resumed);
         }
     }
 
@@ -89,6 +112,10 @@ final class Supervisor {
     }
 
     private void startAgent() {
+        if (!lifecycle.mayStart()) {
+            step(this::awaitTurn, any -> startAgent());
+            return;
+        }
         step(
                 () -> {
                     hooks.awaitTurn();
@@ -97,7 +124,27 @@ final class Supervisor {
                         return factory.build(found, self);
                     });
                 },
-                host -> launch(host, host.resumes()));
+                this::launch);
+    }
+
+    /** The pool may change, or move to another statefile, while this host stays out. */
+    private CompletableFuture<Boolean> awaitTurn() {
+        if (lifecycle.absence() != Lifecycle.Absence.NONE && search.isDone()) {
+            search = locator.findAgain(pool).thenCompose(this::followTable);
+        }
+        return tasks.until(lifecycle::mayStart, 2 * RETRY_NANOS);
+    }
+
+    private CompletableFuture<Void> followTable(PoolConfig config) {
+        int version = absence.version();
+        int index = indexIn(config);
+        return reader.intent(config, index).thenAccept(intent -> {
+            CommandResult followed =
+                    intent == null ? CommandResult.OK : absence.follow(version, world.nanoTime(), intent, index);
+            if (followed.status() != CommandResult.Status.DONE) {
+                world.log().warn("{} The host will stay out of the pool after its next start.", followed.sentence());
+            }
+        });
     }
 
     /** Runs work that is tried again if it fails, and then {@code then}, whose failure ends the member. */
@@ -117,7 +164,7 @@ final class Supervisor {
     /** Any other exception comes from the application. Before the first join it is taken for a bug, and reported. */
     private void onFailed(Throwable thrown) {
         if (thrown instanceof LivesetException e) {
-            onStopped(e, new HostEnd.Stopped(e.code(), e.getMessage()));
+            onStopped(e, new HostEnd.Stopped(e.code(), e.getMessage()), null);
         } else if (thrown instanceof UncheckedIOException || thrown instanceof RuntimeException && joined.isDone()) {
             onFailed(new LivesetException(Code.INVALID_LOCALHOST_STATE, "The host cannot start: " + thrown, thrown));
         } else {
@@ -132,29 +179,40 @@ final class Supervisor {
         });
     }
 
-    private void launch(LivesetHost host, boolean takesOver) {
-        CompletableFuture<StartResult> started;
-        synchronized (this) {
-            if (ended.isDone()) {
-                host.close();
-                return;
+    private void launch(LivesetHost host) {
+        host.inherit(inherited());
+        boolean mayStart;
+        synchronized (lifecycle) {
+            boolean takesOver = lifecycle.isActive() || host.resumes();
+            mayStart = lifecycle.tryStart();
+            if (mayStart) {
+                agent = new Agent(pool, host, takesOver);
             }
-            hooks.starts(host);
-            started = world.start(host);
-            agent = new Agent(pool, host, takesOver);
-            active = true;
         }
+        if (!mayStart) {
+            host.close();
+            startAgent();
+            return;
+        }
+        hooks.starts(host);
+        CompletableFuture<StartResult> started = world.start(host);
         PoolConfig running = pool;
         guard(started.thenCompose(result -> tasks.call(() -> onStarted(host, result)))
                 .thenCompose(any -> host.ended())
                 .thenCompose(end -> tasks.call(() -> onEnded(end))));
-        locator.save(running);
+        if (!locator.hasDiscovered() || joined.isDone()) { // A failed first start does not bind the host to its pool.
+            locator.save(running);
+        }
     }
 
     private Void onStarted(LivesetHost host, StartResult result) {
         if (result instanceof StartResult.Joined) {
             failure = null;
+            lastView = null;
             hooks.joined(host);
+            if (locator.hasDiscovered() && !joined.isDone()) {
+                locator.save(pool);
+            }
             // A scheduler asks for this host's incarnation first. A resumed agent knows it after its first read.
             var unused = tasks.until(() -> host.fate(self.uuid()).kind() == Fate.Kind.ALIVE, FATE_NANOS)
                     .thenRun(() -> joined.complete(null));
@@ -165,34 +223,42 @@ final class Supervisor {
     private Void onEnded(HostEnd end) {
         PoolConfig changed = next;
         next = null;
+        PoolStatus last = agent.host().status();
         if (end instanceof HostEnd.Fenced) {
             finish(end);
-        } else if (handsOver) {
-            finish(new HostEnd.Stopped(null, "The member has stopped, and left its VMs to the next process."));
+        } else if (lifecycle.handsOver()) {
+            boolean isParked = agent.stage() == Situation.Stage.PARKED;
+            lifecycle.end(!isParked);
+            finish(
+                    isParked
+                            ? STOPPED_WHILE_OUT
+                            : new HostEnd.Stopped(
+                                    null, "The member has stopped, and left its VMs to the next process."));
         } else if (end instanceof HostEnd.WouldHaveFenced would) {
-            onStopped(new LivesetException(Code.INVALID_LOCALHOST_STATE, would.sentence()), end);
+            onStopped(new LivesetException(Code.INVALID_LOCALHOST_STATE, would.sentence()), end, last);
         } else if (end instanceof HostEnd.Stopped stopped && stopped.code() == null) {
-            onStopped(null, end);
+            onStopped(null, end, last);
         } else if (changed != null) {
             switchTo(changed);
         } else if (end instanceof HostEnd.Stopped stopped) {
-            onStopped(new LivesetException(stopped.code(), stopped.sentence()), end);
+            onStopped(new LivesetException(stopped.code(), stopped.sentence()), end, last);
         }
         return null;
     }
 
     /** Nothing feeds the watchdog until the next agent runs, so this does not read the statefile first. */
     private void switchTo(PoolConfig changed) {
+        lastView = new LastView(view(), world.nanoTime() + 2 * changed.timings().bootJoinTimeoutNanos());
         LivesetHost host;
         try {
             host = Successor.build(changed, agent.pool(), this::buildSuccessor);
         } catch (RuntimeException e) {
-            active = false;
+            lifecycle.onStopped(world.nanoTime(), false, null);
             pool = changed;
             startAgent(); // It reports the failure, and tries again.
             return;
         }
-        launch(host, true);
+        launch(host);
     }
 
     private LivesetHost buildSuccessor(PoolConfig config) {
@@ -205,23 +271,32 @@ final class Supervisor {
         }
     }
 
-    /** @param why null after a clean leave */
-    private void onStopped(LivesetException why, HostEnd end) {
+    /**
+     * @param why null after a clean leave
+     * @param last the agent's last status, or null
+     */
+    private void onStopped(LivesetException why, HostEnd end, PoolStatus last) {
         failure = why;
-        Agent last = agent;
-        boolean again = !ended.isDone() && hooks.startsAgain(last == null ? null : last.host(), why);
-        if (again) {
-            active = false;
-            // A host that waits to be admitted is not bound to a pool yet, which may be created again meanwhile.
-            boolean startsOver = self == null || last == null && locator.hasDiscovered();
-            world.schedule(why == null ? 0 : RETRY_NANOS, startsOver ? this::start : this::startAgent);
-        } else {
+        Lifecycle.Sequel sequel = lifecycle.onStopped(world.nanoTime(), why == null, last);
+        if (sequel == Lifecycle.Sequel.END
+                || sequel == Lifecycle.Sequel.RETRY && !hooks.startsAgain(agent == null ? null : agent.host(), why)) {
             finish(end);
+            return;
         }
+        if (why == null) {
+            lastView = null;
+            hooks.left();
+        } else if (sequel == Lifecycle.Sequel.RETRY && agent != null && !lifecycle.isLetIn()) {
+            guard(followTable(pool)); // A recall from another host ends a quarantine.
+        }
+        // A host that waits to be admitted is not bound to a pool yet, which may be created again meanwhile.
+        boolean startsOver = self == null || agent == null && locator.hasDiscovered();
+        world.schedule(why == null ? 0 : RETRY_NANOS, startsOver ? this::start : this::startAgent);
     }
 
     private synchronized void finish(HostEnd end) {
-        active = false;
+        lifecycle.end(false);
+        factory.close();
         if (ended.complete(end)) {
             LivesetException last = failure;
             joined.completeExceptionally(
@@ -234,24 +309,89 @@ final class Supervisor {
     }
 
     private synchronized void fail(Throwable thrown) {
-        active = false;
+        lifecycle.end(false);
         joined.completeExceptionally(thrown);
         if (ended.completeExceptionally(thrown)) {
             world.close();
         }
     }
 
-    /** Ends the member unless an agent is active. Returns whether the member has ended. */
-    synchronized boolean finishIfIdle() {
-        if (!active) {
-            finish(new HostEnd.Stopped(null, "The member has stopped while it was out of the pool."));
+    /** Ends the member unless an agent is active. */
+    void finishIfIdle() {
+        if (lifecycle.endIfIdle()) {
+            finish(STOPPED_WHILE_OUT);
         }
-        return ended.isDone();
     }
 
-    /** Sets whether the member ends with its current agent, even if the pool's configuration has changed. */
-    void handsOver(boolean value) {
-        handsOver = value;
+    CompletableFuture<CommandResult> stayOut(Lifecycle.Absence wanted) {
+        return readIntent().thenApply(intent -> absence.stayOut(wanted, intent == null || intent.isRecalled(index())));
+    }
+
+    CompletableFuture<CommandResult> letIn() {
+        return tasks.call(absence::letIn);
+    }
+
+    CompletableFuture<PoolIntent> readIntent() {
+        return reader.intent(pool, index());
+    }
+
+    CompletableFuture<Manifest> readManifest(int host) {
+        return reader.manifest(pool, index(), host);
+    }
+
+    /** Reports an exception from the application's code. */
+    void report(String what, Throwable thrown) {
+        failure = new LivesetException(Code.INVALID_LOCALHOST_STATE, what + ": " + thrown, thrown);
+        world.log().warn("{}.", what, thrown);
+    }
+
+    Lifecycle lifecycle() {
+        return lifecycle;
+    }
+
+    /** @param asked the newest agent that the caller knows, or null */
+    Situation.Stage stage(Agent asked) {
+        return lifecycle.stage(asked == null ? Situation.Stage.SWITCHING : asked.stage());
+    }
+
+    MemberState state() {
+        synchronized (lifecycle) {
+            return lifecycle.state(
+                    world.nanoTime(),
+                    stage(agent),
+                    agent == null ? null : agent.host().status());
+        }
+    }
+
+    /** Returns the pool as this host last saw it, also between two agents. Null while the host is out. */
+    PoolStatus view() {
+        synchronized (lifecycle) {
+            PoolStatus inherited = inherited(); // First, because it is dropped once the agent is online.
+            PoolStatus status = lifecycle.isActive() ? agent.host().status() : null;
+            return status != null && status.online() ? status : inherited;
+        }
+    }
+
+    private PoolStatus inherited() {
+        LastView last = lastView;
+        return last == null || ended.isDone() || world.nanoTime() - last.untilNanos >= 0 ? null : last.status;
+    }
+
+    /** Returns whether this agent has ended for a successor, or is one that cannot take commands yet. */
+    boolean isReplacing(Agent asked) {
+        Situation.Stage stage = stage(asked);
+        PoolStatus view = stage == Situation.Stage.ONLINE ? null : view();
+        return view != null
+                && (stage != Situation.Stage.LEARNING || view.table().epoch() > 0);
+    }
+
+    /** Returns this host's index, or -1 while it is in no pool. */
+    int index() {
+        return indexIn(pool);
+    }
+
+    private int indexIn(PoolConfig config) {
+        return config == null ? -1 : PoolEditor.placeOf(config, self);
     }
 
     /** Fails the future of the first join. Returns false if it is already done. */
@@ -267,19 +407,17 @@ final class Supervisor {
     boolean isChanging(Agent asked) {
         return next != null
                 || !asked.equals(agent)
-                || active && asked.host().ended().isDone();
+                || isActive() && asked.host().ended().isDone();
     }
 
     /** Returns whether this host knows the master and, if Liveset manages the VMs, the master's table. */
     boolean isReady() {
         PoolStatus status = agent.online();
-        return status != null
-                && status.master() >= 0
-                && (!agent.host().managesVms() || status.table().epoch() > 0);
+        return status != null && status.master() >= 0 && agent.host().knowsVms();
     }
 
     boolean isActive() {
-        return active;
+        return lifecycle.isActive();
     }
 
     /** Returns the current or last agent, or null if there has been none. */

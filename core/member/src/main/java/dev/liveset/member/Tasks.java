@@ -47,6 +47,13 @@ final class Tasks {
         return result;
     }
 
+    /** Returns a copy of the future that completes with {@code late} at the limit. */
+    <T> CompletableFuture<T> within(CompletableFuture<T> future, long limitNanos, T late) {
+        CompletableFuture<T> limited = future.copy();
+        world.schedule(limitNanos, () -> limited.complete(late));
+        return limited;
+    }
+
     /** Completes with true when the condition holds, or with false at the limit. */
     CompletableFuture<Boolean> until(BooleanSupplier condition, long limitNanos) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
@@ -65,7 +72,10 @@ final class Tasks {
 
     /** Returns a copy for the application, whose callbacks may block without delaying the member. */
     <T> CompletableFuture<T> publish(CompletableFuture<T> inner) {
-        CompletableFuture<T> outer = new CompletableFuture<>();
+        return publish(inner, new CompletableFuture<>());
+    }
+
+    <T> CompletableFuture<T> publish(CompletableFuture<T> inner, CompletableFuture<T> outer) {
         var unused = inner.whenComplete((result, failure) -> world.schedule(0, () -> {
             if (failure == null) {
                 outer.complete(result);

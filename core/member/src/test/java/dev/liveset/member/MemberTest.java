@@ -29,6 +29,8 @@ import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,6 +148,48 @@ class MemberTest {
         await(() -> next.host().status().claims().isEmpty());
         next.close();
         assertEquals(List.of("stop", "disarm"), a.history);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldChangeThePoolAndReturnFromAFenceWithAWatchdogThatCannotBeTakenOver() {
+        TestMachine a = machine("a", 1);
+        a.hasPlainKeeper = true;
+        Member first = start(creating(a)).joined().join();
+        done(first.orders().enableHa(true));
+        done(first.orders().define(VmSpec.builder(VM, "db").memoryMib(512).build()));
+        done(first.orders().start(VM).done());
+        a.history.clear();
+
+        first.change(pool -> pool.withPolicy(PoolConfig.Policy.MAJORITY)).join();
+        assertTrue(failure(first.handOver()).getMessage().contains("cannot be taken over"));
+        assertEquals(MemberState.ONLINE, first.state());
+        assertEquals(List.of(), a.history);
+
+        first.close();
+        a.hasSurvivors = true;
+        Member next = start(creating(a).customize(host -> host.clock(() -> System.nanoTime() + 60_000_000_000L)));
+        awaitProblem(next, "processes that it guarded");
+        a.running.clear();
+        a.armed = false;
+        a.hasSurvivors = false;
+
+        next.joined().join();
+        await(() -> a.running.contains(VM));
+    }
+
+    @Test
+    void shouldJoinOnceAWrongAddressIsCorrected() throws IOException {
+        TestMachine a = machine("a", 1);
+        try (DatagramSocket taken = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            Member wrong = start(creating(a).self(a.id, a.name, (InetSocketAddress) taken.getLocalSocketAddress()));
+            await(() -> wrong.problem().isPresent());
+            wrong.close();
+
+            assertEquals(
+                    List.of(a.address),
+                    start(creating(a)).joined().join().config().host(0).addresses());
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import dev.liveset.LivesetException;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.fencing.Watchdog;
@@ -38,6 +39,11 @@ final class TestMachine implements Hypervisor {
     final List<String> history = new CopyOnWriteArrayList<>();
 
     volatile boolean armed;
+    /** Whether the watchdog only ends processes, and cannot be taken up by another handle. */
+    volatile boolean hasPlainKeeper;
+
+    volatile boolean hasSurvivors;
+
     volatile boolean killsOnlyItsGroup;
 
     private final Path root;
@@ -92,7 +98,24 @@ final class TestMachine implements Hypervisor {
 
         @Override
         public boolean takeUp() {
-            return armed;
+            return armed && !hasPlainKeeper;
+        }
+
+        @Override
+        public void checkTakeUp() {
+            if (hasPlainKeeper) {
+                throw new LivesetException(LivesetException.Code.WATCHDOG_ERROR, "It cannot be taken over.");
+            }
+        }
+
+        @Override
+        public boolean resetsMachine() {
+            return !hasPlainKeeper;
+        }
+
+        @Override
+        public boolean hasSurvivors() {
+            return hasSurvivors;
         }
 
         @Override

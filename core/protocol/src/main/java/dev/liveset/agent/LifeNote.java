@@ -4,6 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.Internal;
 import dev.liveset.Phase;
 import dev.liveset.Timings;
+import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.heartbeat.HeartbeatMessage;
 
 /**
@@ -73,8 +74,8 @@ public final class LifeNote {
     }
 
     /**
-     * Returns whether a new agent may resume this incarnation now. The host must have been online, and not under
-     * survival rule 3, because this record lacks the state that the rule needs.
+     * Returns whether a new agent may resume this incarnation now. The host must have been online, and the
+     * {@link ReplacementRule} must allow it.
      */
     public boolean mayGoOn(int self, long nowNanos) {
         return !fenced
@@ -82,6 +83,6 @@ public final class LifeNote {
                 && nowNanos - deadlineNanos < 0
                 && said.phase != Phase.STARTING.ordinal()
                 && HostSet.contains(said.currentLiveset, self)
-                && !networkLost;
+                && ReplacementRule.refusal(Occasion.ENDED, this, null) == null;
     }
 }

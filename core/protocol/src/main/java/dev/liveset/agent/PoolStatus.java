@@ -2,11 +2,9 @@ package dev.liveset.agent;
 
 import dev.liveset.Phase;
 import dev.liveset.PoolState;
-import dev.liveset.VmId;
+import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.recovery.Claim;
-import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.VmRecord;
 import java.util.List;
 import java.util.Optional;
 
@@ -58,25 +56,10 @@ public record PoolStatus(
 
     /**
      * Returns why this is a bad moment to replace the host's agent, for example for an upgrade or a new key. The result
-     * is empty if the host is online, uses the statefile, and is not starting, stopping or migrating a VM.
+     * is empty if the host is online, uses the statefile, hears all members, and is not starting, stopping or migrating
+     * a VM.
      */
     public Optional<String> restartRefusal() {
-        if (!online) {
-            return Optional.of("This host is still joining the pool. Try again when 'liveset status' shows it online.");
-        }
-        if (!statefileAccess || sr2 || phase != Phase.STARTED) {
-            return Optional.of("The pool is handling a fault, or the statefile is unavailable. Try again when"
-                    + " 'liveset status' shows no problems.");
-        }
-        return claims.stream()
-                .filter(claim -> claim.state() != ClaimState.RUNNING)
-                .findFirst()
-                .map(claim -> "VM " + name(claim.vm())
-                        + " is starting, stopping or migrating on this host. Try again when it has finished.");
-    }
-
-    private String name(VmId vm) {
-        VmRecord record = table.find(vm);
-        return record == null ? vm.toString() : record.name();
+        return Optional.ofNullable(ReplacementRule.refusal(Occasion.PLANNED, null, this));
     }
 }

@@ -1,5 +1,7 @@
 package dev.liveset.fencing;
 
+import dev.liveset.LivesetException;
+
 /**
  * A timer that must be fed regularly and otherwise resets the host. Examples are a hardware watchdog and a separate
  * process that kills the agent and its VMs. Once armed, it must fire unless it is fed or disarmed, whatever happens to
@@ -40,11 +42,20 @@ public interface Watchdog extends AutoCloseable {
 
     /**
      * Takes over a running timer, like {@link #takeUp()}, but also passes the pool's watchdog timeout, on which
-     * {@link #granularityNanos()} may depend.
+     * {@link #granularityNanos()} may depend. When the pool's timeout changes, a {@code Member} also calls this on the
+     * handle that is already armed, and ignores the result.
      */
     default boolean takeUp(long timeoutNanos) {
         return takeUp();
     }
+
+    /**
+     * Checks whether the next process could {@link #takeUp} the running timer. May be called from any thread. The
+     * default finds nothing wrong.
+     *
+     * @throws LivesetException with the code {@code WATCHDOG_ERROR} if it could not
+     */
+    default void checkTakeUp() {}
 
     /**
      * Feeds the watchdog, so that it fires by the given {@link System#nanoTime} deadline unless it is fed again. A
@@ -99,6 +110,19 @@ public interface Watchdog extends AutoCloseable {
      */
     default boolean reachesOtherProcesses() {
         return true;
+    }
+
+    /**
+     * Returns whether a reset reboots the machine. If it only ends processes, the host may join again without a reboot,
+     * once the timer has expired and there are no {@linkplain #hasSurvivors survivors}.
+     */
+    default boolean resetsMachine() {
+        return true;
+    }
+
+    /** Returns whether processes that an earlier process's timer should have ended are known to exist still. */
+    default boolean hasSurvivors() {
+        return false;
     }
 
     /** Releases the device without disarming it. */

@@ -219,6 +219,12 @@ public final class HardwareWatchdog implements Watchdog {
     @Override
     public synchronized boolean takeUp(long timeoutNanos) {
         if (device != null) {
+            if (timeoutNanos > 0 && !fedLast) { // The pool's timeout has changed, so the next feed probes again.
+                timeouts = null;
+                current = NONE;
+                armedNanos = Math.max(currentSeconds * SECOND, timeoutNanos);
+                setLateness(drilled, armedNanos / SECOND);
+            }
             return false;
         }
         try {
@@ -249,6 +255,14 @@ public final class HardwareWatchdog implements Watchdog {
             return true;
         } catch (LivesetException e) {
             return false;
+        }
+    }
+
+    /** Throws if no {@code watchdog-holder} would keep the device open between two processes. */
+    @Override
+    public synchronized void checkTakeUp() {
+        if (device != null && !holder.isReliable()) {
+            throw error("could not be taken over, because no process holds it open meanwhile; see WATCHDOG.md");
         }
     }
 

@@ -180,12 +180,36 @@ public final class KeeperWatchdog implements Watchdog {
             return false;
         }
         if (connect(left)) {
-            recordKeeper();
+            try {
+                recordKeeper();
+            } catch (LivesetException e) {
+                // A full disk must not cause a reset. The old note names the same keeper, which guards this group too.
+            }
             return true;
         }
         process = null;
         launch();
         return false;
+    }
+
+    /** Throws unless the keeper was started with a file by which the next process finds it. */
+    @Override
+    public void checkTakeUp() {
+        if (note == null) {
+            throw error("cannot be taken over by another process; start it with KeeperWatchdog.start(config, note)");
+        }
+    }
+
+    /** Returns false: the keeper only kills processes. */
+    @Override
+    public boolean resetsMachine() {
+        return false;
+    }
+
+    @Override
+    public boolean hasSurvivors() {
+        return formerGroups.stream()
+                .anyMatch(group -> group.id() != config.group().id() && group.exists());
     }
 
     private boolean connect(KeeperNote left) {

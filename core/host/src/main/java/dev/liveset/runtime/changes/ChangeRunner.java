@@ -191,6 +191,11 @@ public final class ChangeRunner implements PoolWords {
         }
     }
 
+    /** Returns why a new process could not take over on this machine, or null. May block. */
+    public String checkForNextProcess() {
+        return dryRun.runForNextProcess();
+    }
+
     private String check(PoolConfig config) {
         String obstacle = obstacle(config);
         return obstacle == null ? dryRun.run(config) : obstacle;

@@ -5,6 +5,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolSteps;
 import dev.liveset.Timings;
+import dev.liveset.fencing.KeptWatchdog;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.runtime.disk.HostDisks;
@@ -50,16 +51,42 @@ final class DryRun {
 
     /** Performs a dry run on the caller's thread, and may block. Returns the reason for refusing, or null. */
     String run(PoolConfig next) {
-        try {
+        return refusal(() -> {
             channel.check(next, self);
-            checkTakeUp();
+            if (!(watchdog instanceof KeptWatchdog)) {
+                checkTakeUp(watchdog);
+            }
             checkWatchdog(next.timings());
             if (next.edition().others() != null) {
                 checkWatchdog(next.edition().others()); // Refuses new timings in the first of their three steps.
             }
             disks.checkNew(next.edition());
-            files.replace(PROBE, new byte[1]); // The next agent must record its start there.
             port.accept(next);
+        });
+    }
+
+    /** Like {@link #run}, for a new process with the same configuration. */
+    String runForNextProcess() {
+        return refusal(() -> {
+            checkTakeUp(watchdog instanceof KeptWatchdog kept ? kept.handle() : watchdog);
+            if (watchdog != null && resumeNotes.isWatchdogRunning()) {
+                watchdog.checkTimeout(running.timings().watchdogTimeoutNanos());
+            }
+        });
+    }
+
+    private interface Checks {
+        void run() throws IOException;
+    }
+
+    private String refusal(Checks checks) {
+        try {
+            checks.run();
+            files.replace(PROBE, new byte[1]); // The next agent must record its start there.
+            if (resumeNotes.isWatchdogRunning() && files.noted() == null) {
+                return "The record by which the next agent takes over is missing from the run directory. Put the host"
+                        + " into maintenance first.";
+            }
             return null;
         } catch (IOException e) {
             return "The file " + files.path(PROBE) + " in the state directory cannot be written: " + IoReason.of(e)
@@ -70,15 +97,17 @@ final class DryRun {
     }
 
     /**
-     * Calling {@link Watchdog#takeUp} would change the watchdog, so only check that it overrides the default, which
-     * always fails.
+     * Calling {@link Watchdog#takeUp} would change the watchdog, so ask it, and check that it overrides the default,
+     * which always fails.
      */
-    private void checkTakeUp() {
-        if (watchdog != null
-                && resumeNotes.isWatchdogRunning()
-                && Arrays.stream(watchdog.getClass().getMethods())
-                        .noneMatch(method ->
-                                method.getName().equals("takeUp") && method.getDeclaringClass() != Watchdog.class)) {
+    private void checkTakeUp(Watchdog handle) {
+        if (handle == null || !resumeNotes.isWatchdogRunning()) {
+            return;
+        }
+        handle.checkTakeUp();
+        if (Arrays.stream(handle.getClass().getMethods())
+                .noneMatch(
+                        method -> method.getName().equals("takeUp") && method.getDeclaringClass() != Watchdog.class)) {
             throw new LivesetException(
                     LivesetException.Code.WATCHDOG_ERROR,
                     "The next agent could not take over the running watchdog, which does not implement takeUp.");

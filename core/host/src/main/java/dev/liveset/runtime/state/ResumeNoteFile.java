@@ -41,6 +41,9 @@ final class ResumeNoteFile {
 
     /** Returns the record that an earlier process wrote, or null if there is none. */
     byte[] read() {
+        if (!Files.exists(path)) {
+            return null; // It was deleted under this agent, so no successor would find it.
+        }
         try {
             ByteBuffer bytes = ByteBuffer.allocate(ResumeNotes.SIZE_BYTES);
             return file.size() == bytes.capacity() && file.read(bytes, 0) == bytes.capacity() ? bytes.array() : null;

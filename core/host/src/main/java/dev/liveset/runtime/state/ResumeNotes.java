@@ -8,6 +8,9 @@ import dev.liveset.Timings;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.LifeNote;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.ReplacementRule;
+import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.NetworkSigns;
 import dev.liveset.recovery.Claim;
@@ -88,22 +91,32 @@ public final class ResumeNotes {
     }
 
     private static LifeNote read(byte[] noted, PoolConfig pool, UUID bootId) {
-        ResumeNotes former = new ResumeNotes();
+        ResumeNotes former = ofBoot(noted, bootId);
+        if (former == null || !isOf(pool, former.bytes.getLong(CONFIG_AT))) {
+            return null;
+        }
+        former.note.livedBy = livedBy(pool, former.bytes.getLong(CONFIG_AT));
+        return former.decode();
+    }
+
+    /** Returns the deadline of a watchdog that an agent of this boot has left running, or 0. */
+    public static long deadlineNanos(HostFiles files, UUID bootId) {
+        ResumeNotes former = ofBoot(files.noted(), bootId);
+        return former == null ? 0 : former.bytes.getLong(DEADLINE_AT);
+    }
+
+    private static ResumeNotes ofBoot(byte[] noted, UUID bootId) {
         if (noted == null || noted.length != SIZE_BYTES) {
             return null;
         }
+        ResumeNotes former = new ResumeNotes();
         former.bytes.put(0, noted);
         boolean ours = former.bytes.getInt(0) == MAGIC
                 && former.bytes.getInt(4) == VERSION
                 && former.bytes.getInt(CHECKSUM_AT) == former.checksum()
                 && former.bytes.getLong(BOOT_AT) == bootId.getMostSignificantBits()
-                && former.bytes.getLong(BOOT_AT + Long.BYTES) == bootId.getLeastSignificantBits()
-                && isOf(pool, former.bytes.getLong(CONFIG_AT));
-        if (!ours) {
-            return null;
-        }
-        former.note.livedBy = livedBy(pool, former.bytes.getLong(CONFIG_AT));
-        return former.decode();
+                && former.bytes.getLong(BOOT_AT + Long.BYTES) == bootId.getLeastSignificantBits();
+        return ours ? former : null;
     }
 
     /**
@@ -128,15 +141,18 @@ public final class ResumeNotes {
             formerRegion = former.regionSequence;
         }
         note.incarnation = incarnation;
+        note.livedBy = pool.timings();
         files = memory;
         putAges();
         write();
     }
 
-    /**
-     * Returns whether the record shows survival rule 2 or 3, during which an agent is never ended deliberately. Any
-     * thread may call this.
-     */
+    /** Applies the {@link ReplacementRule} to the record. Only the agent's thread may call this. */
+    public String refusal(Occasion occasion, PoolStatus status) {
+        return ReplacementRule.refusal(occasion, note, status);
+    }
+
+    /** Returns whether the {@link ReplacementRule} forbids even a needed replacement. Any thread may call this. */
     public boolean forbidsSuccessor() {
         return inOutage;
     }
@@ -256,7 +272,7 @@ public final class ResumeNotes {
 
     private void write() {
         HeartbeatMessage said = note.said;
-        inOutage = said.sr2 || note.networkLost;
+        inOutage = refusal(Occasion.NEEDED, null) != null;
         boolean isSettled = said.phase == Phase.STARTED.ordinal() && said.currentLiveset == said.proposedLiveset;
         // No agent can take over a watchdog that is armed but not yet fed, because its deadline is not recorded.
         isSettled &= !saidArmed || note.deadlineNanos != 0;

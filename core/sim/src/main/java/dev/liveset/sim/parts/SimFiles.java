@@ -59,6 +59,13 @@ public final class SimFiles implements StateFiles {
     }
 
     @Override
+    public void remove(String name) throws IOException {
+        if (read(name) != null) {
+            files.remove(name);
+        }
+    }
+
+    @Override
     public boolean keepsNotes() {
         return true;
     }

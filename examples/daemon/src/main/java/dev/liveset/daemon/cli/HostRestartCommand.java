@@ -1,7 +1,9 @@
 package dev.liveset.daemon.cli;
 
 import dev.liveset.LivesetException;
+import dev.liveset.daemon.commands.Handover;
 import dev.liveset.daemon.config.StatePaths;
+import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Backoff;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,8 +63,13 @@ public final class HostRestartCommand implements Callable<Integer> {
                     "The daemon (process " + former + ") was not started by the systemd unit " + UNIT
                             + ". Use --by COMMAND to give the command that restarts it.");
         }
+        Reply check = host.reply("host", Handover.CHECK);
         boolean isOff = Files.exists(host.directory().resolve(StatePaths.OFF))
                 || host.reply("host", "staying-out").code() == 0;
+        // systemd cannot call a restart off. An older daemon answers with 2, or with 1 while it is out of the pool.
+        if (check.code() == 1 && host.isIn()) {
+            return host.refuse("The daemon was not restarted. " + check.text());
+        }
         long limitNanos = host.patienceNanos(TIMEOUT_NANOS);
         long asked = former;
         boolean isNew = false;

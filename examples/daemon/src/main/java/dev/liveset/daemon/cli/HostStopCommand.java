@@ -1,7 +1,9 @@
 package dev.liveset.daemon.cli;
 
 import dev.liveset.LivesetException;
+import dev.liveset.daemon.commands.Handover;
 import dev.liveset.daemon.control.ControlClient;
+import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Backoff;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -45,6 +47,7 @@ public final class HostStopCommand implements Callable<Integer> {
             return isLeftOver ? leave() : 0;
         }
         if (systemd.job().equals("restart")) {
+            awaitQuietMoment();
             if (awaitHost(InterimProcess.start(host.config(), systemd), Long.MAX_VALUE)) {
                 // systemd starts the unit's new process as soon as this command ends.
                 InterimProcess.awaitAgent(host.directory());
@@ -54,6 +57,22 @@ public final class HostStopCommand implements Callable<Integer> {
                     "No new daemon could take over, so this host is migrating its VMs and leaving the pool.");
         }
         return leave();
+    }
+
+    /** systemd cannot call a restart off, and the fault that forbids a handover usually forbids a migration too. */
+    private void awaitQuietMoment() throws InterruptedException {
+        long begun = System.nanoTime();
+        String told = "";
+        while (System.nanoTime() - begun < START_NANOS && ControlClient.isAnswered(host.directory()) && host.isIn()) {
+            Reply check = host.reply("host", Handover.CHECK);
+            if (check.code() != 1) {
+                return;
+            } else if (!check.text().equals(told)) {
+                told = check.text();
+                System.err.println("The restart is waiting. " + told);
+            }
+            TimeUnit.SECONDS.sleep(1);
+        }
     }
 
     private int leave() {

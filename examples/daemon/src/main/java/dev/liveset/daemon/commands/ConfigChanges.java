@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -204,15 +203,7 @@ public final class ConfigChanges {
     }
 
     private static Reply reply(CompletableFuture<Void> change, String done) {
-        try {
-            change.join();
-            return Reply.done(done);
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof LivesetException refusal) {
-                return Reply.refused(PlainText.of(refusal.getMessage()));
-            }
-            throw e;
-        }
+        return Replies.to(change, any -> Reply.done(done));
     }
 
     private boolean isRunning() {

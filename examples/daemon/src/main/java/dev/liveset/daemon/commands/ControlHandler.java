@@ -1,10 +1,11 @@
 package dev.liveset.daemon.commands;
 
-import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.Command;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.daemon.compat.LegacyStartList;
+import dev.liveset.daemon.compat.OlderHosts;
 import dev.liveset.daemon.control.Redirect;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;
@@ -24,6 +25,8 @@ import dev.liveset.daemon.support.Backoff;
 import dev.liveset.daemon.support.JsonText;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.failover.RackTolerance;
+import dev.liveset.member.Member;
+import dev.liveset.member.MemberState;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.PoolCommand;
@@ -42,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Dispatches the requests that arrive on the control socket. */
@@ -59,7 +63,7 @@ public final class ControlHandler {
     private final StatefileReader disk;
     private final StatusTimestamps timestamps;
     private final CommandParser parser;
-    private final HostSwitch hostSwitch;
+    private final Member member;
     private final LegacyStartList pendingStarts;
     private final Handover handover;
 
@@ -75,7 +79,7 @@ public final class ControlHandler {
             StatefileReader disk,
             StatusTimestamps timestamps,
             CommandParser parser,
-            HostSwitch hostSwitch,
+            Member member,
             LegacyStartList pendingStarts) {
         this.pool = pool;
         this.self = self;
@@ -84,13 +88,15 @@ public final class ControlHandler {
         this.disk = disk;
         this.timestamps = timestamps;
         this.parser = parser;
-        this.hostSwitch = hostSwitch;
+        this.member = member;
         this.pendingStarts = pendingStarts;
         handover = new Handover(pool);
     }
 
-    public static boolean endsTheAgent(Request request) {
-        return List.of("host off", "host " + Handover.READY).contains(request.verb());
+    /** Whether the host is out of the pool on purpose. */
+    public static boolean staysOut(Member member) {
+        MemberState state = member.state();
+        return state == MemberState.IN_MAINTENANCE || state == MemberState.OUT_UNTIL_REBOOT;
     }
 
     /** Runs on the connection's own thread, so it may wait for the pool. */
@@ -112,11 +118,11 @@ public final class ControlHandler {
         List<String> words = request.words();
         String verb = request.verb();
         boolean json = request.json();
-        hostSwitch.awaitKnownState();
+
         if (verb.equals("host on")) {
             return request.formatted(on(target(words)));
         } else if (verb.equals("host staying-out")) {
-            return hostSwitch.staysOut() ? Reply.done("yes") : Reply.refused("no");
+            return staysOut(member) ? Reply.done("yes") : Reply.refused("no");
         } else if (verb.equals("host here")) {
             refuseOther(target(words));
             return Reply.done(name());
@@ -124,15 +130,23 @@ public final class ControlHandler {
             int named = parser.host(words.get(words.size() - 1));
             return Reply.done(named == self ? "" : pool.host(named).name());
         }
-        LivesetHost current = host.get();
         if (verb.equals("host process")) {
             return Reply.done(Long.toString(ProcessHandle.current().pid()));
-        } else if (verb.equals("host " + Handover.READY) || verb.equals("host " + Handover.NOW)) {
-            return handover.answer(words, hostSwitch.waitsInMaintenance() ? null : current);
+        } else if (List.of("host " + Handover.CHECK, "host " + Handover.READY, "host " + Handover.NOW)
+                .contains(verb)) {
+            return handover.answer(words, member);
         }
+        await(() -> member.state() != MemberState.ONLINE
+                || isIn(member.host()) && (member.status().isPresent() || !needsVms(verb)));
+        LivesetHost current = host.get() == null ? null : member.host();
         if (!isIn(current)) {
-            boolean confirms = words.get(0).startsWith("confirm-") && !hostSwitch.staysOut();
+            boolean confirms = words.get(0).startsWith("confirm-") && !staysOut(member);
             return confirms ? request.formatted(confirmWhileStarting(words)) : answerWhileOut(request);
+        }
+        if (needsVms(verb) && member.status().isEmpty()) {
+            return request.formatted(
+                    Reply.refused(name() + " has not read the pool's VMs yet, because the pool has no master or no"
+                            + " statefile. Try again, or use another host."));
         }
         PoolStatus status = current.status();
         return switch (verb) {
@@ -146,15 +160,16 @@ public final class ControlHandler {
             case "ha max" -> Reply.done(max(json));
             case "rebalance", "rebalance moves" -> RebalanceReply.to(request, picture(current));
             case "pool get" -> get(words);
-            case "pool off" -> request.formatted(new PoolSwitch(current, pendingStarts).off(() -> picture(current)));
+            case "pool off" ->
+                request.formatted(new PoolSwitch(member, current, pendingStarts).off(() -> picture(current)));
             case "pool waiting" -> Reply.done(Integer.toString(waiting(newestTable(status))));
-            case "pool on" -> request.formatted(new PoolSwitch(current, pendingStarts).on(newestTable(status)));
+            case "pool on" -> request.formatted(new PoolSwitch(member, current, pendingStarts).on(newestTable(status)));
             case "why", "why-all" -> {
                 History story = new HistoryLookup(current, picture(current), timestamps)
                         .about(words.size() == 2 ? words.get(1) : "");
                 yield Reply.done(json ? story.json() : story.text(verb.equals("why-all"), request.verbose()));
             }
-            case "host off" -> request.formatted(off(words, current));
+            case "host off" -> request.formatted(HostDeparture.answer(words, member, picture(current), target(words)));
             case "host name" -> Reply.done(name());
             case "host names" -> Reply.done(String.join("\n", pool.names(pool.allHosts())));
             case "host may-restart" -> RestartCheck.of(picture(), parser.host(words.get(words.size() - 1)));
@@ -172,6 +187,19 @@ public final class ControlHandler {
             case "vm import" -> request.formatted(importVm(words, current));
             default -> submitCommand(words, current, json, request.waits());
         };
+    }
+
+    private static boolean needsVms(String verb) {
+        return verb.startsWith("vm ")
+                || List.of("pool get", "ha max", "host may-restart").contains(verb);
+    }
+
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        long begun = System.nanoTime();
+        Backoff backoff = new Backoff();
+        while (!condition.getAsBoolean() && System.nanoTime() - begun < NEXT_AGENT_NANOS) {
+            backoff.pause();
+        }
     }
 
     private String name() {
@@ -219,37 +247,34 @@ public final class ControlHandler {
                 table.intent().poolOff() ? 1 : 0);
     }
 
-    private Reply on(int target) throws InterruptedException {
+    private Reply on(int target) {
         String name = pool.host(target).name();
         String joins = name + " is rejoining the pool; 'liveset status' shows when it is online.";
         LivesetHost current = host.get();
         if (target == self) {
-            hostSwitch.on();
-            boolean isDurable = hostSwitch
-                    .endMaintenance()
-                    .thenApply(done -> true)
-                    .completeOnTimeout(false, HOST_ON_SECONDS, TimeUnit.SECONDS)
-                    .join();
-            return Reply.done(isDurable ? joins : joins + " Keep it running until then, or it stays in maintenance.");
+            return Replies.to(
+                    member.rejoin()
+                            .thenApply(done -> joins)
+                            .completeOnTimeout(
+                                    joins + " Keep it running until then, or it stays in maintenance.",
+                                    HOST_ON_SECONDS,
+                                    TimeUnit.SECONDS),
+                    Reply::done);
         }
         if (!isIn(current)) {
             refuseOther(target);
         }
-        PoolStatus before = current.status();
-        boolean wasMarked = newestTable(before).intent().isDraining(target);
-        CommandResult result = CommandSubmitter.submit(current, PoolCommand.hostOn(target));
-        if (result.status() != Status.DONE) {
-            boolean isUnknown = CommandSubmitter.isUnknownToMaster(result, before, current.status());
-            return Reply.refused(PlainText.of(NewsText.of(result)) + (isUnknown ? Redirect.forOlderRelease(name) : ""));
-        }
-        boolean leftByItself = !wasMarked && HostSet.contains(before.excluded(), target);
-        return Reply.done(joins + (leftByItself ? Redirect.forOlderRelease(name) : ""));
+        String redirect = OlderHosts.redirect(picture(current), target);
+        CommandResult result = member.submit(PoolCommand.hostOn(target)).join();
+        return result.status() == Status.DONE
+                ? Reply.done(joins + redirect)
+                : Reply.refused(PlainText.of(NewsText.of(result)) + redirect);
     }
 
     /** Answers a request while this host is not in the pool. */
     private Reply answerWhileOut(Request request) {
-        String reason = hostSwitch.staysOut()
-                ? hostSwitch.lasts() || hostSwitch.waitsInMaintenance()
+        String reason = staysOut(member)
+                ? member.state() == MemberState.IN_MAINTENANCE
                         ? "It is in maintenance. To bring it back: liveset host on"
                         : "It has left for a reboot, and rejoins afterwards. To rejoin now: liveset host on"
                 : joinFailure.get().isEmpty()
@@ -258,14 +283,9 @@ public final class ControlHandler {
                                 + " It keeps trying.";
         if (request.verb().equals("host off")) {
             refuseOther(target(request.words()));
-            hostSwitch.supersede();
-            if (!hostSwitch.waitsInMaintenance()) {
-                hostSwitch.offWhileOut(!request.words().contains("reboot"));
-                if (host.get() != null) {
-                    var unused = host.get().leave(); // It may be about to join.
-                }
-            }
-            return request.formatted(Reply.done(name() + " is already offline, and will not rejoin."));
+            return request.formatted(Replies.to(
+                    request.words().contains("reboot") ? member.leaveForReboot() : member.enterMaintenance(),
+                    any -> Reply.done(name() + " is already offline, and will not rejoin.")));
         }
         if (request.json()) {
             Map<String, Object> out = new LinkedHashMap<>();
@@ -366,23 +386,6 @@ public final class ControlHandler {
         };
     }
 
-    private Reply off(List<String> words, LivesetHost current) throws InterruptedException {
-        HostDeparture.Vms vms = words.contains("reboot")
-                ? HostDeparture.Vms.MOVE_OR_STOP
-                : words.contains("evacuate") ? HostDeparture.Vms.MOVE : HostDeparture.Vms.KEEP;
-        int target = target(words);
-        if (target == self) {
-            hostSwitch.supersede();
-        }
-        return new HostDeparture(
-                        current,
-                        () -> picture(current),
-                        hostSwitch,
-                        target,
-                        pool.host(target).name())
-                .leave(vms);
-    }
-
     /** Returns the host that the request names, or this host if it names none. */
     private int target(List<String> words) {
         return words.stream()
@@ -426,7 +429,8 @@ public final class ControlHandler {
                 disk.maxVms().orElse(Integer.MAX_VALUE), // The master enforces the limit too.
                 command -> current.submit(new Command.ForPool(command)));
         long written = newestTable(current.status()).sequence();
-        CommandSubmitter.awaitTable(current, written);
+        await(() ->
+                member.status().map(now -> now.table().sequence() >= written).orElse(true));
         return reply;
     }
 
@@ -450,8 +454,8 @@ public final class ControlHandler {
     }
 
     /** Submits a command for a VM, and returns a handle for awaiting its completion. */
-    private VmOrder awaitable(LivesetHost current, Command command) {
-        PoolOrders vms = current.orders();
+    private VmOrder awaitable(Command command) {
+        PoolOrders vms = member.orders();
         PoolCommand order = command instanceof Command.ForPool forPool ? forPool.command() : null;
         if (order instanceof PoolCommand.StartVm start) {
             return start.preferredHost() < 0
@@ -469,7 +473,7 @@ public final class ControlHandler {
     private Reply awaited(List<String> words, LivesetHost current, Command command, boolean json)
             throws InterruptedException {
         boolean moves = words.get(1).startsWith("m");
-        CompletableFuture<CommandResult> end = awaitable(current, command).done(moves ? MOVE_LIMIT : START_LIMIT);
+        CompletableFuture<CommandResult> end = awaitable(command).done(moves ? MOVE_LIMIT : START_LIMIT);
         CommandResult result = null;
         while (result == null) {
             try {
@@ -480,10 +484,11 @@ public final class ControlHandler {
                 throw new IllegalStateException(e);
             }
         }
-        VmRecord vm = CommandParser.known(words.get(2), current.status().table());
+        VmRecord vm = CommandParser.known(
+                words.get(2), member.status().orElse(current.status()).table());
         String where = vm.assignment() == null
                 ? ""
-                : " on " + pool.host(vm.assignment().host()).name();
+                : " on " + member.config().host(vm.assignment().host()).name();
         String done = words.get(1).equals("stop") ? " is stopped." : " is running" + where + ".";
         return reply(result, result.status() == Status.DONE ? vm.name() + done : NewsText.of(result), json);
     }
@@ -520,17 +525,10 @@ public final class ControlHandler {
         if (wait) {
             return awaited(words, current, command, json);
         }
-        PoolStatus asked = current.status();
-        CommandResult result = current.submit(command).join();
-        if (words.get(1).equals("set") && CommandSubmitter.isUnknownToMaster(result, asked, current.status())) {
-            // A master of an older version only accepts complete records.
-            PoolCommand.DefineVm edit = (PoolCommand.DefineVm) forPool.command();
-            VmRecord whole = CommandParser.known(words.get(2), current.status().table())
-                    .withSettings(edit.vm(), edit.settings());
-            result = current.submit(new Command.ForPool(new PoolCommand.DefineVm(whole)))
-                    .join();
-        }
-        CommandSubmitter.catchUp(current, forPool.command(), before, result);
+        PoolCommand order = words.get(1).equals("set") && forPool.command() instanceof PoolCommand.DefineVm edit
+                ? OlderHosts.edit(picture(current), edit)
+                : forPool.command();
+        CommandResult result = member.submit(order).join();
         return reply(
                 result,
                 result.status() == Status.DONE ? Confirmations.of(words, before, defined, pool) : NewsText.of(result),

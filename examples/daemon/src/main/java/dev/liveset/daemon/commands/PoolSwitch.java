@@ -1,10 +1,12 @@
 package dev.liveset.daemon.commands;
 
+import dev.liveset.daemon.compat.LegacyStartList;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.status.NewsText;
 import dev.liveset.daemon.status.PoolPicture;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
+import dev.liveset.member.Member;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
@@ -20,10 +22,14 @@ final class PoolSwitch {
     /** How long to wait without any further VM shutting down before giving up. */
     private static final Duration STOP_LIMIT = Duration.ofMinutes(10);
 
+    private static final long POLL_MILLIS = 200;
+
+    private final Member member;
     private final LivesetHost host;
     private final LegacyStartList pendingStarts;
 
-    PoolSwitch(LivesetHost host, LegacyStartList pendingStarts) {
+    PoolSwitch(Member member, LivesetHost host, LegacyStartList pendingStarts) {
+        this.member = member;
         this.host = host;
         this.pendingStarts = pendingStarts;
     }
@@ -35,7 +41,7 @@ final class PoolSwitch {
 
     /** @param look a new picture of the pool */
     Reply off(Supplier<PoolPicture> look) throws InterruptedException {
-        CommandResult result = CommandSubmitter.submit(host, PoolCommand.poolOff());
+        CommandResult result = member.submit(PoolCommand.poolOff()).join();
         if (result.status() != CommandResult.Status.DONE) {
             return Reply.refused(PlainText.of(NewsText.of(result)));
         }
@@ -59,7 +65,7 @@ final class PoolSwitch {
                 progress = now.size() == up.size() ? progress : System.nanoTime();
                 up = now;
             }
-            TimeUnit.MILLISECONDS.sleep(CommandSubmitter.POLL_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         return Reply.refused("Some VMs have not stopped" + (up.isEmpty() ? "" : ": " + TextTable.few(up))
                 + ". The pool is still stopping them; see 'liveset vm list'. To start them again: liveset pool on");
@@ -80,7 +86,7 @@ final class PoolSwitch {
         if (!isOff && pendingStarts.waiting() == 0) {
             return Reply.refused("The pool is already on. To start a stopped VM: liveset vm start NAME");
         }
-        CommandResult result = isOff ? CommandSubmitter.submit(host, PoolCommand.poolOn()) : CommandResult.OK;
+        CommandResult result = isOff ? member.submit(PoolCommand.poolOn()).join() : CommandResult.OK;
         String trouble = result.status() == CommandResult.Status.DONE ? pendingStarts.order(host) : NewsText.of(result);
         return trouble == null
                 ? Reply.done("The VMs that were running before are starting. To see where: liveset vm list")

@@ -12,6 +12,7 @@ import dev.liveset.daemon.output.PlainOutput;
 import dev.liveset.daemon.page.PageMessages;
 import dev.liveset.daemon.page.PageSource;
 import dev.liveset.daemon.support.Names;
+import dev.liveset.member.Member;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
@@ -40,6 +41,7 @@ public final class StdinHandler {
     private static final long ANSWER_MILLIS = 1_000;
     private static final String NOT_YET = "The host does not run yet.";
 
+    private final Member member;
     private final PoolConfig pool;
     private final Supplier<LivesetHost> host;
     private final Predicate<Message> faults;
@@ -55,6 +57,7 @@ public final class StdinHandler {
      * @param view what a lab's page shows
      */
     public StdinHandler(
+            Member member,
             PoolConfig pool,
             Supplier<LivesetHost> host,
             CommandParser parser,
@@ -62,6 +65,7 @@ public final class StdinHandler {
             OutputQueue outbox,
             HostOutput output,
             PageSource view) {
+        this.member = member;
         this.pool = pool;
         this.host = host;
         this.faults = faults;
@@ -121,12 +125,10 @@ public final class StdinHandler {
                 why(line, current, request[1], status.table());
             } else {
                 Command command = parser.parse(request, status.table());
-                lastAnswer = current.submit(command).thenAccept(result -> {
-                    if (command instanceof Command.ForPool forPool) {
-                        catchUp(current, forPool.command(), status.table(), result);
-                    }
-                    output.answer(line, text(result));
-                });
+                CompletableFuture<CommandResult> given = command instanceof Command.ForPool forPool
+                        ? member.submit(forPool.command())
+                        : current.submit(command);
+                lastAnswer = given.thenAccept(result -> output.answer(line, text(result)));
                 if (changesNames(command)) {
                     lastAnswer.join(); // The next line may name this VM, and is parsed against the table.
                 }
@@ -140,14 +142,6 @@ public final class StdinHandler {
         return command instanceof Command.ForPool forPool
                 && (forPool.command() instanceof PoolCommand.DefineVm
                         || forPool.command() instanceof PoolCommand.RemoveVm);
-    }
-
-    private static void catchUp(LivesetHost current, PoolCommand command, PoolTable before, CommandResult result) {
-        try {
-            CommandSubmitter.catchUp(current, command, before, result);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private void status(String request, PoolStatus status) {

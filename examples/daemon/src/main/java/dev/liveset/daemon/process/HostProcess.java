@@ -13,6 +13,7 @@ import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.daemon.output.OutputQueue;
 import dev.liveset.member.Member;
 import dev.liveset.member.MemberHooks;
+import dev.liveset.member.MemberState;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.LivesetHost;
 import java.io.IOException;
@@ -79,6 +80,9 @@ final class HostProcess implements MemberHooks {
                 .start());
         try {
             HostEnd end = member.join().ended().get();
+            if (member.join().state() == MemberState.HANDED_OVER) {
+                Runtime.getRuntime().halt(0); // The next process waits for this one, and nothing feeds the watchdog.
+            }
             while (end instanceof HostEnd.Fenced) {
                 TimeUnit.DAYS.sleep(1); // The watchdog ends this process, at once or at its deadline.
             }
@@ -114,7 +118,14 @@ final class HostProcess implements MemberHooks {
             if (previous != null) {
                 previous.close();
             }
-            run = new HostRun(options.with(given.with(pool)), given, faults, outbox, outputs.apply(pool), previous);
+            run = new HostRun(
+                    member.join(),
+                    options.with(given.with(pool)),
+                    given,
+                    faults,
+                    outbox,
+                    outputs.apply(pool),
+                    previous);
             if (previous == null) {
                 run.begin(() -> host);
             }
@@ -124,7 +135,18 @@ final class HostProcess implements MemberHooks {
 
     @Override
     public void awaitTurn() {
-        unchecked(run::awaitTurn);
+        run.startsAfresh();
+    }
+
+    /** Its service manager would start a daemon that ended again, and the host would rejoin. */
+    @Override
+    public boolean outlivesDrain() {
+        return true;
+    }
+
+    @Override
+    public void left() {
+        run.left();
     }
 
     private void configure(LivesetHost.Builder builder) {
@@ -152,7 +174,7 @@ final class HostProcess implements MemberHooks {
         if (run == null) {
             throw failure;
         }
-        return run.startsAgain(failure);
+        return run.retries(failure);
     }
 
     private interface Work {

@@ -12,9 +12,8 @@ import dev.liveset.daemon.commands.CommandParser;
 import dev.liveset.daemon.commands.ConfigChanges;
 import dev.liveset.daemon.commands.ControlHandler;
 import dev.liveset.daemon.commands.Handover;
-import dev.liveset.daemon.commands.HostSwitch;
-import dev.liveset.daemon.commands.LegacyStartList;
 import dev.liveset.daemon.commands.StdinHandler;
+import dev.liveset.daemon.compat.LegacyStartList;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.ControlSocket;
@@ -38,7 +37,7 @@ import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.io.FireDrill;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.ProcessGroup;
-import dev.liveset.recovery.CommandResult;
+import dev.liveset.member.Member;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.replay.HostRecorder;
 import dev.liveset.runtime.LivesetHost;
@@ -63,7 +62,6 @@ import java.util.function.Supplier;
  * the settings of its agents.
  */
 final class HostRun {
-    private static final long JOIN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
      * The options from the command line.
@@ -137,7 +135,7 @@ final class HostRun {
     private final OutputQueue outbox;
     private final CommandParser parser;
     private final StatusTimestamps timestamps;
-    private final HostSwitch hostSwitch;
+    private final Member member;
     private final LegacyStartList pendingStarts;
     private final ControlHandler handler;
     private final int self;
@@ -160,10 +158,11 @@ final class HostRun {
     private int exitCode;
     private volatile LivesetHost host;
     private volatile String joinFailure = "";
-    private volatile boolean leaving;
+    private volatile boolean wasSignalled;
 
     /** @param previous the run before the pool changed, or null. Its hypervisor is reused, with connections and locks */
     HostRun(
+            Member member,
             Options options,
             PoolFile given,
             FaultInjector faults,
@@ -172,6 +171,7 @@ final class HostRun {
             HostRun previous)
             throws IOException {
         this.options = options;
+        this.member = member;
         this.given = given;
         this.outbox = outbox;
         isSuccessor = options.tookOver() || previous != null;
@@ -202,10 +202,9 @@ final class HostRun {
         timestamps.watch(alertProgram::troubles);
         disk = new StatefileReader(file, self, options.keys());
         pageSource = new HostPage(file.pool(), options.self(), () -> host, disk, timestamps);
-        hostSwitch = new HostSwitch(options.stateDirectory(), self, () -> host, disk::newestTable);
         pendingStarts = new LegacyStartList(file.pool(), options.stateDirectory());
         handler = new ControlHandler(
-                file.pool(), self, () -> host, () -> joinFailure, disk, timestamps, parser, hostSwitch, pendingStarts);
+                file.pool(), self, () -> host, () -> joinFailure, disk, timestamps, parser, member, pendingStarts);
     }
 
     /** The directory for the state that a successor needs. Null in the lab, where a machine ends with its process. */
@@ -228,7 +227,8 @@ final class HostRun {
     /** Announces the process, and starts reading its standard input. */
     void begin(Supplier<LivesetHost> current) {
         output.began(ProcessHandle.current().pid());
-        stdin = new StdinHandler(options.file().pool(), current, parser, faults::apply, outbox, output, pageSource);
+        stdin = new StdinHandler(
+                member, options.file().pool(), current, parser, faults::apply, outbox, output, pageSource);
         // The input ends when the lab is killed. The host and its VMs must then end too.
         stdin.follow(() -> {
             if (options.inLab()) {
@@ -280,17 +280,13 @@ final class HostRun {
             awaitFirstStart(options.file().pool().longestWatchdogNanos());
             return Reply.done("");
         }
-        if (ControlHandler.endsTheAgent(request)) {
-            // An agent that took over running VMs does not know of them until it has joined.
-            awaitFirstStart(JOIN_NANOS);
-        }
         return ConfigChanges.takes(request)
                 ? request.formatted(changes.answer(request.words()))
                 : handler.answer(request);
     }
 
     private void awaitFirstStart(long limitNanos) {
-        if (!hostSwitch.staysOut()) {
+        if (!ControlHandler.staysOut(member)) {
             firstStart
                     .copy()
                     .completeOnTimeout(null, limitNanos, TimeUnit.NANOSECONDS)
@@ -319,9 +315,7 @@ final class HostRun {
         }
     }
 
-    /** Waits while the host is switched off. */
-    void awaitTurn() throws InterruptedException {
-        hostSwitch.awaitOn();
+    void startsAfresh() {
         inspects = !options.retry() && !hasStarted;
     }
 
@@ -341,23 +335,14 @@ final class HostRun {
         }
     }
 
-    /**
-     * Reports the end of an agent, and returns whether another one follows.
-     *
-     * @param cause null after a clean leave
-     */
-    boolean startsAgain(LivesetException cause) {
+    void left() {
+        output.left();
+    }
+
+    /** Reports a failed start, and returns whether the process tries again. */
+    boolean retries(LivesetException cause) {
         if (unfit != null) {
             throw unfit;
-        }
-        if (hostSwitch.ended(host) && !leaving) {
-            if (cause == null || hostSwitch.isOff()) {
-                output.left();
-            }
-            return true; // The next agent waits for the end of the maintenance.
-        }
-        if (leaving || cause == null) {
-            return false;
         }
         String failure = withAdvice(cause.code(), cause.getMessage());
         boolean isNews = !failure.equals(joinFailure);
@@ -372,7 +357,7 @@ final class HostRun {
             exitCode = 1;
             return false;
         }
-        hostSwitch.checkForRecall();
+
         return true;
     }
 
@@ -437,12 +422,6 @@ final class HostRun {
     /** Throws if something that the next agent needs of this daemon is missing. The library checks the rest. */
     private void dryRun(PoolConfig next) {
         options.check();
-        if (!watchdog.troubles().isEmpty()) {
-            throw new LivesetException(
-                    LivesetException.Code.WATCHDOG_ERROR,
-                    "The next agent could not take over the watchdog, because no process holds it open meanwhile; see"
-                            + " 'liveset status' on that host.");
-        }
         for (StatefilePlace place :
                 Arrays.asList(next.edition().statefile(), next.edition().mirror())) {
             if (place != null) { // The next agent opens every disk again, by its name.
@@ -490,9 +469,7 @@ final class HostRun {
         if (options.vms().ready() != null) {
             builder.readiness(options.vms().ready(), options.vms().ready().limit());
         }
-        if (hostSwitch.wasTurnedOn()) {
-            builder.letIn();
-        }
+
         if (file.witness() != null) {
             builder.witness(file.witness());
         }
@@ -500,16 +477,16 @@ final class HostRun {
 
     /** The first signal asks the host to leave. If protected VMs forbid that, a second signal fences the host. */
     private void onSignal() {
-        boolean force = leaving;
-        leaving = true; // First, so that an agent that ends just now ends this process too.
-        LivesetHost current = host;
-        if (current == null || current.ended().isDone() || hostSwitch.waitsInMaintenance()) {
-            Runtime.getRuntime().halt(0);
+        if (wasSignalled && host != null) {
+            var unused = host.submit(new Command.Leave(true));
         }
-        var unused = current.submit(new Command.Leave(force)).thenAccept(result -> {
-            if (result.status() == CommandResult.Status.REFUSED) {
-                System.err.println(result.sentence());
-            }
+        wasSignalled = true;
+        var unused = member.leave().exceptionally(refusal -> {
+            boolean mayFence = member.status()
+                    .filter(status -> status.armed() && !status.claims().isEmpty())
+                    .isPresent();
+            System.err.println(refusal.getMessage() + (mayFence ? " Or end the host once more to fence it." : ""));
+            return null;
         });
     }
 }

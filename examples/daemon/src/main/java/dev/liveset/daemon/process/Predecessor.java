@@ -36,10 +36,14 @@ final class Predecessor {
             throw new LivesetException(Code.INVALID_LOCALHOST_STATE, ready.text());
         }
         ProcessIdentity identity = ProcessIdentity.of(Long.parseLong(ready.text()));
+        Reply refusal = null;
         try {
-            ControlClient.ask(stateDirectory, List.of("host", Handover.NOW));
+            refusal = ControlClient.ask(stateDirectory, List.of("host", Handover.NOW));
         } catch (LivesetException e) {
             // The process has ended without an answer, as it should.
+        }
+        if (refusal != null && refusal.code() != 0) {
+            throw new LivesetException(Code.INVALID_LOCALHOST_STATE, refusal.text());
         }
         long begun = System.nanoTime();
         while (identity != null && identity.isAlive()) {

@@ -35,6 +35,11 @@ public final class ReportingWatchdog implements Watchdog {
     }
 
     @Override
+    public void checkTakeUp() {
+        delegate.checkTakeUp();
+    }
+
+    @Override
     public void checkTimeout(long timeoutNanos) {
         delegate.checkTimeout(timeoutNanos);
     }

@@ -1,4 +1,4 @@
-package dev.liveset.daemon.commands;
+package dev.liveset.daemon.compat;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;

@@ -1,4 +1,4 @@
-package dev.liveset.daemon.commands;
+package dev.liveset.daemon.compat;
 
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
@@ -55,7 +55,7 @@ public final class LegacyStartList {
     }
 
     /** Removes a VM from the list because an administrator has shut it down. */
-    synchronized void leaveDown(VmId vm) {
+    public synchronized void leaveDown(VmId vm) {
         try {
             noted.removeIf(vm::equals);
         } catch (IOException e) {

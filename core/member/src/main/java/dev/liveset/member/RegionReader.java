@@ -1,0 +1,87 @@
+package dev.liveset.member;
+
+import dev.liveset.PoolConfig;
+import dev.liveset.codec.PoolCodec;
+import dev.liveset.codec.RegionContent;
+import dev.liveset.codec.StatefileStore;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.PoolIntent;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.RegionKind;
+import dev.liveset.recovery.RegionStatus;
+import dev.liveset.statefile.StatefileVdi;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads the statefile without an agent. Callers share a read that is under way, so a hanging disk blocks few threads. */
+final class RegionReader {
+    private static final long LEAST_LIMIT_NANOS = 2_000_000_000L;
+    private static final int IOS_PER_LIMIT = 10;
+    private static final int TABLES = -1;
+
+    private interface Read {
+        Object from(StatefileStore store) throws IOException;
+    }
+
+    private final MemberSettings settings;
+    private final MemberWorld world;
+    private final Tasks tasks;
+    /** By the index of the manifest's host, or {@link #TABLES}. */
+    private final Map<Integer, CompletableFuture<Object>> underWay = new HashMap<>();
+
+    RegionReader(MemberSettings settings, MemberWorld world) {
+        this.settings = settings;
+        this.world = world;
+        tasks = new Tasks(world);
+    }
+
+    /** Completes with the intent of the newest table, or with null if the disk does not answer in time. */
+    CompletableFuture<PoolIntent> intent(PoolConfig pool, int self) {
+        return read(pool, self, TABLES, store -> newestIntent(store, pool)).thenApply(PoolIntent.class::cast);
+    }
+
+    private static PoolIntent newestIntent(StatefileStore store, PoolConfig pool) throws IOException {
+        PoolTable newest = PoolTable.EMPTY;
+        boolean isRead = false;
+        for (int host = 0; host < pool.hostCount(); host++) {
+            RegionContent region = store.readRegion(host, RegionKind.MASTER);
+            isRead |= region.status() != RegionStatus.UNREADABLE;
+            if (content(region) instanceof PoolTable table && table.sequence() > newest.sequence()) {
+                newest = table;
+            }
+        }
+        return isRead ? newest.intent() : null;
+    }
+
+    /** Completes with null if the manifest cannot be read in time. */
+    CompletableFuture<Manifest> manifest(PoolConfig pool, int self, int host) {
+        return read(pool, self, host, store -> content(store.readRegion(host, RegionKind.MANIFEST)))
+                .thenApply(Manifest.class::cast);
+    }
+
+    private static Object content(RegionContent region) {
+        return region.status().isValid() ? region.content() : null;
+    }
+
+    private synchronized CompletableFuture<Object> read(PoolConfig pool, int self, int key, Read read) {
+        if (self < 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (!underWay.containsKey(key) || underWay.get(key).isDone()) {
+            underWay.put(key, tasks.call(() -> {
+                try (StatefileVdi disk =
+                                settings.open(world, pool.edition().statefile().disk());
+                        StatefileStore store =
+                                new StatefileStore(new PoolCodec(pool, self, settings.keys()), 0, disk)) {
+                    return read.from(store);
+                }
+            }));
+        }
+        long limitNanos =
+                Math.max(LEAST_LIMIT_NANOS, IOS_PER_LIMIT * pool.timings().ioBoundNanos());
+        // The agent reports a statefile that cannot be read.
+        return tasks.within(underWay.get(key).exceptionally(failure -> null), limitNanos, null);
+    }
+}
