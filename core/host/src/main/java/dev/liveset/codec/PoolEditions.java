@@ -129,6 +129,11 @@ public final class PoolEditions {
         return moved;
     }
 
+    /** Returns whether a host that is in a liveset has written to the statefile since the earlier read. */
+    public boolean hasMemberWrittenSince(PoolEditions earlier) {
+        return (movedSince(earlier) & members) != HostSet.EMPTY;
+    }
+
     /** Returns the hosts whose sections are older in this read than in the other one, as a host set. */
     long behind(PoolEditions other) {
         long behind = HostSet.EMPTY;

@@ -37,6 +37,7 @@ final class PoolLocator {
     private final MemberWorld world;
     private final Tasks tasks;
     private final StateFiles files;
+    private final LivesetWatch liveset = new LivesetWatch();
     /** The pool as it was formatted, as far as this host knows. Null until it knows its pool. */
     private volatile PoolConfig first;
 
@@ -85,13 +86,20 @@ final class PoolLocator {
 
     /** Searches from the last known configuration, however long the storage takes. */
     CompletableFuture<PoolConfig> findAgain(PoolConfig known) {
-        return new Search(known).run().thenCompose(found -> {
+        Search search = new Search(known);
+        return search.run().thenCompose(found -> {
+            liveset.onRead(world.nanoTime(), found.isGuessed() ? null : search.lastRead);
             // The pool may have moved from the last known statefile to the one that the settings now name.
             CompletableFuture<Found> named =
                     found.isGuessed() ? new Search(first).run() : CompletableFuture.completedFuture(found);
             return named.thenApply(other -> number(other.pool()) > number(found.pool()) ? other.pool() : found.pool())
                     .thenApply(newest -> number(newest) == number(known) ? known : newest);
         });
+    }
+
+    /** Returns whether the searches so far show that no liveset is running. */
+    boolean findsNoLiveset(PoolConfig pool) {
+        return liveset.isSilentFor(pool.timings().statefileTimeoutNanos());
     }
 
     private static long number(PoolConfig pool) {
@@ -130,6 +138,7 @@ final class PoolLocator {
     private final class Search {
         private final PoolConfig known;
         private final Map<String, PoolEditions> earlier = new HashMap<>();
+        private PoolEditions lastRead;
         private boolean unreadable;
         private long waitNanos;
 
@@ -153,6 +162,7 @@ final class PoolLocator {
             }
             try (StatefileVdi disk = settings.open(world, name)) {
                 PoolEditions now = PoolEditions.read(disk, first, settings.keys());
+                lastRead = now;
                 PoolEditions before = earlier.get(name);
                 if (before != null || now.areSame()) {
                     return before == null ? now.newest(0) : now.unlessMoved(now.newestSince(before), this::lookAt);

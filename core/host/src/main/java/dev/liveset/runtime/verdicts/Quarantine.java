@@ -12,7 +12,7 @@ import java.util.List;
 /**
  * Keeps a host out of the pool after it has fenced itself repeatedly, because each fence takes its VMs down. It counts
  * the verdicts in the host's state directory. A refused start does not count, so the host may join again after a day
- * without a fence.
+ * without a fence. A {@code Member} skips the check while no other liveset is running.
  */
 public final class Quarantine {
     private static final int MANY = 5;
