@@ -69,7 +69,10 @@ final class Supervisor {
         absence = new AbsenceFile(world.stateFiles(settings.directory()), lifecycle);
         reader = new RegionReader(settings, world);
         factory = new AgentFactory(
-                settings, world, hooks.resumes() ? changed -> next = changed : null, () -> lifecycle.isLetIn() || locator.findsNoLiveset(pool));
+                settings,
+                world,
+                hooks.resumes() ? changed -> next = changed : null,
+                () -> lifecycle.isLetIn() || locator.findsNoLiveset(pool));
     }
 
     void start() {

@@ -13,10 +13,12 @@ class RepeatedResetsTest {
         UUID vm = pool.startVm("db1", "h2");
         TestHost host = pool.host("h2");
         for (int reset = 0; reset < 5; reset++) {
-            pool.runUntil(() -> host.isRunning() && host.member().live().size() == 2).run(Duration.ofSeconds(4));
+            pool.runUntil(() -> host.isRunning() && host.member().live().size() == 2)
+                    .run(Duration.ofSeconds(4));
             pool.play(fault).runUntil(() -> !host.isRunning());
         }
-        pool.runUntil(() -> host.isRunning() && host.member().problem().orElse("").contains("5 times"));
+        pool.runUntil(
+                () -> host.isRunning() && host.member().problem().orElse("").contains("5 times"));
         return vm;
     }
 

@@ -35,7 +35,7 @@ final class Console {
         return ask(last, command);
     }
 
-    /** The answer is {@code UNKNOWN} if the command fails with an exception, or the process ends first. */
+    /** The answer is {@code UNKNOWN} if the process ends first. */
     CompletableFuture<Status> ask(SimHost host, Function<Member, CompletableFuture<?>> command) {
         if (!responds(host)) {
             return CompletableFuture.completedFuture(Status.REFUSED);
@@ -62,7 +62,7 @@ final class Console {
 
     private static CommandResult failed(Throwable failure) {
         if (failure.getCause() instanceof LivesetException e) {
-            return new CommandResult(Status.UNKNOWN, e.getMessage());
+            return new CommandResult(e.isOutcomeUnknown() ? Status.UNKNOWN : Status.REFUSED, e.getMessage());
         }
         throw new CompletionException(failure.getCause());
     }

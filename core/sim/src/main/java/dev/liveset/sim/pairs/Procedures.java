@@ -33,7 +33,6 @@ import java.util.function.UnaryOperator;
 final class Procedures {
     private static final VmId NEW_VM = SimAction.vm(1000);
     private static final int KEY_PASSES = 3;
-    private static final long WAIT_NANOS = 3 * Pace.MIGRATION_NANOS;
 
     private final SimPool pool;
     private final Stack stack;
@@ -105,14 +104,15 @@ final class Procedures {
     }
 
     CompletableFuture<Boolean> maintenance(SimHost host) {
-        return then(
-                takeOut(host, Absence.MAINTENANCE, member -> member.orders().maintenance(id(host))),
-                () -> console.when(() -> !host.isOnline(), WAIT_NANOS));
+        return takeOut(host, Absence.MAINTENANCE, member -> member.enterMaintenance(id(host).uuid()));
     }
 
+    /** Only the host itself can end an absence that began without a master. */
     CompletableFuture<Boolean> hostOn(SimHost host) {
         return then(
-                order(orders -> orders.hostOn(id(host))),
+                stack.member(host) == null
+                        ? order(orders -> orders.hostOn(id(host)))
+                        : isDone(console.ask(host, Member::rejoin)),
                 () -> now(() -> wishes.set(host, Absence.MAINTENANCE, false)));
     }
 
@@ -123,14 +123,8 @@ final class Procedures {
     }
 
     private CompletableFuture<Boolean> leave(SimHost host) {
-        int boot = host.life();
-        CompletableFuture<Status> asked = pool.births().hasOwnScheduler()
-                ? stack.evacuate(host).thenCompose(any -> console.ask(host, Member::leave))
-                : console.ask(host, member -> member.orders().leaveForReboot(id(host)));
-        return asked.thenCompose(status ->
-                        console.when(() -> stack.member(host) == null, status == Status.REFUSED ? 0 : 8 * WAIT_NANOS))
-                .thenApply(ended ->
-                        ended && host.life() == boot && !host.watchdog().armed() && host.isUp());
+        CompletableFuture<?> empty = pool.births().hasOwnScheduler() ? stack.evacuate(host) : now(() -> {});
+        return isDone(empty.thenCompose(any -> console.ask(host, Member::leaveForReboot)));
     }
 
     CompletableFuture<Boolean> reboot(SimHost host) {
@@ -157,25 +151,20 @@ final class Procedures {
     }
 
     CompletableFuture<Boolean> restartDaemon(SimHost host) {
-        Member old = stack.member(host);
-        CompletableFuture<Status> ended = console.ask(
-                host,
-                member -> CompletableFuture.completedFuture(
-                        host.isOnline()
-                                        && member.host()
-                                                .status()
-                                                .restartRefusal()
-                                                .isEmpty()
-                                ? CommandResult.OK
-                                : CommandResult.refused("")));
-        return then(isDone(ended), () -> {
-            host.restartAgent(Pace.processStartNanos(pool.config().timings()));
-            return console.when(
-                    () -> host.isOnline()
-                            && stack.member(host) != old
-                            && stack.member(host).fate(id(host).uuid()).kind() == Fate.Kind.ALIVE,
-                    WAIT_NANOS);
+        return console.ask(host, Member::handOver).thenCompose(status -> {
+            if (status == Status.REFUSED || !host.isUp()) {
+                return CompletableFuture.completedFuture(false);
+            } else if (host.watchdog().armed()) {
+                host.startNextProcess(Pace.processStartNanos(pool.config().timings()));
+            } else {
+                host.powerOn(); // The simulator takes an end without a watchdog for a departure.
+            }
+            return console.when(() -> isAlive(host), Pace.BOOT_NANOS);
         });
+    }
+
+    private boolean isAlive(SimHost host) {
+        return host.isOnline() && stack.member(host).fate(id(host).uuid()).kind() == Fate.Kind.ALIVE;
     }
 
     CompletableFuture<Boolean> yieldMaster() {

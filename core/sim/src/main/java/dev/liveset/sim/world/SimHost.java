@@ -397,9 +397,14 @@ public final class SimHost {
             return;
         }
         pool.log().add(index, () -> "agent ended, another one follows");
-        persists = true;
         killApplication();
         endProcess(false);
+        startNextProcess(afterNanos);
+    }
+
+    /** Starts a process after the delay, in place of one that has ended, even if the watchdog is running. */
+    public void startNextProcess(long afterNanos) {
+        persists = true;
         int planned = life;
         pool.queue().after(afterNanos, () -> {
             if (planned == life && up && process == null && !leftByWish) {
