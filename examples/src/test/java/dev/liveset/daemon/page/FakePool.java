@@ -1,5 +1,8 @@
 package dev.liveset.daemon.page;
 
+import java.util.stream.Stream;
+import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.Attribute;
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
@@ -38,6 +41,7 @@ final class FakePool implements PageSource {
     volatile PoolConfig config;
     final List<RecentEvents.Item> news = new ArrayList<>();
     final List<PoolHistory.Entry> failovers = new CopyOnWriteArrayList<>();
+final List<Trouble> otherTroubles = new ArrayList<>();
     final List<PoolCommand> commands = new CopyOnWriteArrayList<>();
     private final long all;
     private volatile long liveset;
@@ -70,6 +74,11 @@ final class FakePool implements PageSource {
         hosts.set(host, hosts.get(host).vacated());
         liveset = HostSet.without(liveset, host);
         config = config.withHosts(hosts);
+    }
+
+    void racks(String... names) {
+List<Attributes> hosts = Stream.of(names).map(name -> Attributes.NONE.with(Attribute.RACK, name)).toList();
+table = new PoolTable(table.epoch(), table.sequence() + 1, true, 1, List.of(), table.vms(), false, table.intent(), Attributes.NONE, hosts);
     }
 
     void vms(List<VmRecord> records) {
@@ -144,10 +153,12 @@ final class FakePool implements PageSource {
     @Override
     public String picture(String knownVms) {
         PoolPicture picture = picture();
-        PageSurvey survey = PageSurvey.of(picture, troubles(picture), new PoolHistory(), List.of(), news);
+        List<Trouble> troubles = new ArrayList<>(otherTroubles);
+troubles.addAll(troubles(picture));
+PageSurvey survey = PageSurvey.of(picture, troubles, new PoolHistory(), List.of(), news);
         survey = new PageSurvey(
                 picture, survey.vms(), survey.troubles(), survey.tolerates(), failovers, survey.events());
-        return PageJson.of(picture, survey)
+        return PageJson.of(picture, survey, "/srv/nfs/liveset/statefile")
                 + (survey.version().equals(knownVms) ? "}" : ",\"vms\":" + PageJson.vms(survey) + "}");
     }
 

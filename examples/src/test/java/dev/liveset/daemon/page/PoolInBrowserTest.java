@@ -1,5 +1,6 @@
 package dev.liveset.daemon.page;
 
+import dev.liveset.daemon.status.Trouble;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -115,6 +116,9 @@ class PoolInBrowserTest {
             browser.press(Browser.TAB);
             assertEquals("Turn HA off", browser.read("document.activeElement.innerText"));
             browser.press(Browser.ENTER);
+assertEquals("Cancel", browser.read("document.activeElement.innerText"));
+assertEquals(List.of(), pool.commands);
+browser.press(Browser.TAB, Browser.ENTER);
             browser.await(STATE, STATE + ".includes('HA is off')");
             assertFalse(pool.table().haEnabled());
             assertEquals("HA: Done.", browser.read("document.getElementById('said').innerText"));
@@ -139,6 +143,7 @@ class PoolInBrowserTest {
             show(server);
             browser.point("#token", true);
             browser.type("guess");
+browser.press(Browser.TAB, Browser.ENTER);
             browser.press(Browser.TAB, Browser.ENTER);
             String said = browser.await(
                     "document.getElementById('said').innerText", "document.getElementById('said').innerText.length>5");
@@ -170,7 +175,7 @@ class PoolInBrowserTest {
             assertEquals("64", browser.read("document.querySelectorAll('#hosts tbody tr').length"));
             String height = browser.read("document.getElementById('hosts').offsetHeight");
             assertTrue(Integer.parseInt(height) < 1_400, () -> height + " pixels for 64 hosts");
-            assertEquals("100 of 4000 VMs shown", browser.read("document.getElementById('shown').innerText"));
+            assertEquals("1–50 of 4000 VMs", browser.read("document.getElementById('shown').innerText"));
             click("#find");
             browser.type("vm3999");
             browser.await(STATE, "document.querySelectorAll('#vms tbody tr').length==1");
@@ -260,6 +265,48 @@ class PoolInBrowserTest {
             }
         } finally {
             browser.width(0);
+        }
+    }
+
+    @Test
+    void keepsTheTokenAndWhatTheUserIsEditingWhileThePoolChanges() throws Exception {
+        FakePool pool = new FakePool(3, 3);
+        try (PageServer server = serve(pool)) {
+            show(server);
+            signIn();
+            show(server);
+            browser.read("document.getElementById('tolerate').focus()");
+            browser.press(Browser.UP);
+            browser.read("document.querySelector('#vms select').focus()");
+            follows(pool, HostSet.firstHosts(2), H3_IS_MISSED);
+            assertEquals("Protection of vm1", browser.read("document.activeElement.ariaLabel"));
+
+            click("[type=submit]");
+            browser.await(STATE, "document.getElementById('said').innerText.endsWith('Done.')");
+            assertEquals(List.of(new PoolCommand.SetHostFailuresToTolerate(2)), pool.commands);
+        }
+    }
+
+    @Test
+    void ranksProblemsAndSortsAndPagesThreeHundredVms() throws Exception {
+        FakePool pool = new FakePool(4, 300);
+        pool.otherTroubles.add(new Trouble("placement vm1", "", 0, "vm1 is not on a preferred host.", "Run: liveset rebalance"));
+pool.racks("a1", "a1", "b2", "b2");
+        pool.live(HostSet.firstHosts(3));
+        pool.news.add(new RecentEvents.Item(0, "h1 is master."));
+        try (PageServer server = serve(pool)) {
+            show(server);
+            assertEquals("critical,notice", browser.read("[...new Set([...document.querySelectorAll('#alerts li')].map(li=>li.className))]"));
+            assertEquals("true", browser.read("document.getElementById('news').offsetTop<innerHeight"));
+            assertTrue(browser.read("document.body.innerText").contains("/srv/nfs/liveset/statefile (accessible)"));
+            assertTrue(row("hosts", 0).startsWith("h1 ●online, master a1"), row("hosts", 0));
+            assertEquals("", browser.faintTexts());
+
+            click("[data-sort=name]");
+            click("#next");
+            assertTrue(row("vms", 0).startsWith("vm51 ●running h3 2 GiB 0"), row("vms", 0));
+            click("[data-sort=name]");
+            assertTrue(row("vms", 0).startsWith("vm300 "), row("vms", 0));
         }
     }
 }

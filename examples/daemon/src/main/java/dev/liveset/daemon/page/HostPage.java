@@ -109,7 +109,7 @@ public final class HostPage implements PageSource {
                 vms = PageJson.vms(survey);
                 vmsVersion = version;
             }
-            last = new Rendered(System.nanoTime(), PageJson.of(picture, survey), version);
+            last = new Rendered(System.nanoTime(), PageJson.of(picture, survey, disk.location()), version);
         }
         return last.picture + (last.version.equals(knownVms) ? "}" : ",\"vms\":" + vms + "}");
     }

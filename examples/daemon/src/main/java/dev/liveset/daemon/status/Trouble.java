@@ -21,6 +21,16 @@ import java.util.stream.Collectors;
  * @param detail the cause in the protocol's terms, shown only on request; may be empty
  */
 public record Trouble(String about, String code, long sinceMillis, String what, String toDo, String detail) {
+    /** How soon an administrator should look at a problem, most urgent first. */
+    public enum Urgency {
+        /** A host, a VM or the pool is not working. */
+        CRITICAL,
+        /** Everything works, but may not survive a failure. */
+        WARNING,
+        /** The pool is not in its intended layout. */
+        NOTICE
+    }
+
     /** A problem without protocol detail. */
     public Trouble(String about, String code, long sinceMillis, String what, String toDo) {
         this(about, code, sinceMillis, what, toDo, "");
@@ -92,8 +102,20 @@ public record Trouble(String about, String code, long sinceMillis, String what, 
     public static Collection<List<Trouble>> byKind(List<Trouble> troubles) {
         return troubles.stream()
                 .collect(Collectors.groupingBy(
-                        trouble -> trouble.about.split(" ", 2)[0], LinkedHashMap::new, Collectors.toList()))
+                        Trouble::kind, LinkedHashMap::new, Collectors.toList()))
                 .values();
+    }
+
+    private String kind() {
+        return about.split(" ", 2)[0];
+    }
+
+    public Urgency urgency() {
+        return switch (kind()) {
+            case "disk", "network", "master", "host", "silence", "offline", "VM", "copies" -> Urgency.CRITICAL;
+            case "placement", "new", "off" -> Urgency.NOTICE;
+            default -> Urgency.WARNING;
+        };
     }
 
     /** The name of the host or VM that it is about; for any other trouble, its kind. */

@@ -7,9 +7,21 @@ const LOOKS = {
 };
 const CHANGING = ["◐", "care"];
 const PROTECTIONS = [["restart", "restart"], ["best-effort", "best-effort"], ["unprotected", "none"]];
-const SAMPLES = 20, PAGE = 100, FEW_HOSTS = 16;
+const SAMPLES = 20, PAGE = 50, FEW_HOSTS = 16;
 const byName = new Intl.Collator("en", { numeric: true }).compare;
-let pool = { hosts: [], vms: [], table: "" }, vms = [], shown = PAGE, answered = Date.now();
+const URGENCIES = ["critical", "warning", "notice"];
+const isAmiss = vm => vm[6] === "down" || vm[6] === "unknown";
+const SORTS = {
+  name: (a, b) => byName(a[1], b[1]),
+  state: (a, b) => isAmiss(b) - isAmiss(a) || byName(a[6], b[6]),
+  host: (a, b) => byName(hostName(a[7]), hostName(b[7])),
+  memory: (a, b) => a[5] - b[5],
+  order: (a, b) => (a[8] < 0) - (b[8] < 0) || a[8] - b[8], // Negative numbers start last.
+  protection: (a, b) => byName(a[2], b[2]),
+};
+// Until the user chooses a column, a VM that is started or stopped keeps its row.
+let sort = (a, b) => isAmiss(b) - isAmiss(a);
+let pool = { hosts: [], vms: [], table: "" }, vms = [], page = 0, isTolerateEdited = false, answered = Date.now();
 
 const text = (node, value) => { if (node.textContent !== value) node.textContent = value; };
 const kind = (node, value) => { if (node.className !== value) node.className = value; };
@@ -19,6 +31,7 @@ function make(parent, tag, value = "", name = "") {
   if (name) node.className = name;
   return node;
 }
+const putAt = (parent, index, node) => { if (parent.children[index] !== node) parent.insertBefore(node, parent.children[index]); };
 const many = (count, what) => count + " " + what + (count === 1 ? "" : "s");
 const amount = mib => mib < 1024 ? mib + " MiB" : +(mib / 1024).toFixed(1) + " GiB";
 const hostName = index => pool.hosts[index]?.[0] ?? "";
@@ -33,7 +46,7 @@ function label(node, word, about) {
   node.setAttribute("aria-label", word + ": " + about);
 }
 
-// Asks before a disruptive command. The command is fixed now, because rows are reused while the dialog is open.
+// Asks before a disruptive command. The command is fixed now, because the pool may change while the dialog is open.
 function ask(question, verb, send, targets = []) {
   text($("question"), question);
   text($("yes"), verb);
@@ -72,7 +85,7 @@ function laneCell(row) {
 function hostRow(name) {
   const row = make(document.querySelector("#hosts tbody"), "tr");
   make(row, "th", name).scope = "row";
-  const drawn = { state: stateCell(row) }, memory = make(row, "td");
+  const drawn = { state: stateCell(row), rack: make(row, "td", "", "rack") }, memory = make(row, "td");
   drawn.meter = make(memory, "meter");
   drawn.meter.setAttribute("aria-hidden", "true");
   drawn.memory = make(memory, "span");
@@ -96,10 +109,12 @@ function drawHosts() {
     document.querySelector("#hosts tbody").replaceChildren();
     kind($("hosts"), pool.hosts.length <= FEW_HOSTS ? "few" : "");
   }
-  pool.hosts.forEach(([name, slot, heard, seen, state, used, memory, count], index) => {
+  $("hosts").classList.toggle("racks", pool.hosts.some(host => host[8]));
+  pool.hosts.forEach(([name, slot, heard, seen, state, used, memory, count, rack = ""], index) => {
     if (slot === "vacant") return;
     const drawn = hostRows[index] ??= hostRow(name);
     drawn.state(state, name === pool.master ? ", master" : "");
+    text(drawn.rack, rack);
     drawn.meter.hidden = memory <= 0;
     drawn.meter.value = memory > 0 ? used / memory : 0;
     text(drawn.memory, memory < 0 ? "unknown" : amount(used) + " of " + amount(memory));
@@ -122,9 +137,12 @@ function vmRow(body) {
   const row = make(body, "tr"), head = make(row, "th");
   head.scope = "row";
   const drawn = { row, head, state: stateCell(row), host: make(row, "td"), memory: make(row, "td", "", "number") };
+  drawn.order = make(row, "td", "", "order");
   drawn.select = make(make(row, "td"), "select");
   for (const [value, word] of PROTECTIONS) make(drawn.select, "option", word).value = value;
-  drawn.select.onchange = () => order({ vm: drawn.vm[0], protection: drawn.select.value }, drawn.vm[1]);
+  drawn.select.onchange = async () => {
+    if (!await order({ vm: drawn.vm[0], protection: drawn.select.value }, drawn.vm[1])) drawn.select.value = drawn.vm[2];
+  };
   const actions = make(row, "td", "", "actions");
   drawn.start = button(actions, () => order({ vm: drawn.vm[0], action: "start" }, "Start " + drawn.vm[1]), "start");
   drawn.stop = button(actions, () => {
@@ -135,18 +153,28 @@ function vmRow(body) {
   return drawn;
 }
 
-const vmRows = [];
+// A row belongs to one VM for good, so that an open menu or a focused button never comes to mean another VM.
+const vmRows = new Map();
 function drawVms() {
-  const body = document.querySelector("#vms tbody"), some = vms.slice(0, shown);
-  while (vmRows.length > some.length) vmRows.pop().row.remove();
+  const last = Math.max(0, Math.ceil(vms.length / PAGE) - 1);
+  page = Math.min(page, last);
+  const body = document.querySelector("#vms tbody"), first = page * PAGE, some = vms.slice(first, first + PAGE);
+  for (const [id, drawn] of vmRows) {
+    if (some.some(vm => vm[0] === id)) continue;
+    drawn.row.remove();
+    vmRows.delete(id);
+  }
   some.forEach((vm, index) => {
-    const [id, name, protection, , , mib, state, host] = vm, drawn = vmRows[index] ??= vmRow(body);
-    if (document.activeElement !== drawn.select || drawn.vm[0] !== id) drawn.select.value = protection;
+    const [id, name, protection, , , mib, state, host, startOrder, delay] = vm, drawn = vmRows.get(id) ?? vmRow(body);
+    vmRows.set(id, drawn);
+    putAt(body, index, drawn.row);
+    if (document.activeElement !== drawn.select || drawn.vm[2] !== protection) drawn.select.value = protection;
     drawn.vm = vm;
     text(drawn.head, name);
     drawn.state(state);
     text(drawn.host, hostName(host));
     text(drawn.memory, amount(mib));
+    text(drawn.order, (startOrder < 0 ? "last" : startOrder) + (delay ? `, then ${delay / 1000} s` : ""));
     drawn.select.setAttribute("aria-label", "Protection of " + name);
     drawn.select.disabled = !$("token").value;
     label(drawn.start, "Start", name);
@@ -156,30 +184,47 @@ function drawVms() {
     drawn.stop.hidden = state === "stopped" || state === "stopping";
     drawn.migrate.hidden = state !== "running";
   });
-  text($("shown"), vms.length ? `${some.length} of ${many(vms.length, "VM")} shown` : pool.vms.length ? "No VM matches the filter." : "The pool has no VMs.");
-  $("more").hidden = some.length === vms.length;
+  text($("shown"), vms.length ? `${first + 1}–${first + some.length} of ${many(vms.length, "VM")}` : pool.vms.length ? "No VM matches the filter." : "The pool has no VMs.");
+  $("pages").hidden = last === 0;
+  $("previous").disabled = page === 0;
+  $("next").disabled = page === last;
 }
 
-// VMs that should be running but are not come first.
-function find(rows = PAGE) {
-  const wanted = $("find").value.trim().toLowerCase(), isAmiss = vm => vm[6] === "down" || vm[6] === "unknown";
+function find(onPage = 0) {
+  const wanted = $("find").value.trim().toLowerCase();
   const fits = vm => !wanted || vm[1].toLowerCase().includes(wanted) || hostName(vm[7]).toLowerCase() === wanted;
-  vms = pool.vms.filter(fits).sort((a, b) => isAmiss(b) - isAmiss(a) || byName(a[1], b[1]));
-  shown = rows;
+  vms = pool.vms.filter(fits).sort((a, b) => sort(a, b) || SORTS.name(a, b));
+  page = onPage;
   drawVms();
+}
+
+function sortBy(heading) {
+  const sign = heading.parentElement.getAttribute("aria-sort") === "ascending" ? -1 : 1;
+  document.querySelector("[aria-sort]")?.removeAttribute("aria-sort");
+  heading.parentElement.setAttribute("aria-sort", sign > 0 ? "ascending" : "descending");
+  sort = (a, b) => sign * SORTS[heading.dataset.sort](a, b);
+  find();
+}
+
+function turn(pages) {
+  find(page + pages);
+  $("vm-section").scrollIntoView();
 }
 
 // Lines that stay are not touched, so that a screen reader says only what is new.
 function drawAlerts() {
-  const wanted = pool.alerts.length ? pool.alerts : ["None."], list = $("alerts");
-  for (const line of [...list.children]) if (!wanted.includes(line.textContent)) line.remove();
-  const there = new Set([...list.children].map(line => line.textContent));
-  for (const sentence of wanted) {
-    if (there.has(sentence)) continue;
-    const [, advice, command] = sentence.match(/^(.*?: )(liveset .*)$/) || ["", sentence];
-    const line = make(list, "li", advice, pool.alerts.length ? "" : "none");
-    if (command) make(line, "code", command);
-  }
+  const list = $("alerts"), wanted = new Map(!pool.alerts.length ? [["None.", "none"]]
+    : pool.alerts.map((sentence, index) => [sentence, pool.urgencies[index]]).sort((a, b) => URGENCIES.indexOf(a[1]) - URGENCIES.indexOf(b[1])));
+  for (const line of [...list.children]) if (!wanted.has(line.textContent)) line.remove();
+  const there = new Map([...list.children].map(line => [line.textContent, line]));
+  [...wanted].forEach(([sentence, urgency], index) => putAt(list, index, there.get(sentence) ?? alertLine(sentence, urgency)));
+}
+
+function alertLine(sentence, urgency) {
+  const [, advice, command] = sentence.match(/^(.*?: )(liveset .*)$/) || ["", sentence];
+  const line = make($("alerts"), "li", advice, urgency);
+  if (command) make(line, "code", command);
+  return line;
 }
 
 const drawnLists = {};
@@ -205,7 +250,8 @@ function drawState() {
   text($("state"), !isKnown ? "This host is offline, so it does not know the state of the pool."
     : `${online} of ${many(pool.hosts.filter(host => host[1] !== "vacant").length, "host")} online. Master: ${pool.master || "none"}. HA is ${pool.ha ? "on" : "off"}.${tolerates}`);
   text($("ha"), pool.ha ? "Turn HA off" : "Turn HA on");
-  if (document.activeElement !== $("tolerate")) $("tolerate").value = pool.tolerate;
+  text($("statefile"), pool.statefile ? `Statefile: ${pool.statefile} (${pool.statefileAccess ? "accessible" : "not accessible"})` : "");
+  if (!isTolerateEdited && document.activeElement !== $("tolerate")) $("tolerate").value = pool.tolerate;
 }
 
 // A refusal stays until it is clicked, so that there is time to read it.
@@ -216,6 +262,7 @@ function say(sentence, fades = false) {
   if (fades) fading = setTimeout(() => say(""), 15000);
 }
 
+// Resolves to whether the pool has accepted the command.
 async function order(fields, about) {
   say(about + "…");
   try {
@@ -224,8 +271,10 @@ async function order(fields, about) {
     });
     const reply = (await answer.text()).trim();
     say(about + ": " + (answer.ok && fields.action ? "Accepted." : reply), answer.ok);
+    return answer.ok;
   } catch {
     say(about + ": The host did not answer. Check whether the change took effect before you try again.");
+    return false;
   }
 }
 
@@ -242,8 +291,9 @@ async function follow() {
     drawHosts();
     $("failover").hidden = !pool.failovers.length;
     drawList("failovers", pool.failovers);
+    $("events").hidden = !pool.news.length;
     drawList("news", pool.news);
-    if (listed) find(shown);
+    if (listed) find(page);
   } catch {
     document.body.classList.add("lost");
     text($("state"), `The host has not answered for ${Math.round((Date.now() - answered) / 1000)} s. This page shows its last report.`);
@@ -251,18 +301,34 @@ async function follow() {
   setTimeout(follow, document.hidden ? 5000 : 500);
 }
 
-$("find").oninput = () => find();
-$("more").onclick = () => { shown += PAGE; drawVms(); };
-$("no").onclick = () => $("confirm").close();
-$("said").onclick = () => say("");
-$("token").oninput = () => {
+function unlock() {
   $("orders").disabled = !$("token").value;
   document.body.classList.toggle("admin", !$("orders").disabled);
   drawVms();
+}
+
+$("find").oninput = () => find();
+$("previous").onclick = () => turn(-1);
+$("next").onclick = () => turn(1);
+for (const heading of document.querySelectorAll("[data-sort]")) heading.onclick = () => sortBy(heading);
+$("no").onclick = () => $("confirm").close();
+$("said").onclick = () => say("");
+$("token").oninput = () => {
+  unlock();
+  sessionStorage.setItem("token", $("token").value);
 };
-$("ha").onclick = () => order({ ha: pool.ha ? "off" : "on" }, "HA");
-$("change").onsubmit = event => {
+// Enter would submit the form, and set a number that the user has not looked at.
+$("token").onkeydown = event => event.key !== "Enter";
+$("ha").onclick = () => pool.ha
+  ? ask("Turn HA off? The VMs of a failed host will not restart until you turn it on again.", "Turn HA off", () => order({ ha: "off" }, "HA"))
+  : order({ ha: "on" }, "HA");
+$("tolerate").oninput = () => { isTolerateEdited = true; };
+$("change").onsubmit = async event => {
   event.preventDefault();
-  if ($("token").value) order({ tolerate: $("tolerate").value }, "Host failures to tolerate");
+  const tolerate = $("tolerate").value;
+  if (await order({ tolerate }, "Host failures to tolerate")) isTolerateEdited = $("tolerate").value !== tolerate;
 };
 follow();
+// This comes last, because a browser may forbid storage.
+$("token").value = sessionStorage.getItem("token") ?? "";
+if ($("token").value) unlock();
