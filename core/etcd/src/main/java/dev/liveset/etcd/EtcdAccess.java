@@ -1,5 +1,6 @@
 package dev.liveset.etcd;
 
+import dev.liveset.codec.TextFile;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
@@ -160,7 +161,7 @@ public final class EtcdAccess {
             if (permissions.stream().anyMatch(permission -> !permission.name().startsWith("OWNER"))) {
                 throw invalid("The password file " + file + " is open to others; set its mode to 600.");
             }
-            String password = Files.readString(file).strip();
+            String password = TextFile.read(file).text().strip();
             if (password.isEmpty() || password.contains("\n")) {
                 throw invalid("The password file " + file + " must have one line, the password.");
             }

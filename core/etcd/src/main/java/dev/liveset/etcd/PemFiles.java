@@ -1,5 +1,6 @@
 package dev.liveset.etcd;
 
+import dev.liveset.codec.TextFile;
 import dev.liveset.IoReason;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -98,7 +99,7 @@ final class PemFiles {
     static PrivateKey privateKey(Path file) throws GeneralSecurityException {
         String text;
         try {
-            text = Files.readString(file);
+            text = TextFile.read(file).text();
         } catch (IOException e) {
             throw EtcdAccess.invalid("The private key " + file + " cannot be read: " + IoReason.of(e) + ".");
         }

@@ -1,5 +1,7 @@
 package dev.liveset.daemon.config;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.codec.TextFile;
@@ -24,6 +26,11 @@ public final class SettingsFile {
     /** A backslash that {@link Properties} drops silently, as in a disk's path with {@code \x20}. */
     private static final Pattern LOST = Pattern.compile("(?<!\\\\)(?:\\\\\\\\)*\\\\[^\\\\tnrfu:=#!\\s\"']");
 
+    private static final Pattern COMMENT = Pattern.compile("[\\s=]#|\\s(?:;|//\\s)");
+
+    /** One command may read its file several times. */
+    private static final Set<String> CAUTIONS_GIVEN = ConcurrentHashMap.newKeySet();
+
     private final Path file;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
 
@@ -44,7 +51,7 @@ public final class SettingsFile {
     public static SettingsFile read(Path file, Consumer<LivesetException> mistakes) throws IOException {
         SettingsFile settings = new SettingsFile(file);
         TextFile text = TextFile.read(file);
-        text.caution().ifPresent(sentence -> System.err.println(PlainText.of("Caution: " + sentence)));
+        text.caution().ifPresent(SettingsFile::caution);
         settings.take(text.lines(), mistakes);
         return settings;
     }
@@ -94,11 +101,22 @@ public final class SettingsFile {
             // What follows a dot is a name that the user chose.
             String key =
                     written.contains(".") ? written.strip() : written.strip().toLowerCase(Locale.ROOT);
-            String value = unquoted(one.getProperty(written).strip());
+            String given = one.getProperty(written).strip();
+String value = unquoted(given);
+if (value.equals(given) && COMMENT.matcher(text).find()) {
+// Cutting the comment off could rename an existing pool, or move a host's state directory.
+caution(place(line) + "the whole of '" + value + "' is the value of '" + key + "', because a comment needs a line of its own. Move the comment, or put the value in quotes if the pool already uses it.");
+}
             Entry former = entries.putIfAbsent(key, new Entry(value, line));
             if (former != null) {
                 throw mistake(line, "'" + key + "' is also in line " + former.line + "; remove one of them");
             }
+        }
+    }
+
+    private static void caution(String sentence) {
+        if (CAUTIONS_GIVEN.add(sentence)) {
+            System.err.println(PlainText.of("Caution: " + sentence));
         }
     }
 

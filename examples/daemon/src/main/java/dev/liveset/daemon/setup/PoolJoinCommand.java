@@ -1,5 +1,6 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.codec.TextFile;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
@@ -55,7 +56,7 @@ public final class PoolJoinCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         LogOptions.off();
         JoinToken token =
-                JoinToken.parse(word.equals("-") ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8) : word);
+                JoinToken.parse(word.equals("-") ? tokenOnStandardInput() : word);
         boolean isAgain = Settings.exist(host.config());
         Settings settings = isAgain ? earlier(token) : token.shared();
         if (!isAgain) {
@@ -143,7 +144,7 @@ public final class PoolJoinCommand implements Callable<Integer> {
         boolean hadKey = Files.exists(keyFile);
         if (hadKey
                 && !isAgain
-                && !List.of(Files.readString(keyFile).strip().split("\\s+", -1))
+                && !List.of(TextFile.read(keyFile).text().strip().split("\\s+", -1))
                         .equals(token.keys().lines().toList())) {
             throw Settings.invalid(
                     "The file " + keyFile + " holds a different key. If nothing needs it any more, remove it.");
@@ -179,5 +180,13 @@ public final class PoolJoinCommand implements Callable<Integer> {
             throw Settings.invalid("'" + word + "' is not an address. Write it like 10.0.0.4 or 10.0.0.4:21694.");
         }
         return new InetSocketAddress(word.substring(0, colon), Integer.parseInt(port));
+    }
+
+    private static String tokenOnStandardInput() throws IOException {
+        byte[] token = System.in.readNBytes((1 << 20) + 1);
+        if (token.length > 1 << 20) {
+            throw Settings.invalid("The input is longer than 1 MiB, so it is not a token. Get one with: liveset pool token");
+        }
+        return new String(token, StandardCharsets.UTF_8);
     }
 }

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.codec.TextFile;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.codec.PoolKeys;
@@ -40,7 +41,7 @@ public final class Settings {
 
     /** Whether the file configures a host. The example that {@code liveset install} writes does not. */
     static boolean exist(Path file) throws IOException {
-        return Files.exists(file) && !Files.readString(file).equals(HostFile.EXAMPLE);
+        return Files.exists(file) && !TextFile.read(file).text().equals(HostFile.EXAMPLE);
     }
 
     /** Sets an entry. An empty value removes it. */
@@ -102,7 +103,7 @@ public final class Settings {
         if (text.chars().anyMatch(Character::isISOControl)) {
             throw invalid("A setting must not contain a line break or another control character.");
         }
-        return text.replace("\\", "\\\\");
+        return text.replace("\\", "\\\\").replace("#", "\\#");
     }
 
     /** Reads the entries as the daemon would read them from the given file, without writing that file. */

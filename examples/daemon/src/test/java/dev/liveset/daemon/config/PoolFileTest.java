@@ -1,5 +1,9 @@
 package dev.liveset.daemon.config;
 
+import java.util.List;
+import java.nio.charset.StandardCharsets;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -118,5 +122,22 @@ class PoolFileTest {
                 refused(text.replace(".img", "\\u0000")).contains("line 3: 'statefile.' cannot be a path here (Nul"));
         assertTrue(refused(text + "Memory = 1 GiB\nmemory = 2 GiB\n").contains("line 16: 'memory' is also in line 15"));
         assertTrue(refused("").contains("is empty"));
+    }
+
+    @Test
+    void warnsOfACommentAfterAValueAndKeepsThePoolsName() throws IOException {
+        PrintStream err = System.err;
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(said, true, StandardCharsets.UTF_8));
+        try {
+            for (String name : List.of("\"Rack #1\"", "Rack \\#1", "Rack #1")) {
+                assertEquals(0, said.size());
+                Path file = Files.writeString(directory.resolve("pool"), REST.replace("Test", name) + "statefile = sf\ntimings = fast");
+                assertEquals("Rack #1", PoolFile.read(file).pool().name());
+            }
+        } finally {
+            System.setErr(err);
+        }
+        assertTrue(said.toString(StandardCharsets.UTF_8).contains("line 1: the whole of 'Rack #1' is the value"));
     }
 }

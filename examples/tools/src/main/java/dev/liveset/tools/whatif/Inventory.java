@@ -48,9 +48,9 @@ final class Inventory {
     private final Warnings cautions;
     private final UnitCheck sizes;
     private final PlannerPool.Builder pool = PlannerPool.builder();
-    private final Names hosts = new Names();
-    private final Names groups = new Names();
-    private final Names vms = new Names();
+    private final Names hosts = new Names(InputLimit.HOSTS);
+    private final Names groups = new Names(InputLimit.NAMES);
+    private final Names vms = new Names(InputLimit.NAMES);
     private final List<String> resources = new ArrayList<>();
     private final List<String> halted = new ArrayList<>();
 
@@ -69,6 +69,11 @@ final class Inventory {
         private final Map<String, Integer> indices = new LinkedHashMap<>();
         private final Map<String, List<Integer>> inSmallLetters = new LinkedHashMap<>();
         private final List<Integer> lines = new ArrayList<>();
+private final InputLimit limit;
+
+Names(InputLimit limit) {
+this.limit = limit;
+}
 
         void add(String name, int line, Function<String, RuntimeException> second) {
             Integer former = indices.putIfAbsent(name, lines.size());
@@ -80,6 +85,7 @@ final class Inventory {
                     .computeIfAbsent(name.toLowerCase(Locale.ROOT), unused -> new ArrayList<>(1))
                     .add(lines.size());
             lines.add(line);
+limit.check(lines.size());
         }
 
         /** The index of the name, or of the only one that differs in nothing but capitals; null for none. */

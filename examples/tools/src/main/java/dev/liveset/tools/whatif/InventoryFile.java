@@ -19,8 +19,7 @@ import java.util.stream.Collectors;
 
 /** Reads the input files of {@code whatif}, and detects the format of each from its content. */
 final class InventoryFile {
-    /** Some tools write all that they know of every VM. */
-    private static final long MOST_BYTES = 160L << 20;
+    
 
     /** JSON often comes as one line. */
     private static final int MOST_LINE_BYTES = 64 << 20;
@@ -83,7 +82,8 @@ final class InventoryFile {
         }
         boolean json = name.toLowerCase(Locale.ROOT).endsWith(".json");
         boolean row = name.toLowerCase(Locale.ROOT).endsWith(".csv");
-        String text = unfenced(text(file, MOST_BYTES, row ? MOST_ROW_BYTES : MOST_LINE_BYTES, cautions)
+        InputLimit.FILE_MIB.checkBytes(file.toFile().length());
+String text = unfenced(text(file, InputLimit.FILE_MIB.most() << 20, row ? MOST_ROW_BYTES : MOST_LINE_BYTES, cautions)
                 .text());
         if (text.isBlank()) {
             throw InputError.at(name, 1, 1, "an inventory, but the file is empty");

@@ -18,10 +18,10 @@ import java.util.regex.Pattern;
 
 /** Reads one JSON document into {@link JsonValue}s, which remember their line and column for error messages. */
 final class JsonReader {
-    private static final int MAX_DEPTH = 64;
+    
     private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+                    StreamReadConstraints.builder().maxNestingDepth((int) InputLimit.DEPTH.most()).build())
             .build();
 
     private static final int MAX_LONG_DIGITS = 18;
@@ -48,10 +48,26 @@ final class JsonReader {
 
     /** Reads {@code text}, whose first line is line {@code firstLine} of {@code file}. */
     static JsonValue read(String file, int firstLine, String text) {
-        try (JsonParser parser = JSON.createParser(text.toCharArray())) {
+        if (text.length() > InputLimit.JSON_VALUES.most()) {
+countValues(text);
+}
+        try (JsonParser parser = JSON.createParser(text)) {
             return new JsonReader(file, firstLine, parser).document();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Checks the limit before any value takes memory. */
+    private static void countValues(String text) {
+        try (JsonParser parser = JSON.createParser(text)) {
+            long values = 0;
+            for (JsonToken token = parser.nextValue(); token != null; token = parser.nextValue()) {
+                values += token.isStructEnd() ? 0 : 1;
+                InputLimit.JSON_VALUES.check(values);
+            }
+        } catch (IOException e) {
+            // Reading the document reports the error with its position.
         }
     }
 

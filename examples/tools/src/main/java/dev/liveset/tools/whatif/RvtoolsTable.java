@@ -1,5 +1,6 @@
 package dev.liveset.tools.whatif;
 
+import java.util.Locale;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,10 +12,14 @@ final class RvtoolsTable {
     private static final Pattern KEY_COLUMN = Pattern.compile("(?i)powerstate|# memory");
     private static final Pattern TOTAL = Pattern.compile("(?i)(?:grand |sub)?(?:totals?|sum|summe|gesamt):?");
 
+    /** The display names of the columns in an export with -DBColumnNames, whose capitals vary between versions. */
+private static final Map<String, String> DISPLAY_NAMES = Map.ofEntries(Map.entry("vhostname", "Host"), Map.entry("vhostdatacenter", "Datacenter"), Map.entry("vhostcluster", "Cluster"), Map.entry("vhostmemorysize", "# Memory"), Map.entry("vhostvms", "# VMs"), Map.entry("vhostinmaintenancemode", "in Maintenance Mode"), Map.entry("vhostvisdkserver", "VI SDK Server"), Map.entry("vinfovmname", "VM"), Map.entry("vinfouuid", "VM UUID"), Map.entry("vinfopowerstate", "Powerstate"), Map.entry("vinfotemplate", "Template"), Map.entry("vinfosrmplaceholder", "SRM Placeholder"), Map.entry("vinfomemory", "Memory"), Map.entry("vinfohost", "Host"), Map.entry("vinfoharestartpriority", "HA Restart Priority"), Map.entry("vinfoclusterrule", "Cluster rule(s)"));
+
     private final String file;
     private final Consumer<ForeignRecord> each;
     private final Warnings cautions;
     private List<String> columns = List.of();
+private int skipped;
 
     RvtoolsTable(String file, Consumer<ForeignRecord> each, Warnings cautions) {
         this.file = file;
@@ -25,12 +30,14 @@ final class RvtoolsTable {
     void row(int line, List<String> given) {
         List<String> cells = given.stream().map(String::strip).toList();
         List<String> filled = cells.stream().filter(cell -> !cell.isEmpty()).toList();
-        if (isHeading(filled)) {
-            columns = cells;
+        List<String> names = cells.stream().map(cell -> DISPLAY_NAMES.getOrDefault(cell.toLowerCase(Locale.ROOT), cell)).toList();
+if (isHeading(names)) {
+columns = names;
         } else if (columns.isEmpty() || filled.isEmpty() || isTotal(filled)) {
             return;
         } else if (filled.size() == 1) {
-            cautions.add(file + ", line " + line + ": skipped '" + filled.get(0) + "', which is alone in its row.");
+            InputLimit.SKIPPED.check(++skipped);
+cautions.add(file + ", line " + line + ": skipped '" + filled.get(0) + "', which is alone in its row.");
         } else {
             each.accept(record(line, cells));
         }

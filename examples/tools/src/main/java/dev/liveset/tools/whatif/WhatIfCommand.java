@@ -167,10 +167,12 @@ public final class WhatIfCommand implements Callable<Integer> {
                     refused = true;
                 }
             }
-        } catch (OutOfMemoryError e) {
+        } catch (InputLimit.ExceededException e) {
+throw new LivesetException(LivesetException.Code.INVALID_CONFIG, "A pool is too large: " + e.getMessage(), e);
+} catch (OutOfMemoryError e) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
-                    "Java ran out of memory for this inventory; give it more, for example -Xmx2g.",
+                    "This inventory needs more than " + (Runtime.getRuntime().maxMemory() >> 20) + " MiB, which is the limit of the Java heap; raise it with -Xmx, or export less.",
                     e);
         }
         if (cautions.isIncomplete() && (failBelow != null || failOnRack)) {
