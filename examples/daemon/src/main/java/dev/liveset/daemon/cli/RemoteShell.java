@@ -1,5 +1,6 @@
 package dev.liveset.daemon.cli;
 
+import dev.liveset.LivesetException;
 import dev.liveset.ShellWords;
 import dev.liveset.daemon.control.Redirect;
 import dev.liveset.daemon.control.Reply;
@@ -108,7 +109,11 @@ public final class RemoteShell {
 
     /** Runs a {@code liveset} command on another machine, and returns its answer. Standard error is passed through. */
     Reply runOn(String name, List<String> typed) throws IOException, InterruptedException {
-        String words = typed.stream().map(RemoteShell::quoted).collect(Collectors.joining(" "));
+        List<String> ordered = new ArrayList<>(typed);
+if (name.startsWith("-") && ordered.remove(name)) {
+ordered.addAll(List.of("--", name));
+}
+String words = ordered.stream().map(RemoteShell::quoted).collect(Collectors.joining(" "));
         return run(shellOn(name), PASSED_ON + "=1 liveset " + words, null);
     }
 
@@ -118,6 +123,9 @@ public final class RemoteShell {
 
     /** The command that runs a script on that host's machine. */
     List<String> shellOn(String name) {
+if (name.startsWith("-") && remote.contains(" " + HOST)) {
+throw new LivesetException(LivesetException.Code.INVALID_CONFIG, "'" + remote + "' would take the host name '" + name + "' for an option. Run the command on that host, or use --reach 'ssh root@" + HOST + "'.");
+}
         return List.of(remote.split(" ", -1)).stream()
                 .map(word -> word.replace(HOST, name))
                 .toList();
