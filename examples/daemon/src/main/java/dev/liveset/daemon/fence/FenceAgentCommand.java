@@ -1,5 +1,6 @@
 package dev.liveset.daemon.fence;
 
+import org.jspecify.annotations.Nullable;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
@@ -48,7 +49,8 @@ public final class FenceAgentCommand implements Callable<Integer> {
     public static final String NAME = "fence-agent";
 
     private static final List<String> ACTIONS =
-            List.of("off", "reboot", "on", "status", "monitor", "list", "validate-all", "metadata");
+            List.of("off", "reboot", "on", "status", "monitor", "list", "list-status", "validate-all", "metadata");
+private static final List<String> OF_THE_POOL = List.of("monitor", "list", "list-status");
     private static final int MAX_INPUT_BYTES = 65_536;
     private static final long POLL_MILLIS = 250;
 
@@ -58,7 +60,7 @@ public final class FenceAgentCommand implements Callable<Integer> {
     @Option(
             names = {"-o", "--action"},
             paramLabel = "ACTION",
-            description = "off, reboot (the default), on, status, monitor, list, validate-all or metadata.")
+            description = "off, reboot (the default), on, status, monitor, list, list-status, validate-all or metadata.")
     private String action = "reboot";
 
     @Option(
@@ -76,10 +78,11 @@ public final class FenceAgentCommand implements Callable<Integer> {
     @Option(
             names = "--power-timeout",
             paramLabel = "SECONDS",
-            description = "How long to wait for the proof; ${DEFAULT-VALUE} by default.")
-    private String timeout = "50";
+            description = "How long to wait for the proof, or 0 for no limit; by default 50, and 0 under Pacemaker.")
+    private String timeout;
 
     private long begunNanos;
+private long limitNanos;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -98,16 +101,14 @@ public final class FenceAgentCommand implements Callable<Integer> {
             }
             return FenceActions.SUCCESS;
         }
-        if (!timeout.matches("\\d{1,6}s?")) {
-            throw invalid("'" + timeout + "' is not a power_timeout. Give a whole number of seconds.");
-        }
+        limitNanos = limitNanos(timeout, System.getenv());
         PoolConfig pool = HostFile.pool(Path.of(config)).pool();
         Path keyPath = keyFile == null ? HostFile.keyFile(Path.of(config)) : Path.of(keyFile);
         PoolKeys keys = keyPath == null ? PoolKeys.none() : PoolKeys.read(keyPath);
         if (action.equals("validate-all")) {
             return FenceActions.SUCCESS;
         }
-        if (plug == null && !action.equals("monitor") && !action.equals("list")) {
+        if (plug == null && !OF_THE_POOL.contains(action)) {
             throw invalid("The action '" + action + "' needs a host. Give its name with plug=HOST or --plug HOST.");
         }
         try (PoolObserver observer = UdpPoolObserver.open(pool.name(), firstAsked(pool), keys.secrets())) {
@@ -147,7 +148,7 @@ public final class FenceAgentCommand implements Callable<Integer> {
     }
 
     private int run(PoolObserver observer, PoolConfig pool) throws InterruptedException {
-        boolean isQuery = List.of("status", "monitor", "list").contains(action);
+        boolean isQuery = action.equals("status") || OF_THE_POOL.contains(action);
         Map<UUID, String> hosts = observer.hosts();
         while (hosts.isEmpty() && !isQuery && waits()) {
             hosts = observer.hosts();
@@ -163,8 +164,10 @@ public final class FenceAgentCommand implements Callable<Integer> {
         }
         if (action.equals("list")) {
             hosts.forEach((id, name) -> out().println(PlainText.of(name) + "," + id));
-        }
-        if (action.equals("list") || action.equals("monitor")) {
+        } else if (action.equals("list-status")) {
+hosts.forEach((id, name) -> out().println(PlainText.of(name) + "," + id + "," + power(new FenceActions(observer, id, this::waits).status())));
+}
+if (OF_THE_POOL.contains(action)) {
             out().flush();
             return FenceActions.SUCCESS;
         }
@@ -197,7 +200,7 @@ public final class FenceAgentCommand implements Callable<Integer> {
         if (result.code() == FenceActions.FAILURE) {
             to.println("Failed: " + fate);
         } else if (action.equals("status")) {
-            to.println("Status: " + (result.code() == FenceActions.STATUS_OFF ? "OFF" : "ON"));
+            to.println("Status: " + power(result));
         } else {
             to.println("Success: " + fate);
         }
@@ -205,9 +208,28 @@ public final class FenceAgentCommand implements Callable<Integer> {
         return result.code();
     }
 
+    private static String power(FenceActions.Result status) {
+        return switch (status.code()) {
+            case FenceActions.SUCCESS -> "ON";
+            case FenceActions.STATUS_OFF -> "OFF";
+            default -> "UNKNOWN";
+        };
+    }
+
+    /** As with the standard agents, 0 means no limit, and is the default under Pacemaker, which has its own timeout. */
+    static long limitNanos(@Nullable String given, Map<String, String> environment) {
+        String usual = "pacemaker-fenced".equals(environment.get("PCMK_service")) ? "0" : "50";
+        String timeout = given == null ? usual : given;
+        if (!timeout.matches("\\d{1,6}s?")) {
+            throw invalid("'" + timeout + "' is not a power_timeout. Give a whole number of seconds.");
+        }
+        long seconds = Long.parseLong(timeout.replace("s", ""));
+        return seconds == 0 ? Long.MAX_VALUE : TimeUnit.SECONDS.toNanos(seconds);
+    }
+
     private boolean waits() throws InterruptedException {
         boolean hasTime =
-                System.nanoTime() - begunNanos < TimeUnit.SECONDS.toNanos(Long.parseLong(timeout.replace("s", "")));
+                System.nanoTime() - begunNanos < limitNanos;
         if (hasTime) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -31,7 +31,7 @@
     <parameter name="power_timeout" unique="0" required="0">
       <getopt mixed="--power-timeout=[seconds]"/>
       <content type="second" default="50"/>
-      <shortdesc lang="en">How long to wait for the proof</shortdesc>
+      <shortdesc lang="en">How long to wait for the proof; 0, the default under Pacemaker, means no limit</shortdesc>
     </parameter>
   </parameters>
   <actions>
@@ -40,6 +40,7 @@
     <action name="reboot"/>
     <action name="status"/>
     <action name="list"/>
+    <action name="list-status"/>
     <action name="monitor"/>
     <action name="metadata"/>
     <action name="validate-all"/>
