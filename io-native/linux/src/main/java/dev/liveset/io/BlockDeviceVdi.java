@@ -128,7 +128,7 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
     }
 
     /** The value of O_DIRECT depends on the processor architecture. A wrong value would silently set another flag. */
-    private static int directFlag() {
+    static int directFlag() {
         String arch = System.getProperty("os.arch").toLowerCase(Locale.ROOT);
         return switch (arch) {
             case "amd64", "x86_64", "riscv64", "s390x" -> 0x4000;

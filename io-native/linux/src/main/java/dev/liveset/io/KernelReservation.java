@@ -148,15 +148,29 @@ public final class KernelReservation implements DiskReservation {
      * Translates the disk's status, which the kernel passes through. It is either an NVMe status or a SCSI status,
      * possibly with the kernel's own interpretation in the higher bits.
      */
-    private ReservationReport answered(String what, int answer) {
+    ReservationReport answered(String what, int answer) {
         if (answer == 0) {
             return report(Status.DONE, what, "done");
         }
         return switch (answer & CODE) {
             case 0x18, 0x118, 0x83 -> report(Status.CONFLICT, what, "reservation conflict");
-            case 0x01, SCSI_CHECK, 0x402 -> unsupported(what);
+            // The kernel reports an unknown command and a failing disk alike.
+case 0x01, SCSI_CHECK, 0x402 -> isReadable() ? unsupported(what) : report(Status.FAILED, what, "the disk also fails to read");
             default -> report(Status.FAILED, what, "the disk answered 0x" + Integer.toHexString(answer));
         };
+    }
+
+    private boolean isReadable() {
+        int fd = Libc.open(device.toString(), BlockDeviceVdi.directFlag() | Libc.O_CLOEXEC, 0);
+        if (fd < 0) {
+            return false;
+        }
+        int length = BlockDeviceVdi.ALIGNMENT_BYTES;
+        try (PageMemory page = new PageMemory(length)) {
+            return Libc.pread(fd, page.address(0, length), length, 0) > 0;
+        } finally {
+            Libc.close(fd);
+        }
     }
 
     private ReservationReport unsupported(String what) {

@@ -1,5 +1,6 @@
 package dev.liveset.io;
 
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.io.ReservationReport.Status;
@@ -40,5 +41,16 @@ class KernelReservationTest {
     void shouldTellThatADeviceIsMissing() {
         ReservationReport report = KernelReservation.of(devices.resolve("none")).register(1);
         assertEquals(Status.FAILED, report.status());
+    }
+
+    @Test
+    void tellsAFailingDiskFromOneWithoutReservations() throws Exception {
+        Path disk = Files.createFile(devices.resolve("disk"));
+        KernelReservation reservation = new KernelReservation(disk, devices);
+        assertEquals(Status.FAILED, reservation.answered("registering", 2).status());
+
+        assumeFalse(Files.getFileStore(disk).type().equals("tmpfs"), "The temporary directory may lack direct I/O.");
+        Files.write(disk, new byte[4096]);
+        assertEquals(Status.UNSUPPORTED, reservation.answered("registering", 2).status());
     }
 }
