@@ -1,5 +1,7 @@
 package dev.liveset.examples;
 
+import dev.liveset.daemon.admin.NativeLibrary;
+import dev.liveset.daemon.support.Programs;
 import dev.liveset.daemon.cli.XeCommand;
 import dev.liveset.daemon.fence.FenceAgentCommand;
 import java.util.ArrayList;
@@ -32,6 +34,8 @@ public final class Liveset implements Runnable {
      * @param arguments the command line; {@code --help} lists what it takes
      */
     public static void main(String[] arguments) {
+Programs.launchWithoutHelper();
+NativeLibrary.preferInstalled();
         if (Utf8Streams.isAsciiLocale()) {
             Utf8Streams.enable();
             refuseGarbled(arguments);

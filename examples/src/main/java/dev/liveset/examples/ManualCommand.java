@@ -1,5 +1,6 @@
 package dev.liveset.examples;
 
+import java.io.StringWriter;
 import java.io.PrintWriter;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -25,6 +26,14 @@ final class ManualCommand implements Runnable {
         out.println(roff(tool.name() + " - " + tool.usageMessage().description()[0]));
         section(out, tool);
         out.flush();
+    }
+
+    /** Returns the man page of {@code fence_liveset}, which runs this subcommand. */
+    static String ofFenceAgent(CommandSpec agent) {
+        StringWriter page = new StringWriter();
+        page.write(".TH FENCE_LIVESET 8\n.SH NAME\nfence_liveset \\- fence agent for hosts of a Liveset pool\n");
+        section(new PrintWriter(page), agent);
+        return page.toString();
     }
 
     private static void section(PrintWriter out, CommandSpec command) {

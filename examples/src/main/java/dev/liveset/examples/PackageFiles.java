@@ -1,5 +1,8 @@
 package dev.liveset.examples;
 
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.io.ByteArrayOutputStream;
 import dev.liveset.daemon.admin.InstalledFiles;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,7 +14,7 @@ import java.nio.file.Path;
 import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine;
 
-/** Generates the files of the Debian package that derive from the tool itself. The build runs it. */
+/** Generates the files of the Debian package that derive from the tool and its manual. The build runs it in examples/. */
 final class PackageFiles {
     private PackageFiles() {}
 
@@ -24,10 +27,32 @@ final class PackageFiles {
         Files.writeString(directory.resolve("fence_liveset"), InstalledFiles.fenceAgent("/usr/bin/liveset"));
         CommandLine tool = Commands.all();
         Files.writeString(directory.resolve("completion"), output(tool, "completion"));
-        try (OutputStream page = new GZIPOutputStream(Files.newOutputStream(directory.resolve("liveset.1.gz")))) {
-            page.write(output(tool, "manual").getBytes(StandardCharsets.UTF_8));
-        }
-    }
+        compress(directory.resolve("liveset.1.gz"), output(tool, "manual"));
+compress(directory.resolve("share/man/man8/fence_liveset.8.gz"), ManualCommand.ofFenceAgent(tool.getSubcommands().get("fence-agent").getCommandSpec()));
+Path documents = directory.resolve("share/doc/liveset");
+compress(documents.resolve("changelog.gz"), Files.readString(Path.of("../CHANGELOG.md")));
+try (Stream<Path> manual = Files.list(Path.of("../core/docs"))) {
+for (Path page : manual.toList()) {
+Files.write(documents.resolve(page.getFileName()), Files.readAllBytes(page));
+}
+}
+}
+
+/** Debian's policy asks for gzip's best compression. */
+private static void compress(Path file, String text) throws IOException {
+ByteArrayOutputStream packed = new ByteArrayOutputStream();
+try (OutputStream gzip = new GZIPOutputStream(packed) {
+{
+def.setLevel(Deflater.BEST_COMPRESSION);
+}
+}) {
+gzip.write(text.getBytes(StandardCharsets.UTF_8));
+}
+byte[] bytes = packed.toByteArray();
+bytes[8] = 2; // The header's flag for that level, which Java does not set.
+Files.createDirectories(file.getParent());
+Files.write(file, bytes);
+}
 
     private static String output(CommandLine tool, String command) throws IOException {
         StringWriter text = new StringWriter();

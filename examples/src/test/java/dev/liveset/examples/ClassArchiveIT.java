@@ -17,6 +17,18 @@ import org.junit.jupiter.api.io.TempDir;
 class ClassArchiveIT {
     private static final String LIVESET = "usr/local/bin/liveset";
 
+    /** Puts a Java on the path whose helper for starting programs fails, as it does for a JVM from before an update. */
+    private static final String UPDATED_JAVA = """
+            home=$(dirname "$(dirname "$(command -v java)")")
+            mkdir jdk
+            cp -rs "$home/bin" "$home/lib" "$home/conf" jdk
+            for file in bin/java lib/libjli.so lib/libjava.so lib/server/libjvm.so; do
+                cp --remove-destination "$home/$file" "jdk/$file"
+            done
+            ln -sf /bin/false jdk/lib/jspawnhelper
+            PATH=$PWD/jdk/bin:$PATH
+            """;
+
     @TempDir
     Path root;
 
@@ -38,7 +50,8 @@ class ClassArchiveIT {
         run("java -jar \"$JAR\" install --root .; sed -i \"s,/usr/local,$PWD&,g; s,/var/cache,$PWD&,\" " + LIVESET);
         String help = run(LIVESET + " --help");
 
-        assertEquals("", run(LIVESET + " install --class-archive --root ."));
+        assertEquals("", run(UPDATED_JAVA + LIVESET + " install --class-archive --root ."));
+assertEquals("libjnidispatch.so\n", run("ls var/cache/liveset/jna-*"));
         run("_JAVA_OPTIONS=-Xlog:class+load:file=loaded " + LIVESET + " status --state-dir none || true");
         assertTrue(Files.readString(root.resolve("loaded")).contains("cli.StatusCommand source: shared objects file"));
 

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.admin;
 
+import java.nio.file.StandardOpenOption;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.config.HostFile;
@@ -88,6 +89,7 @@ public final class InstallCommand implements Callable<Integer> {
 
     private boolean buildArchive(Path jar) throws InterruptedException {
         try {
+place(NativeLibrary.FILE, NativeLibrary.content(), "rw-r--r--");
             ClassArchive.build(jar, root.toAbsolutePath().resolve(StatePaths.CLASS_ARCHIVE));
             return true;
         } catch (IOException e) {
@@ -108,7 +110,8 @@ public final class InstallCommand implements Callable<Integer> {
         Path file = root.resolve(name);
         Files.createDirectories(file.getParent());
         Path draft = file.resolveSibling(file.getFileName() + ".new");
-        Files.write(draft, content);
+        // The drill resets the machine right after an installation, without flushing anything.
+Files.write(draft, content, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
         Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(mode));
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }

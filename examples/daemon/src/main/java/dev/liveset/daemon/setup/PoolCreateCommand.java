@@ -1,5 +1,6 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.TimingPresets;
 import dev.liveset.ShellWords;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.daemon.admin.statefile.StatefileFormatter;
@@ -58,8 +59,8 @@ public final class PoolCreateCommand implements Callable<Integer> {
     @Option(
             names = "--timings",
             paramLabel = "PRESET",
-            defaultValue = "balanced",
-            description = "fast, balanced or patient; ${DEFAULT-VALUE} by default.")
+            
+            description = "fast, balanced or patient; by default balanced, or patient if multipath fails over too slowly.")
     private String timings;
 
     @Option(
@@ -108,7 +109,8 @@ public final class PoolCreateCommand implements Callable<Integer> {
                 + settings.get("host." + host.name()).orElse("").replaceFirst("\\S+ ", "") + ", "
                 + settings.get("memory").orElse("1 GiB") + " for VMs");
         out.println("  statefile  " + StatefileDisk.words(file.statefile()) + ", policy "
-                + settings.get("policy").orElse("xenserver"));
+                + settings.get("policy").orElse("xenserver") + ", timings " + settings.get("timings").orElse("custom"));
+PathCheck.of(disk, file.pool().timings()).ifPresent(finding -> out.println("Warning: " + finding.text()));
         if (mounts.isLocal(shared)) {
             out.println("Warning: " + shared + " is on a local file system, so other machines cannot join this pool.");
         }
@@ -148,13 +150,18 @@ public final class PoolCreateCommand implements Callable<Integer> {
                 .set("generation", UUID.randomUUID().toString())
                 .set("statefile", StatefileDisk.words(disk))
                 .set("vms", "100")
-                .set("timings", timings)
+                .set("timings", timings == null ? timingsFor(disk) : timings)
                 .set("policy", stalls ? "majority" : "xenserver")
                 .set("host." + host.name(), id + " " + String.join(" ", addresses))
                 .set("domains", shared.resolve("domains").toString());
         ThisMachine.setHypervisor(settings, mounts.root());
         host.complete(settings, id);
         return settings;
+    }
+
+    private static String timingsFor(Path disk) {
+        boolean isSlow = PathCheck.of(disk, TimingPresets.balanced()).filter(finding -> finding.level() == Finding.Level.PROBLEM).isPresent();
+        return isSlow ? "patient" : "balanced";
     }
 
     private void start(Settings settings, PoolFile file, PrintWriter out) throws IOException, InterruptedException {

@@ -1,5 +1,7 @@
 package dev.liveset.daemon.setup;
 
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import dev.liveset.ShellWords;
 import dev.liveset.Timings;
 import dev.liveset.daemon.config.StatePaths;
@@ -72,21 +74,33 @@ final class WatchdogCheck {
         }
         if (List.of(SOFTWARE_MODULE, XEN_MODULE).contains(module)
                 && Files.exists(root.resolve("sys/module/" + module + "/initstate"))
-                && !isLoadedAtBoot(module, root)) {
-            findings.add(Finding.problem(
+                && !isLoadedByUnit(identity, root)) {
+            if (hasLine("blacklist\\s+" + module, root, "etc/modprobe.d", "lib/modprobe.d", "usr/lib/modprobe.d")) {
+                findings.add(Finding.problem(
+                        "The " + module + " module is blacklisted, so it is not loaded at boot.",
+                        "Liveset loads it if the record of its drill is in " + StatePaths.DEFAULT_DRILL + ". Copy the record there, or run the drill."));
+            } else if (!hasLine(module, root, "etc/modules-load.d", "etc/modules")) {
+                findings.add(Finding.problem(
                     "The " + module + " module is not loaded at boot.", "Add it: echo " + module + " >> /etc/modules"));
+            }
         }
         return findings;
     }
 
-    private static boolean isLoadedAtBoot(String module, Path root) throws IOException {
-        List<Path> lists = new ArrayList<>(Mounts.list(root.resolve("etc/modules-load.d")));
-        lists.add(root.resolve("etc/modules"));
-        for (Path list : lists) {
-            if (Files.exists(list)
-                    && Files.readAllLines(list).stream()
-                            .anyMatch(line -> line.strip().replace('-', '_').matches(module + "( .*)?"))) {
-                return true;
+    private static boolean isLoadedByUnit(String identity, Path root) throws IOException {
+        return hasLine("driver " + Pattern.quote(identity), root, StatePaths.DEFAULT_DRILL.substring(1));
+    }
+
+    /** Whether a line in these files or directories begins with the pattern. In a module's name, - and _ are the same. */
+    private static boolean hasLine(String pattern, Path root, String... places) throws IOException {
+        for (String name : places) {
+            Path place = root.resolve(name);
+            for (Path file : Files.isDirectory(place) ? Mounts.list(place) : List.of(place)) {
+                if (Files.isRegularFile(file)
+                        && Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+                                .anyMatch(line -> line.strip().replace('-', '_').matches(pattern + "( .*)?"))) {
+                    return true;
+                }
             }
         }
         return false;

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.admin.storage;
 
+import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.Timings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,15 +22,27 @@ import java.util.stream.Stream;
  * @param multipath whether another path can take over afterwards
  * @param settings the settings that add up to the stall
  */
-record PathFailover(long seconds, boolean multipath, String settings) {
+public record PathFailover(long seconds, boolean multipath, String settings) {
     private static final Pattern SESSION = Pattern.compile("/session(\\d+)/");
     private static final Pattern PORT = Pattern.compile("/(rport-[^/]+)/");
+
+    /** Says why these timings are too short for the paths to a statefile, which need not exist yet. Empty if they are not. */
+    public static Optional<String> objection(Path statefile, Timings timings) throws IOException {
+        if (StatefileDisk.isEtcd(statefile)) {
+            return Optional.empty();
+        }
+        Path storage = StatefileDisk.locate(statefile).toAbsolutePath();
+        while (!Files.exists(storage)) {
+            storage = storage.getParent();
+        }
+        return of(storage).flatMap(path -> path.against(timings).map(why -> why + " (" + path.settings + ")"));
+    }
 
     /** Returns the slowest path of the iSCSI or Fibre Channel disk that holds a file or is a device; else nothing. */
     static Optional<PathFailover> of(Path storage) throws IOException {
         Path real = storage.toRealPath();
         Path device =
-                Files.isRegularFile(real) ? Path.of(Files.getFileStore(real).name()) : real;
+                Files.isRegularFile(real) || Files.isDirectory(real) ? Path.of(Files.getFileStore(real).name()) : real;
         return device.startsWith("/dev") && Files.exists(device)
                 ? of(Path.of("/sys/class"), device.toRealPath().getFileName().toString())
                 : Optional.empty();

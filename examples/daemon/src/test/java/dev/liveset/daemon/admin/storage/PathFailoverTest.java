@@ -45,4 +45,9 @@ class PathFailoverTest {
         assertEquals(35, PathFailover.of(classes, "dm-1").orElseThrow().seconds());
         assertEquals(Optional.empty(), PathFailover.of(classes, "vda"));
     }
+
+    @Test
+    void hasNoObjectionToANewFileOnALocalDisk() throws IOException {
+        assertEquals(Optional.empty(), PathFailover.objection(classes.resolve("new/statefile"), TimingPresets.fast()));
+    }
 }
