@@ -1,9 +1,7 @@
 package dev.liveset.examples;
 
-import java.util.stream.Stream;
-import java.util.zip.Deflater;
-import java.io.ByteArrayOutputStream;
 import dev.liveset.daemon.admin.InstalledFiles;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -11,6 +9,8 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine;
 
@@ -28,31 +28,34 @@ final class PackageFiles {
         CommandLine tool = Commands.all();
         Files.writeString(directory.resolve("completion"), output(tool, "completion"));
         compress(directory.resolve("liveset.1.gz"), output(tool, "manual"));
-compress(directory.resolve("share/man/man8/fence_liveset.8.gz"), ManualCommand.ofFenceAgent(tool.getSubcommands().get("fence-agent").getCommandSpec()));
-Path documents = directory.resolve("share/doc/liveset");
-compress(documents.resolve("changelog.gz"), Files.readString(Path.of("../CHANGELOG.md")));
-try (Stream<Path> manual = Files.list(Path.of("../core/docs"))) {
-for (Path page : manual.toList()) {
-Files.write(documents.resolve(page.getFileName()), Files.readAllBytes(page));
-}
-}
-}
+        compress(
+                directory.resolve("share/man/man8/fence_liveset.8.gz"),
+                ManualCommand.ofFenceAgent(
+                        tool.getSubcommands().get("fence-agent").getCommandSpec()));
+        Path documents = directory.resolve("share/doc/liveset");
+        compress(documents.resolve("changelog.gz"), Files.readString(Path.of("../CHANGELOG.md")));
+        try (Stream<Path> manual = Files.list(Path.of("../core/docs"))) {
+            for (Path page : manual.toList()) {
+                Files.write(documents.resolve(page.getFileName()), Files.readAllBytes(page));
+            }
+        }
+    }
 
-/** Debian's policy asks for gzip's best compression. */
-private static void compress(Path file, String text) throws IOException {
-ByteArrayOutputStream packed = new ByteArrayOutputStream();
-try (OutputStream gzip = new GZIPOutputStream(packed) {
-{
-def.setLevel(Deflater.BEST_COMPRESSION);
-}
-}) {
-gzip.write(text.getBytes(StandardCharsets.UTF_8));
-}
-byte[] bytes = packed.toByteArray();
-bytes[8] = 2; // The header's flag for that level, which Java does not set.
-Files.createDirectories(file.getParent());
-Files.write(file, bytes);
-}
+    /** Debian's policy asks for gzip's best compression. */
+    private static void compress(Path file, String text) throws IOException {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (OutputStream gzip = new GZIPOutputStream(packed) {
+            {
+                def.setLevel(Deflater.BEST_COMPRESSION);
+            }
+        }) {
+            gzip.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        byte[] bytes = packed.toByteArray();
+        bytes[8] = 2; // The header's flag for that level, which Java does not set.
+        Files.createDirectories(file.getParent());
+        Files.write(file, bytes);
+    }
 
     private static String output(CommandLine tool, String command) throws IOException {
         StringWriter text = new StringWriter();

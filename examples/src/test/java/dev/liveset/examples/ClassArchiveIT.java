@@ -21,6 +21,7 @@ class ClassArchiveIT {
     private static final String UPDATED_JAVA = """
             home=$(dirname "$(dirname "$(command -v java)")")
             mkdir jdk
+            trap 'rm -rf jdk' EXIT
             cp -rs "$home/bin" "$home/lib" "$home/conf" jdk
             for file in bin/java lib/libjli.so lib/libjava.so lib/server/libjvm.so; do
                 cp --remove-destination "$home/$file" "jdk/$file"
@@ -51,7 +52,7 @@ class ClassArchiveIT {
         String help = run(LIVESET + " --help");
 
         assertEquals("", run(UPDATED_JAVA + LIVESET + " install --class-archive --root ."));
-assertEquals("libjnidispatch.so\n", run("ls var/cache/liveset/jna-*"));
+        assertEquals("libjnidispatch.so\n", run("ls var/cache/liveset/jna-*"));
         run("_JAVA_OPTIONS=-Xlog:class+load:file=loaded " + LIVESET + " status --state-dir none || true");
         assertTrue(Files.readString(root.resolve("loaded")).contains("cli.StatusCommand source: shared objects file"));
 

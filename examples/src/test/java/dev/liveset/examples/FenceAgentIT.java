@@ -53,7 +53,7 @@ class FenceAgentIT {
             shell.done("kill -9 $(cat lab2.pid)");
             shell.done("/usr/sbin/stonith_admin --reboot lab2 --timeout 110");
             assertEquals(new CliPool.Answer(2, "Status: OFF\n"), agent("action=status\\nport=lab2\\nagent=ignored"));
-assertTrue(agent("action=list-status").text().matches("lab1,.*,ON\nlab2,.*,OFF\n"));
+            assertTrue(agent("action=list-status").text().matches("lab1,.*,ON\nlab2,.*,OFF\n"));
             shell.done("/usr/sbin/stonith_admin --fence lab2 --timeout 110");
             shell.await("cat events.json", text -> text.contains(event(first, "FENCED")));
 

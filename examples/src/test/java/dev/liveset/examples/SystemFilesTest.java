@@ -28,7 +28,8 @@ class SystemFilesTest {
     private String run(String script) throws IOException {
         ProcessBuilder shell = new ProcessBuilder("/bin/sh", "-c", script).directory(root.toFile());
         shell.environment().put("PATH", root + ":/usr/bin:/bin");
-        return new String(shell.redirectErrorStream(true).start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new String(
+                shell.redirectErrorStream(true).start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     @Test
@@ -61,7 +62,8 @@ class SystemFilesTest {
     @Test
     void thePackageHasTheDocumentsThatMessagesName() throws IOException {
         PackageFiles.main(new String[] {root.toString()});
-        for (String name : List.of("doc/liveset/WATCHDOG.md", "doc/liveset/changelog.gz", "man/man8/fence_liveset.8.gz")) {
+        for (String name :
+                List.of("doc/liveset/WATCHDOG.md", "doc/liveset/changelog.gz", "man/man8/fence_liveset.8.gz")) {
             assertTrue(Files.size(root.resolve("share").resolve(name)) > 100, name);
         }
     }

@@ -1,10 +1,10 @@
 package dev.liveset.etcd;
 
-import dev.liveset.codec.TextFile;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.NearestWord;
+import dev.liveset.codec.TextFile;
 import java.io.IOException;
 import java.net.MalformedURLException;
 import java.net.URL;

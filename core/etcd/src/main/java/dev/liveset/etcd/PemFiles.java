@@ -1,7 +1,7 @@
 package dev.liveset.etcd;
 
-import dev.liveset.codec.TextFile;
 import dev.liveset.IoReason;
+import dev.liveset.codec.TextFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

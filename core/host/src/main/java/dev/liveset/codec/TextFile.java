@@ -31,8 +31,8 @@ public record TextFile(String text, Optional<String> caution) {
     /** Large enough for any file that is written by hand. */
     private static final int SMALL = 1 << 20;
 
-/** A short line takes far more memory than its bytes. */
-private static final int MOST_LINES = 2_000_000;
+    /** A short line takes far more memory than its bytes. */
+    private static final int MOST_LINES = 2_000_000;
 
     /** Reads a file of at most 1 MiB; see {@link #read(Path, long, int)}. */
     public static TextFile read(Path file) throws IOException {
@@ -84,11 +84,12 @@ private static final int MOST_LINES = 2_000_000;
 
     /** Splits the text into lines. LF, CR and CRLF all end a line. */
     public List<String> lines() {
-List<String> lines = text.lines().limit(MOST_LINES + 1L).toList();
-if (lines.size() > MOST_LINES) {
-throw invalid("A file may have " + MOST_LINES + " lines, but this one has more; check that it is the right file.");
-}
-return lines;
+        List<String> lines = text.lines().limit(MOST_LINES + 1L).toList();
+        if (lines.size() > MOST_LINES) {
+            throw invalid("A file may have " + MOST_LINES
+                    + " lines, but this one has more; check that it is the right file.");
+        }
+        return lines;
     }
 
     private static TextFile decode(String file, byte[] bytes) {

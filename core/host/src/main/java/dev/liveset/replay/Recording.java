@@ -95,13 +95,13 @@ public final class Recording {
      */
     public static Recording read(Path path) throws IOException {
         long most = Math.min(MOST_BYTES, Runtime.getRuntime().maxMemory() / 2);
-if (Files.size(path) > most) {
-throw invalid(path + " is too large for a recording; the limit is " + (most >> 20) + " MiB.");
+        if (Files.size(path) > most) {
+            throw invalid(path + " is too large for a recording; the limit is " + (most >> 20) + " MiB.");
         }
         if (!Files.isRegularFile(path)) {
-throw invalid(path + " is not a regular file; copy the recording into one.");
-}
-ByteBuffer file = ByteBuffer.wrap(Files.readAllBytes(path)).order(ByteOrder.LITTLE_ENDIAN);
+            throw invalid(path + " is not a regular file; copy the recording into one.");
+        }
+        ByteBuffer file = ByteBuffer.wrap(Files.readAllBytes(path)).order(ByteOrder.LITTLE_ENDIAN);
         if (file.remaining() < RecordingFiles.HEAD_BYTES || file.getLong() != RecordingFiles.MAGIC) {
             throw invalid(path + " is no recording; a host keeps them in its state directory, as recording-*.lvr.");
         }

@@ -1,8 +1,5 @@
 package dev.liveset.daemon.page;
 
-import java.util.stream.Stream;
-import dev.liveset.recovery.Attributes;
-import dev.liveset.recovery.Attribute;
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
@@ -19,6 +16,8 @@ import dev.liveset.daemon.status.Trouble;
 import dev.liveset.daemon.status.Troubles;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.CommandResult;
@@ -35,13 +34,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A pool on paper, told by its master h1: what a page shows of it can be changed at will. */
 final class FakePool implements PageSource {
     volatile PoolConfig config;
     final List<RecentEvents.Item> news = new ArrayList<>();
     final List<PoolHistory.Entry> failovers = new CopyOnWriteArrayList<>();
-final List<Trouble> otherTroubles = new ArrayList<>();
+    final List<Trouble> otherTroubles = new ArrayList<>();
     final List<PoolCommand> commands = new CopyOnWriteArrayList<>();
     private final long all;
     private volatile long liveset;
@@ -77,8 +77,20 @@ final List<Trouble> otherTroubles = new ArrayList<>();
     }
 
     void racks(String... names) {
-List<Attributes> hosts = Stream.of(names).map(name -> Attributes.NONE.with(Attribute.RACK, name)).toList();
-table = new PoolTable(table.epoch(), table.sequence() + 1, true, 1, List.of(), table.vms(), false, table.intent(), Attributes.NONE, hosts);
+        List<Attributes> hosts = Stream.of(names)
+                .map(name -> Attributes.NONE.with(Attribute.RACK, name))
+                .toList();
+        table = new PoolTable(
+                table.epoch(),
+                table.sequence() + 1,
+                true,
+                1,
+                List.of(),
+                table.vms(),
+                false,
+                table.intent(),
+                Attributes.NONE,
+                hosts);
     }
 
     void vms(List<VmRecord> records) {
@@ -154,8 +166,8 @@ table = new PoolTable(table.epoch(), table.sequence() + 1, true, 1, List.of(), t
     public String picture(String knownVms) {
         PoolPicture picture = picture();
         List<Trouble> troubles = new ArrayList<>(otherTroubles);
-troubles.addAll(troubles(picture));
-PageSurvey survey = PageSurvey.of(picture, troubles, new PoolHistory(), List.of(), news);
+        troubles.addAll(troubles(picture));
+        PageSurvey survey = PageSurvey.of(picture, troubles, new PoolHistory(), List.of(), news);
         survey = new PageSurvey(
                 picture, survey.vms(), survey.troubles(), survey.tolerates(), failovers, survey.events());
         return PageJson.of(picture, survey, "/srv/nfs/liveset/statefile")

@@ -53,7 +53,9 @@ class PageAlertsTest {
                 .mapToObj(age -> new HostReport(age, age, -1, "", ALL, ALL, ALL, ALL, true, false))
                 .toList();
         PoolPicture picture = new PoolPicture(pool.config, status, FakePool.manifests(status, 3, armed, 1024), reports);
-        return PageJson.alerts(picture, FakePool.troubles(picture)).stream().map(PageJson.Alert::sentence).toList();
+        return PageJson.alerts(picture, FakePool.troubles(picture)).stream()
+                .map(PageJson.Alert::sentence)
+                .toList();
     }
 
     private void assertOne(String part) {

@@ -1,12 +1,12 @@
 package dev.liveset.daemon.page;
 
-import dev.liveset.daemon.status.Trouble;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.HostSet;
 import dev.liveset.daemon.status.PoolHistory;
+import dev.liveset.daemon.status.Trouble;
 import dev.liveset.examples.Browser;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmRecord;
@@ -116,9 +116,9 @@ class PoolInBrowserTest {
             browser.press(Browser.TAB);
             assertEquals("Turn HA off", browser.read("document.activeElement.innerText"));
             browser.press(Browser.ENTER);
-assertEquals("Cancel", browser.read("document.activeElement.innerText"));
-assertEquals(List.of(), pool.commands);
-browser.press(Browser.TAB, Browser.ENTER);
+            assertEquals("Cancel", browser.read("document.activeElement.innerText"));
+            assertEquals(List.of(), pool.commands);
+            browser.press(Browser.TAB, Browser.ENTER);
             browser.await(STATE, STATE + ".includes('HA is off')");
             assertFalse(pool.table().haEnabled());
             assertEquals("HA: Done.", browser.read("document.getElementById('said').innerText"));
@@ -143,7 +143,7 @@ browser.press(Browser.TAB, Browser.ENTER);
             show(server);
             browser.point("#token", true);
             browser.type("guess");
-browser.press(Browser.TAB, Browser.ENTER);
+            browser.press(Browser.TAB, Browser.ENTER);
             browser.press(Browser.TAB, Browser.ENTER);
             String said = browser.await(
                     "document.getElementById('said').innerText", "document.getElementById('said').innerText.length>5");
@@ -290,13 +290,16 @@ browser.press(Browser.TAB, Browser.ENTER);
     @Test
     void ranksProblemsAndSortsAndPagesThreeHundredVms() throws Exception {
         FakePool pool = new FakePool(4, 300);
-        pool.otherTroubles.add(new Trouble("placement vm1", "", 0, "vm1 is not on a preferred host.", "Run: liveset rebalance"));
-pool.racks("a1", "a1", "b2", "b2");
+        pool.otherTroubles.add(
+                new Trouble("placement vm1", "", 0, "vm1 is not on a preferred host.", "Run: liveset rebalance"));
+        pool.racks("a1", "a1", "b2", "b2");
         pool.live(HostSet.firstHosts(3));
         pool.news.add(new RecentEvents.Item(0, "h1 is master."));
         try (PageServer server = serve(pool)) {
             show(server);
-            assertEquals("critical,notice", browser.read("[...new Set([...document.querySelectorAll('#alerts li')].map(li=>li.className))]"));
+            assertEquals(
+                    "critical,notice",
+                    browser.read("[...new Set([...document.querySelectorAll('#alerts li')].map(li=>li.className))]"));
             assertEquals("true", browser.read("document.getElementById('news').offsetTop<innerHeight"));
             assertTrue(browser.read("document.body.innerText").contains("/srv/nfs/liveset/statefile (accessible)"));
             assertTrue(row("hosts", 0).startsWith("h1 ●online, master a1"), row("hosts", 0));

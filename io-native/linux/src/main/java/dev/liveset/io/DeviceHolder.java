@@ -82,7 +82,7 @@ public record DeviceHolder(long pid, String command) {
         String hint = switch (command) {
             case "systemd" -> ": unset RuntimeWatchdogSec in its system.conf";
             case "watchdog", "wd_keepalive", "watchdogd" -> ": stop and disable its service";
-case "wdmd", "sbd" -> ": sanlock or Pacemaker depends on it, so give Liveset a second watchdog device";
+            case "wdmd", "sbd" -> ": sanlock or Pacemaker depends on it, so give Liveset a second watchdog device";
             case HolderProcess.NAME ->
                 ": a host that was armed has died here, and this machine is reset; start the host after that";
             default -> "";

@@ -38,7 +38,7 @@ final class KeeperLauncher {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(SMALL);
         copyProperty("jna.tmpdir", command);
-copyProperty("jna.boot.library.path", command);
+        copyProperty("jna.boot.library.path", command);
         copyProperty("java.io.tmpdir", command);
         command.add("-D" + KeeperMain.WAITS + "=" + waits);
         command.add("-cp");

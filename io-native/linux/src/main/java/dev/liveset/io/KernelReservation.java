@@ -155,7 +155,8 @@ public final class KernelReservation implements DiskReservation {
         return switch (answer & CODE) {
             case 0x18, 0x118, 0x83 -> report(Status.CONFLICT, what, "reservation conflict");
             // The kernel reports an unknown command and a failing disk alike.
-case 0x01, SCSI_CHECK, 0x402 -> isReadable() ? unsupported(what) : report(Status.FAILED, what, "the disk also fails to read");
+            case 0x01, SCSI_CHECK, 0x402 ->
+                isReadable() ? unsupported(what) : report(Status.FAILED, what, "the disk also fails to read");
             default -> report(Status.FAILED, what, "the disk answered 0x" + Integer.toHexString(answer));
         };
     }

@@ -54,7 +54,8 @@ final class Libc {
             throw new LivesetException(
                     Code.INVALID_CONFIG,
                     "The native devices need 64-bit Linux and a temporary directory from which libraries may be loaded"
-                            + " (-Djna.tmpdir=...), with free space. Restart this process once that is fixed: " + UNAVAILABLE);
+                            + " (-Djna.tmpdir=...), with free space. Restart this process once that is fixed: "
+                            + UNAVAILABLE);
         }
     }
 

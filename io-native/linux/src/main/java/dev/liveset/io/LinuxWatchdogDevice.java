@@ -9,8 +9,9 @@ import java.util.List;
 
 /** Implements {@link WatchdogDevice} with the ioctls of the kernel's watchdog API. */
 final class LinuxWatchdogDevice implements WatchdogDevice {
-/** The numbers below hold for these processors. Others, such as ppc64le, encode them differently. */
-private static final List<String> PROCESSORS = List.of("amd64", "x86_64", "aarch64", "riscv64", "s390x", "loongarch64");
+    /** The numbers below hold for these processors. Others, such as ppc64le, encode them differently. */
+    private static final List<String> PROCESSORS =
+            List.of("amd64", "x86_64", "aarch64", "riscv64", "s390x", "loongarch64");
 
     private static final long WDIOC_GETSUPPORT = 0x80285700L;
     private static final long WDIOC_GETBOOTSTATUS = 0x80045702L;
@@ -51,14 +52,14 @@ private static final List<String> PROCESSORS = List.of("amd64", "x86_64", "aarch
     }
 
     static LinuxWatchdogDevice open(Path path) {
-return open(path, System.getProperty("os.arch"));
-}
+        return open(path, System.getProperty("os.arch"));
+    }
 
-static LinuxWatchdogDevice open(Path path, String processor) {
-// Opening the device starts its timer, which could then not be stopped.
-if (!PROCESSORS.contains(processor)) {
-throw error(path.toString(), "is not supported on the processor " + processor);
-}
+    static LinuxWatchdogDevice open(Path path, String processor) {
+        // Opening the device starts its timer, which could then not be stopped.
+        if (!PROCESSORS.contains(processor)) {
+            throw error(path.toString(), "is not supported on the processor " + processor);
+        }
         Libc.require();
         int fd = Libc.open(path.toString(), Libc.O_WRONLY | Libc.O_CLOEXEC, 0);
         if (fd < 0) {

@@ -1,7 +1,7 @@
 package dev.liveset.io;
 
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.liveset.io.ReservationReport.Status;
 import java.nio.file.Files;

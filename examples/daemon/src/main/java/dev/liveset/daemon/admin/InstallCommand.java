@@ -1,6 +1,5 @@
 package dev.liveset.daemon.admin;
 
-import java.nio.file.StandardOpenOption;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.config.HostFile;
@@ -13,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -89,7 +89,7 @@ public final class InstallCommand implements Callable<Integer> {
 
     private boolean buildArchive(Path jar) throws InterruptedException {
         try {
-place(NativeLibrary.FILE, NativeLibrary.content(), "rw-r--r--");
+            place(NativeLibrary.FILE, NativeLibrary.content(), "rw-r--r--");
             ClassArchive.build(jar, root.toAbsolutePath().resolve(StatePaths.CLASS_ARCHIVE));
             return true;
         } catch (IOException e) {
@@ -111,7 +111,12 @@ place(NativeLibrary.FILE, NativeLibrary.content(), "rw-r--r--");
         Files.createDirectories(file.getParent());
         Path draft = file.resolveSibling(file.getFileName() + ".new");
         // The drill resets the machine right after an installation, without flushing anything.
-Files.write(draft, content, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
+        Files.write(
+                draft,
+                content,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.SYNC);
         Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(mode));
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }

@@ -110,10 +110,10 @@ public final class RemoteShell {
     /** Runs a {@code liveset} command on another machine, and returns its answer. Standard error is passed through. */
     Reply runOn(String name, List<String> typed) throws IOException, InterruptedException {
         List<String> ordered = new ArrayList<>(typed);
-if (name.startsWith("-") && ordered.remove(name)) {
-ordered.addAll(List.of("--", name));
-}
-String words = ordered.stream().map(RemoteShell::quoted).collect(Collectors.joining(" "));
+        if (name.startsWith("-") && ordered.remove(name)) {
+            ordered.addAll(List.of("--", name));
+        }
+        String words = ordered.stream().map(RemoteShell::quoted).collect(Collectors.joining(" "));
         return run(shellOn(name), PASSED_ON + "=1 liveset " + words, null);
     }
 
@@ -123,9 +123,12 @@ String words = ordered.stream().map(RemoteShell::quoted).collect(Collectors.join
 
     /** The command that runs a script on that host's machine. */
     List<String> shellOn(String name) {
-if (name.startsWith("-") && remote.contains(" " + HOST)) {
-throw new LivesetException(LivesetException.Code.INVALID_CONFIG, "'" + remote + "' would take the host name '" + name + "' for an option. Run the command on that host, or use --reach 'ssh root@" + HOST + "'.");
-}
+        if (name.startsWith("-") && remote.contains(" " + HOST)) {
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_CONFIG,
+                    "'" + remote + "' would take the host name '" + name
+                            + "' for an option. Run the command on that host, or use --reach 'ssh root@" + HOST + "'.");
+        }
         return List.of(remote.split(" ", -1)).stream()
                 .map(word -> word.replace(HOST, name))
                 .toList();

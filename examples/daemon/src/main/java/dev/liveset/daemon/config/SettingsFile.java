@@ -1,7 +1,5 @@
 package dev.liveset.daemon.config;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.codec.TextFile;
@@ -14,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -102,11 +102,13 @@ public final class SettingsFile {
             String key =
                     written.contains(".") ? written.strip() : written.strip().toLowerCase(Locale.ROOT);
             String given = one.getProperty(written).strip();
-String value = unquoted(given);
-if (value.equals(given) && COMMENT.matcher(text).find()) {
-// Cutting the comment off could rename an existing pool, or move a host's state directory.
-caution(place(line) + "the whole of '" + value + "' is the value of '" + key + "', because a comment needs a line of its own. Move the comment, or put the value in quotes if the pool already uses it.");
-}
+            String value = unquoted(given);
+            if (value.equals(given) && COMMENT.matcher(text).find()) {
+                // Cutting the comment off could rename an existing pool, or move a host's state directory.
+                caution(
+                        place(line) + "the whole of '" + value + "' is the value of '" + key
+                                + "', because a comment needs a line of its own. Move the comment, or put the value in quotes if the pool already uses it.");
+            }
             Entry former = entries.putIfAbsent(key, new Entry(value, line));
             if (former != null) {
                 throw mistake(line, "'" + key + "' is also in line " + former.line + "; remove one of them");

@@ -1,6 +1,5 @@
 package dev.liveset.daemon.fence;
 
-import org.jspecify.annotations.Nullable;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
@@ -26,6 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -50,7 +50,7 @@ public final class FenceAgentCommand implements Callable<Integer> {
 
     private static final List<String> ACTIONS =
             List.of("off", "reboot", "on", "status", "monitor", "list", "list-status", "validate-all", "metadata");
-private static final List<String> OF_THE_POOL = List.of("monitor", "list", "list-status");
+    private static final List<String> OF_THE_POOL = List.of("monitor", "list", "list-status");
     private static final int MAX_INPUT_BYTES = 65_536;
     private static final long POLL_MILLIS = 250;
 
@@ -60,7 +60,8 @@ private static final List<String> OF_THE_POOL = List.of("monitor", "list", "list
     @Option(
             names = {"-o", "--action"},
             paramLabel = "ACTION",
-            description = "off, reboot (the default), on, status, monitor, list, list-status, validate-all or metadata.")
+            description =
+                    "off, reboot (the default), on, status, monitor, list, list-status, validate-all or metadata.")
     private String action = "reboot";
 
     @Option(
@@ -82,7 +83,7 @@ private static final List<String> OF_THE_POOL = List.of("monitor", "list", "list
     private String timeout;
 
     private long begunNanos;
-private long limitNanos;
+    private long limitNanos;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -165,9 +166,10 @@ private long limitNanos;
         if (action.equals("list")) {
             hosts.forEach((id, name) -> out().println(PlainText.of(name) + "," + id));
         } else if (action.equals("list-status")) {
-hosts.forEach((id, name) -> out().println(PlainText.of(name) + "," + id + "," + power(new FenceActions(observer, id, this::waits).status())));
-}
-if (OF_THE_POOL.contains(action)) {
+            hosts.forEach((id, name) -> out().println(PlainText.of(name) + "," + id + ","
+                    + power(new FenceActions(observer, id, this::waits).status())));
+        }
+        if (OF_THE_POOL.contains(action)) {
             out().flush();
             return FenceActions.SUCCESS;
         }
@@ -228,8 +230,7 @@ if (OF_THE_POOL.contains(action)) {
     }
 
     private boolean waits() throws InterruptedException {
-        boolean hasTime =
-                System.nanoTime() - begunNanos < limitNanos;
+        boolean hasTime = System.nanoTime() - begunNanos < limitNanos;
         if (hasTime) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -1,14 +1,14 @@
 package dev.liveset.daemon.page;
 
-import dev.liveset.recovery.Attribute;
-import dev.liveset.daemon.status.Trouble.Urgency;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.daemon.status.PoolPicture;
 import dev.liveset.daemon.status.StatusFormatter;
 import dev.liveset.daemon.status.Trouble;
+import dev.liveset.daemon.status.Trouble.Urgency;
 import dev.liveset.daemon.support.JsonText;
 import dev.liveset.daemon.support.TextTable;
+import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import java.util.ArrayList;
@@ -37,13 +37,13 @@ final class PageJson {
     /** The page describes at most this many troubles of one kind, because thousands of VMs may be down. */
     private static final int OF_A_KIND = 5;
 
-record Alert(Urgency urgency, String sentence) {}
+    record Alert(Urgency urgency, String sentence) {}
 
     private PageJson() {}
 
     /** Returns the JSON object without the VMs and without its closing brace. */
     static String of(PoolPicture picture, PageSurvey survey, String statefile) {
-List<Alert> alerts = alerts(picture, survey.troubles());
+        List<Alert> alerts = alerts(picture, survey.troubles());
         int master = picture.status().master();
         return "{\"pool\":" + JsonText.of(picture.pool().name())
                 + ",\"by\":" + JsonText.of(picture.name(picture.status().host()))
@@ -55,9 +55,12 @@ List<Alert> alerts = alerts(picture, survey.troubles());
                 + "," + picture.pool().timings().statefileTimeoutNanos() / 1_000_000
                 + "],\"hosts\":" + hosts(picture, survey)
                 + ",\"alerts\":" + texts(alerts.stream().map(Alert::sentence).toList())
-+ ",\"urgencies\":" + texts(alerts.stream().map(alert -> alert.urgency().name().toLowerCase(Locale.ROOT)).toList())
-+ ",\"statefile\":" + JsonText.of(statefile)
-+ ",\"statefileAccess\":" + picture.status().statefileAccess()
+                + ",\"urgencies\":"
+                + texts(alerts.stream()
+                        .map(alert -> alert.urgency().name().toLowerCase(Locale.ROOT))
+                        .toList())
+                + ",\"statefile\":" + JsonText.of(statefile)
+                + ",\"statefileAccess\":" + picture.status().statefileAccess()
                 + ",\"failovers\":"
                 + JsonText.of(survey.failovers().stream()
                         .map(entry -> List.of(entry.atMillis(), entry.sentence(), entry.detail()))
@@ -73,7 +76,8 @@ List<Alert> alerts = alerts(picture, survey.troubles());
                 .collect(Collectors.joining(",", "[", "]"));
         return "{\"pool\":" + JsonText.of(pool.name())
                 + ",\"by\":null,\"master\":null,\"ha\":null,\"tolerate\":0,\"tolerates\":-1,\"timeouts\":[0,0],\"hosts\":"
-                + hosts + ",\"alerts\":" + texts(List.of(sentence)) + ",\"urgencies\":[\"critical\"],\"failovers\":[],\"news\":" + news(news)
+                + hosts + ",\"alerts\":" + texts(List.of(sentence))
+                + ",\"urgencies\":[\"critical\"],\"failovers\":[],\"news\":" + news(news)
                 + ",\"table\":\"\",\"vms\":[]}";
     }
 
@@ -86,13 +90,17 @@ List<Alert> alerts = alerts(picture, survey.troubles());
     static List<Alert> alerts(PoolPicture picture, List<Trouble> troubles) {
         List<Alert> alerts = new ArrayList<>();
         if (picture.status().poolState() == PoolState.INVALID) {
-            alerts.add(new Alert(Urgency.CRITICAL, "The pool was declared invalid, so its hosts stop. Format the statefile to start again."));
+            alerts.add(new Alert(
+                    Urgency.CRITICAL,
+                    "The pool was declared invalid, so its hosts stop. Format the statefile to start again."));
         }
         if (!picture.table().haEnabled() && !picture.isLivesetOnly()) {
             alerts.add(new Alert(Urgency.WARNING, StatusFormatter.HA_OFF));
         }
         for (List<Trouble> alike : Trouble.byKind(troubles)) {
-            alike.stream().limit(OF_A_KIND).forEach(trouble -> alerts.add(new Alert(trouble.urgency(), trouble.words())));
+            alike.stream()
+                    .limit(OF_A_KIND)
+                    .forEach(trouble -> alerts.add(new Alert(trouble.urgency(), trouble.words())));
             if (alike.size() > OF_A_KIND) {
                 List<String> names =
                         alike.stream().skip(OF_A_KIND).map(Trouble::subject).toList();
@@ -102,7 +110,8 @@ List<Alert> alerts = alerts(picture, survey.troubles());
         for (int host = 0; host < picture.reports().size(); host++) {
             String error = picture.reports().get(host).errString();
             if (!error.isEmpty()) {
-                alerts.add(new Alert(Urgency.WARNING, "The management agent of " + picture.name(host) + " is unhealthy: " + error));
+                alerts.add(new Alert(
+                        Urgency.WARNING, "The management agent of " + picture.name(host) + " is unhealthy: " + error));
             }
         }
         return alerts;
@@ -122,7 +131,8 @@ List<Alert> alerts = alerts(picture, survey.troubles());
                     picture.stateWord(host),
                     vms.stream().mapToLong(vm -> vm.record().memoryMib()).sum(),
                     survey.picture().memoryMib(host),
-                    vms.size(), picture.table().hostAttributes(host).get(Attribute.RACK)));
+                    vms.size(),
+                    picture.table().hostAttributes(host).get(Attribute.RACK)));
         }
         return JsonText.of(hosts);
     }
@@ -151,7 +161,9 @@ List<Alert> alerts = alerts(picture, survey.troubles());
                     assigned,
                     record.memoryMib(),
                     vm.state().word(),
-                    vm.host(), record.order(), record.startDelayMillis()));
+                    vm.host(),
+                    record.order(),
+                    record.startDelayMillis()));
         }
         return JsonText.of(vms);
     }

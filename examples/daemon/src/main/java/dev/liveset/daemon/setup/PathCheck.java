@@ -17,7 +17,8 @@ final class PathCheck {
                             "The loss of one path to the statefile could reset this host: " + why + ".",
                             "Lower these settings, or use slower timings: liveset ha timings patient"));
         } catch (IOException e) {
-            return Optional.of(Finding.warning("The path failover settings could not be read: " + e.getMessage() + ".", ""));
+            return Optional.of(
+                    Finding.warning("The path failover settings could not be read: " + e.getMessage() + ".", ""));
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.liveset.daemon.setup;
 
-import dev.liveset.TimingPresets;
 import dev.liveset.ShellWords;
+import dev.liveset.TimingPresets;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.daemon.admin.statefile.StatefileFormatter;
 import dev.liveset.daemon.config.PoolFile;
@@ -59,8 +59,8 @@ public final class PoolCreateCommand implements Callable<Integer> {
     @Option(
             names = "--timings",
             paramLabel = "PRESET",
-            
-            description = "fast, balanced or patient; by default balanced, or patient if multipath fails over too slowly.")
+            description =
+                    "fast, balanced or patient; by default balanced, or patient if multipath fails over too slowly.")
     private String timings;
 
     @Option(
@@ -109,8 +109,9 @@ public final class PoolCreateCommand implements Callable<Integer> {
                 + settings.get("host." + host.name()).orElse("").replaceFirst("\\S+ ", "") + ", "
                 + settings.get("memory").orElse("1 GiB") + " for VMs");
         out.println("  statefile  " + StatefileDisk.words(file.statefile()) + ", policy "
-                + settings.get("policy").orElse("xenserver") + ", timings " + settings.get("timings").orElse("custom"));
-PathCheck.of(disk, file.pool().timings()).ifPresent(finding -> out.println("Warning: " + finding.text()));
+                + settings.get("policy").orElse("xenserver") + ", timings "
+                + settings.get("timings").orElse("custom"));
+        PathCheck.of(disk, file.pool().timings()).ifPresent(finding -> out.println("Warning: " + finding.text()));
         if (mounts.isLocal(shared)) {
             out.println("Warning: " + shared + " is on a local file system, so other machines cannot join this pool.");
         }
@@ -160,7 +161,9 @@ PathCheck.of(disk, file.pool().timings()).ifPresent(finding -> out.println("Warn
     }
 
     private static String timingsFor(Path disk) {
-        boolean isSlow = PathCheck.of(disk, TimingPresets.balanced()).filter(finding -> finding.level() == Finding.Level.PROBLEM).isPresent();
+        boolean isSlow = PathCheck.of(disk, TimingPresets.balanced())
+                .filter(finding -> finding.level() == Finding.Level.PROBLEM)
+                .isPresent();
         return isSlow ? "patient" : "balanced";
     }
 

@@ -1,12 +1,12 @@
 package dev.liveset.daemon.setup;
 
-import dev.liveset.codec.TextFile;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolEditions;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
+import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
@@ -55,8 +55,7 @@ public final class PoolJoinCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         LogOptions.off();
-        JoinToken token =
-                JoinToken.parse(word.equals("-") ? tokenOnStandardInput() : word);
+        JoinToken token = JoinToken.parse(word.equals("-") ? tokenOnStandardInput() : word);
         boolean isAgain = Settings.exist(host.config());
         Settings settings = isAgain ? earlier(token) : token.shared();
         if (!isAgain) {
@@ -185,7 +184,8 @@ public final class PoolJoinCommand implements Callable<Integer> {
     private static String tokenOnStandardInput() throws IOException {
         byte[] token = System.in.readNBytes((1 << 20) + 1);
         if (token.length > 1 << 20) {
-            throw Settings.invalid("The input is longer than 1 MiB, so it is not a token. Get one with: liveset pool token");
+            throw Settings.invalid(
+                    "The input is longer than 1 MiB, so it is not a token. Get one with: liveset pool token");
         }
         return new String(token, StandardCharsets.UTF_8);
     }

@@ -1,9 +1,9 @@
 package dev.liveset.daemon.setup;
 
-import dev.liveset.codec.TextFile;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.SettingsFile;

@@ -1,7 +1,5 @@
 package dev.liveset.daemon.setup;
 
-import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 import dev.liveset.ShellWords;
 import dev.liveset.Timings;
 import dev.liveset.daemon.config.StatePaths;
@@ -11,12 +9,14 @@ import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.WatchdogDoubt;
 import dev.liveset.io.WatchdogProof;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Checks that the host has a watchdog that it may arm. */
@@ -78,10 +78,12 @@ final class WatchdogCheck {
             if (hasLine("blacklist\\s+" + module, root, "etc/modprobe.d", "lib/modprobe.d", "usr/lib/modprobe.d")) {
                 findings.add(Finding.problem(
                         "The " + module + " module is blacklisted, so it is not loaded at boot.",
-                        "Liveset loads it if the record of its drill is in " + StatePaths.DEFAULT_DRILL + ". Copy the record there, or run the drill."));
+                        "Liveset loads it if the record of its drill is in " + StatePaths.DEFAULT_DRILL
+                                + ". Copy the record there, or run the drill."));
             } else if (!hasLine(module, root, "etc/modules-load.d", "etc/modules")) {
                 findings.add(Finding.problem(
-                    "The " + module + " module is not loaded at boot.", "Add it: echo " + module + " >> /etc/modules"));
+                        "The " + module + " module is not loaded at boot.",
+                        "Add it: echo " + module + " >> /etc/modules"));
             }
         }
         return findings;

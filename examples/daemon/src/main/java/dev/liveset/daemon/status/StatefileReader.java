@@ -46,10 +46,10 @@ public final class StatefileReader {
         this.keys = keys;
     }
 
-/** The location of the statefile, as an operator would write it. */
-public String location() {
-return StatefileDisk.words(file.statefile());
-}
+    /** The location of the statefile, as an operator would write it. */
+    public String location() {
+        return StatefileDisk.words(file.statefile());
+    }
 
     /** By host index, null for a host that cannot be read; empty when the disk does not answer in time. */
     public List<Manifest> manifests() {

@@ -101,8 +101,7 @@ public record Trouble(String about, String code, long sinceMillis, String what, 
     /** Groups the troubles that differ only in their host or VM, and keeps their order. */
     public static Collection<List<Trouble>> byKind(List<Trouble> troubles) {
         return troubles.stream()
-                .collect(Collectors.groupingBy(
-                        Trouble::kind, LinkedHashMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(Trouble::kind, LinkedHashMap::new, Collectors.toList()))
                 .values();
     }
 

@@ -77,7 +77,11 @@ final class XmlFile {
     private XmlElement element(int depth) throws XMLStreamException {
         int line = reader.getLocation().getLineNumber();
         if (depth > MAX_DEPTH || ++elements > MAX_ELEMENTS) {
-            throw wrong(file, line, "a configuration may have " + MAX_ELEMENTS + " elements on " + MAX_DEPTH + " levels, but there are more elements, or deeper ones");
+            throw wrong(
+                    file,
+                    line,
+                    "a configuration may have " + MAX_ELEMENTS + " elements on " + MAX_DEPTH
+                            + " levels, but there are more elements, or deeper ones");
         }
         String name = reader.getLocalName();
         String version = reader.getAttributeValue(null, "version");

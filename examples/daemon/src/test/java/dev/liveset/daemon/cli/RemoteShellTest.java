@@ -16,13 +16,16 @@ class RemoteShellTest {
     @Test
     void neverGivesTheRemoteShellANameAsAnOption() {
         assertThrows(LivesetException.class, () -> reaching("ssh {host}").shellOn("-V"));
-        assertEquals(List.of("ssh", "-q", "root@-V"), reaching("ssh -q root@{host}").shellOn("-V"));
+        assertEquals(
+                List.of("ssh", "-q", "root@-V"), reaching("ssh -q root@{host}").shellOn("-V"));
     }
 
     @Test
     void endsTheOptionsOfTheRemoteCommandBeforeSuchAName() throws Exception {
         assertEquals(
                 "LIVESET_PASSED_ON=1 liveset 'host' 'on' '--json' '--' '-V'",
-                reaching("echo").runOn("-V", List.of("host", "on", "-V", "--json")).text());
+                reaching("echo")
+                        .runOn("-V", List.of("host", "on", "-V", "--json"))
+                        .text());
     }
 }

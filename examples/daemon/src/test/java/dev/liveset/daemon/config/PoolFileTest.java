@@ -1,9 +1,5 @@
 package dev.liveset.daemon.config;
 
-import java.util.List;
-import java.nio.charset.StandardCharsets;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,9 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.LivesetException;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -132,7 +132,8 @@ class PoolFileTest {
         try {
             for (String name : List.of("\"Rack #1\"", "Rack \\#1", "Rack #1")) {
                 assertEquals(0, said.size());
-                Path file = Files.writeString(directory.resolve("pool"), REST.replace("Test", name) + "statefile = sf\ntimings = fast");
+                Path file = Files.writeString(
+                        directory.resolve("pool"), REST.replace("Test", name) + "statefile = sf\ntimings = fast");
                 assertEquals("Rack #1", PoolFile.read(file).pool().name());
             }
         } finally {

@@ -108,10 +108,10 @@ class XenSetupTest {
         dom0.write("etc/modules-load.d/xen.conf", "xen-wdt\n");
         assertEquals(List.of(), WatchdogCheck.driver(root));
 
-dom0.write("usr/lib/modprobe.d/kernel.conf", "blacklist xen_wdt\n");
-assertTrue(WatchdogCheck.driver(root).get(0).what().contains("blacklisted"));
-dom0.write("var/lib/liveset/drill", "driver xen_wdt\n");
-assertEquals(List.of(), WatchdogCheck.driver(root));
+        dom0.write("usr/lib/modprobe.d/kernel.conf", "blacklist xen_wdt\n");
+        assertTrue(WatchdogCheck.driver(root).get(0).what().contains("blacklisted"));
+        dom0.write("var/lib/liveset/drill", "driver xen_wdt\n");
+        assertEquals(List.of(), WatchdogCheck.driver(root));
     }
 
     @Test

@@ -27,8 +27,8 @@ final class ForeignParser {
     private static final Pattern XE_LINE = Pattern.compile("\\s*[\\w-]+\\s*\\(\\s*[SM]?\\s*R[OW]\\)\\s*:.*");
     private static final Pattern UUID = Pattern.compile("[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}");
     private static final Pattern DECLARATION = Pattern.compile("<\\?xml[^>]*\\?>");
-    private static final Pattern TABLE_HEAD =
-            Pattern.compile("Powerstate|# Memory|(?i)vInfoPowerstate|vHostMemorySize|[,;\\t]\"?(?:powerstate|# memory)\"?(?:[,;\\t]|$)");
+    private static final Pattern TABLE_HEAD = Pattern.compile(
+            "Powerstate|# Memory|(?i)vInfoPowerstate|vHostMemorySize|[,;\\t]\"?(?:powerstate|# memory)\"?(?:[,;\\t]|$)");
     private static final Set<String> THINGS = Set.of("host", "vm", "domain", "capabilities");
 
     private final String file;
@@ -85,7 +85,7 @@ final class ForeignParser {
                 first = values.isEmpty() ? line : first;
                 boolean isRead = end - colon <= LONGEST_VALUE || name.equals("name-label");
                 values.put(name, isRead ? text.substring(colon + 1, end).strip() : "...");
-InputLimit.FIELDS.check(values.size());
+                InputLimit.FIELDS.check(values.size());
             }
         }
         each.accept(new ForeignRecord(file, first, "", values));
@@ -146,8 +146,8 @@ InputLimit.FIELDS.check(values.size());
     /** A repeated name gets the suffix #2, #3 and so on. */
     private static void put(String name, String value, Map<String, String> values, Map<String, Integer> counts) {
         InputLimit.FIELD_NAME.check(name.length());
-InputLimit.FIELDS.check(values.size() + 1L);
-int count = counts.merge(name, 1, Integer::sum);
+        InputLimit.FIELDS.check(values.size() + 1L);
+        int count = counts.merge(name, 1, Integer::sum);
         values.putIfAbsent(count == 1 ? name : name + "#" + count, value);
     }
 
@@ -157,15 +157,15 @@ int count = counts.merge(name, 1, Integer::sum);
         try {
             XMLStreamReader reader = SafeXml.factory().createXMLStreamReader(new StringReader(whole));
             int depth = -1; // The wrapper does not count.
-while (reader.hasNext()) {
-reader.next();
-if (reader.isStartElement() && THINGS.contains(reader.getLocalName())) {
-thing(reader, depth + 1);
-} else if (reader.isStartElement()) {
-InputLimit.DEPTH.check(++depth);
-} else if (reader.isEndElement()) {
-depth--;
-}
+            while (reader.hasNext()) {
+                reader.next();
+                if (reader.isStartElement() && THINGS.contains(reader.getLocalName())) {
+                    thing(reader, depth + 1);
+                } else if (reader.isStartElement()) {
+                    InputLimit.DEPTH.check(++depth);
+                } else if (reader.isEndElement()) {
+                    depth--;
+                }
             }
         } catch (XMLStreamException e) {
             int line = e.getLocation() == null ? 1 : e.getLocation().getLineNumber();
@@ -188,7 +188,7 @@ depth--;
                 event = reader.next()) {
             if (event == XMLStreamConstants.START_ELEMENT) {
                 path.add(reader.getLocalName());
-InputLimit.DEPTH.check((long) depth + path.size());
+                InputLimit.DEPTH.check((long) depth + path.size());
                 attributes(reader, String.join(".", path), values, counts);
                 words.setLength(0);
             } else if (event == XMLStreamConstants.END_ELEMENT) {

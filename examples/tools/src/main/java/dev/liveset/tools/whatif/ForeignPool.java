@@ -108,7 +108,7 @@ final class ForeignPool {
         String id = host.id.isEmpty() ? host.name : host.id;
         refuseSecond(listed.putIfAbsent(id, host.facts), host.facts, "host " + host.name);
         hosts.add(host);
-InputLimit.HOSTS.check(hosts.size());
+        InputLimit.HOSTS.check(hosts.size());
     }
 
     /** Several hosts may know a VM, but it runs on one of them. */
@@ -122,7 +122,7 @@ InputLimit.HOSTS.check(hosts.size());
             refuseSecond(former == null ? null : former.facts, vm.facts, "VM " + vm.name);
         }
         vms.add(vm);
-InputLimit.NAMES.check(vms.size());
+        InputLimit.NAMES.check(vms.size());
     }
 
     private static void refuseSecond(ForeignRecord former, ForeignRecord facts, String what) {

@@ -43,8 +43,8 @@ enum InputLimit {
             String advice = most < stated
                     ? " in this Java heap; with a larger one (-Xmx), it is up to %3$,d."
                     : "; check that this is the right file, or export less.";
-            throw new ExceededException(
-                    String.format(Locale.ROOT, "it has more than %,d %s, which is the limit" + advice, most, unit, stated));
+            throw new ExceededException(String.format(
+                    Locale.ROOT, "it has more than %,d %s, which is the limit" + advice, most, unit, stated));
         }
     }
 

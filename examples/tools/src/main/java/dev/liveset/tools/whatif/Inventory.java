@@ -69,11 +69,11 @@ final class Inventory {
         private final Map<String, Integer> indices = new LinkedHashMap<>();
         private final Map<String, List<Integer>> inSmallLetters = new LinkedHashMap<>();
         private final List<Integer> lines = new ArrayList<>();
-private final InputLimit limit;
+        private final InputLimit limit;
 
-Names(InputLimit limit) {
-this.limit = limit;
-}
+        Names(InputLimit limit) {
+            this.limit = limit;
+        }
 
         void add(String name, int line, Function<String, RuntimeException> second) {
             Integer former = indices.putIfAbsent(name, lines.size());
@@ -85,7 +85,7 @@ this.limit = limit;
                     .computeIfAbsent(name.toLowerCase(Locale.ROOT), unused -> new ArrayList<>(1))
                     .add(lines.size());
             lines.add(line);
-limit.check(lines.size());
+            limit.check(lines.size());
         }
 
         /** The index of the name, or of the only one that differs in nothing but capitals; null for none. */

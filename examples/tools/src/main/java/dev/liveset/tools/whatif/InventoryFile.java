@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
 
 /** Reads the input files of {@code whatif}, and detects the format of each from its content. */
 final class InventoryFile {
-    
 
     /** JSON often comes as one line. */
     private static final int MOST_LINE_BYTES = 64 << 20;
@@ -83,8 +82,9 @@ final class InventoryFile {
         boolean json = name.toLowerCase(Locale.ROOT).endsWith(".json");
         boolean row = name.toLowerCase(Locale.ROOT).endsWith(".csv");
         InputLimit.FILE_MIB.checkBytes(file.toFile().length());
-String text = unfenced(text(file, InputLimit.FILE_MIB.most() << 20, row ? MOST_ROW_BYTES : MOST_LINE_BYTES, cautions)
-                .text());
+        String text =
+                unfenced(text(file, InputLimit.FILE_MIB.most() << 20, row ? MOST_ROW_BYTES : MOST_LINE_BYTES, cautions)
+                        .text());
         if (text.isBlank()) {
             throw InputError.at(name, 1, 1, "an inventory, but the file is empty");
         }

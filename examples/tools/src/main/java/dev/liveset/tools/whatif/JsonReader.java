@@ -18,10 +18,11 @@ import java.util.regex.Pattern;
 
 /** Reads one JSON document into {@link JsonValue}s, which remember their line and column for error messages. */
 final class JsonReader {
-    
+
     private static final JsonFactory JSON = JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth((int) InputLimit.DEPTH.most()).build())
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth((int) InputLimit.DEPTH.most())
+                    .build())
             .build();
 
     private static final int MAX_LONG_DIGITS = 18;
@@ -49,8 +50,8 @@ final class JsonReader {
     /** Reads {@code text}, whose first line is line {@code firstLine} of {@code file}. */
     static JsonValue read(String file, int firstLine, String text) {
         if (text.length() > InputLimit.JSON_VALUES.most()) {
-countValues(text);
-}
+            countValues(text);
+        }
         try (JsonParser parser = JSON.createParser(text)) {
             return new JsonReader(file, firstLine, parser).document();
         } catch (IOException e) {

@@ -1,7 +1,7 @@
 package dev.liveset.tools.whatif;
 
-import java.util.Locale;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -13,13 +13,29 @@ final class RvtoolsTable {
     private static final Pattern TOTAL = Pattern.compile("(?i)(?:grand |sub)?(?:totals?|sum|summe|gesamt):?");
 
     /** The display names of the columns in an export with -DBColumnNames, whose capitals vary between versions. */
-private static final Map<String, String> DISPLAY_NAMES = Map.ofEntries(Map.entry("vhostname", "Host"), Map.entry("vhostdatacenter", "Datacenter"), Map.entry("vhostcluster", "Cluster"), Map.entry("vhostmemorysize", "# Memory"), Map.entry("vhostvms", "# VMs"), Map.entry("vhostinmaintenancemode", "in Maintenance Mode"), Map.entry("vhostvisdkserver", "VI SDK Server"), Map.entry("vinfovmname", "VM"), Map.entry("vinfouuid", "VM UUID"), Map.entry("vinfopowerstate", "Powerstate"), Map.entry("vinfotemplate", "Template"), Map.entry("vinfosrmplaceholder", "SRM Placeholder"), Map.entry("vinfomemory", "Memory"), Map.entry("vinfohost", "Host"), Map.entry("vinfoharestartpriority", "HA Restart Priority"), Map.entry("vinfoclusterrule", "Cluster rule(s)"));
+    private static final Map<String, String> DISPLAY_NAMES = Map.ofEntries(
+            Map.entry("vhostname", "Host"),
+            Map.entry("vhostdatacenter", "Datacenter"),
+            Map.entry("vhostcluster", "Cluster"),
+            Map.entry("vhostmemorysize", "# Memory"),
+            Map.entry("vhostvms", "# VMs"),
+            Map.entry("vhostinmaintenancemode", "in Maintenance Mode"),
+            Map.entry("vhostvisdkserver", "VI SDK Server"),
+            Map.entry("vinfovmname", "VM"),
+            Map.entry("vinfouuid", "VM UUID"),
+            Map.entry("vinfopowerstate", "Powerstate"),
+            Map.entry("vinfotemplate", "Template"),
+            Map.entry("vinfosrmplaceholder", "SRM Placeholder"),
+            Map.entry("vinfomemory", "Memory"),
+            Map.entry("vinfohost", "Host"),
+            Map.entry("vinfoharestartpriority", "HA Restart Priority"),
+            Map.entry("vinfoclusterrule", "Cluster rule(s)"));
 
     private final String file;
     private final Consumer<ForeignRecord> each;
     private final Warnings cautions;
     private List<String> columns = List.of();
-private int skipped;
+    private int skipped;
 
     RvtoolsTable(String file, Consumer<ForeignRecord> each, Warnings cautions) {
         this.file = file;
@@ -30,14 +46,16 @@ private int skipped;
     void row(int line, List<String> given) {
         List<String> cells = given.stream().map(String::strip).toList();
         List<String> filled = cells.stream().filter(cell -> !cell.isEmpty()).toList();
-        List<String> names = cells.stream().map(cell -> DISPLAY_NAMES.getOrDefault(cell.toLowerCase(Locale.ROOT), cell)).toList();
-if (isHeading(names)) {
-columns = names;
+        List<String> names = cells.stream()
+                .map(cell -> DISPLAY_NAMES.getOrDefault(cell.toLowerCase(Locale.ROOT), cell))
+                .toList();
+        if (isHeading(names)) {
+            columns = names;
         } else if (columns.isEmpty() || filled.isEmpty() || isTotal(filled)) {
             return;
         } else if (filled.size() == 1) {
             InputLimit.SKIPPED.check(++skipped);
-cautions.add(file + ", line " + line + ": skipped '" + filled.get(0) + "', which is alone in its row.");
+            cautions.add(file + ", line " + line + ": skipped '" + filled.get(0) + "', which is alone in its row.");
         } else {
             each.accept(record(line, cells));
         }

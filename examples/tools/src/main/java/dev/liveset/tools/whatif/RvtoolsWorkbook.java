@@ -1,16 +1,16 @@
 package dev.liveset.tools.whatif;
 
-import java.util.zip.ZipFile;
-import java.util.zip.ZipEntry;
-import java.io.InputStream;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.dhatim.fastexcel.reader.Cell;
 import org.dhatim.fastexcel.reader.ReadableWorkbook;
 import org.dhatim.fastexcel.reader.Row;
@@ -21,7 +21,7 @@ final class RvtoolsWorkbook {
     /** Other sheets list the same VMs again, once for each disk or network. Older versions add the prefix "tab". */
     private static final Pattern SHEETS = Pattern.compile("(?i).*v(?:Info|Host)\\s*");
 
-private static final int MOST_DIGITS = 30;
+    private static final int MOST_DIGITS = 30;
 
     private RvtoolsWorkbook() {}
 
@@ -80,8 +80,8 @@ private static final int MOST_DIGITS = 30;
     /** Pads a fraction such as 512.125, which would look like a number with a thousands separator. */
     private static String plain(BigDecimal number) {
         if (Math.abs((long) number.scale()) > MOST_DIGITS) {
-return number.toString(); // 1e999999999 would fill the heap with zeros.
-}
+            return number.toString(); // 1e999999999 would fill the heap with zeros.
+        }
         return number.toPlainString() + (number.scale() == 3 ? "0" : "");
     }
 }

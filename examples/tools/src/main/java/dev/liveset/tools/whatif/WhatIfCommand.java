@@ -168,11 +168,13 @@ public final class WhatIfCommand implements Callable<Integer> {
                 }
             }
         } catch (InputLimit.ExceededException e) {
-throw new LivesetException(LivesetException.Code.INVALID_CONFIG, "A pool is too large: " + e.getMessage(), e);
-} catch (OutOfMemoryError e) {
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_CONFIG, "A pool is too large: " + e.getMessage(), e);
+        } catch (OutOfMemoryError e) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
-                    "This inventory needs more than " + (Runtime.getRuntime().maxMemory() >> 20) + " MiB, which is the limit of the Java heap; raise it with -Xmx, or export less.",
+                    "This inventory needs more than " + (Runtime.getRuntime().maxMemory() >> 20)
+                            + " MiB, which is the limit of the Java heap; raise it with -Xmx, or export less.",
                     e);
         }
         if (cautions.isIncomplete() && (failBelow != null || failOnRack)) {

@@ -207,12 +207,19 @@ class ForeignFormatsTest {
 
     @Test
     void readsTheDatabaseColumnNamesOfRvtools() throws IOException {
-        Path hosts = withHeading("vHost.csv", "vHostName;vHostDatacenter;vHostCluster;vHostConfigStatus;vHostinMaintenanceMode;vHostCpuModel;" + "vHostNumCpu;vHostMemorySize;vHostOverallMemoryUsage");
-        Path vms = withHeading("vInfo.csv", "vInfoVMName;vInfoPowerstate;vInfoTemplate;vInfoSRMPlaceHolder;vInfoCPUs;vInfoMemory;vInfoNotes;" + "vInfoDataCenter;vInfoCluster;vInfoHost");
+        Path hosts = withHeading(
+                "vHost.csv",
+                "vHostName;vHostDatacenter;vHostCluster;vHostConfigStatus;vHostinMaintenanceMode;vHostCpuModel;"
+                        + "vHostNumCpu;vHostMemorySize;vHostOverallMemoryUsage");
+        Path vms = withHeading(
+                "vInfo.csv",
+                "vInfoVMName;vInfoPowerstate;vInfoTemplate;vInfoSRMPlaceHolder;vInfoCPUs;vInfoMemory;vInfoNotes;"
+                        + "vInfoDataCenter;vInfoCluster;vInfoHost");
         isThePool(InventoryFile.read(List.of(hosts, vms), "Main", cautions));
     }
 
     private Path withHeading(String name, String heading) throws IOException {
-        return Files.writeString(directory.resolve(name), Files.readString(LISTS.resolve(name)).replaceFirst(".*", heading));
+        return Files.writeString(
+                directory.resolve(name), Files.readString(LISTS.resolve(name)).replaceFirst(".*", heading));
     }
 }

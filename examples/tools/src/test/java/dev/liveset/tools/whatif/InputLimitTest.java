@@ -21,7 +21,8 @@ class InputLimitTest {
     Path directory;
 
     private static void assertRefused(Path file, String limit) {
-        String refusal = assertThrows(LivesetException.class, () -> InventoryFile.read(List.of(file), null, new Warnings()))
+        String refusal = assertThrows(
+                        LivesetException.class, () -> InventoryFile.read(List.of(file), null, new Warnings()))
                 .getMessage();
         assertTrue(refusal.startsWith(file.toString()) && refusal.contains(limit), refusal);
     }
@@ -38,7 +39,9 @@ class InputLimitTest {
         assertRefused(file("[{\"" + "n".repeat(1_001) + "\":1}]"), "1,000 characters");
         assertRefused(file("[" + "0,".repeat((int) InputLimit.JSON_VALUES.most()) + "0]"), "JSON values");
         assertRefused(
-                file(IntStream.rangeClosed(0, 10_000).mapToObj(n -> "host,h" + n + ",4096\n").collect(Collectors.joining())),
+                file(IntStream.rangeClosed(0, 10_000)
+                        .mapToObj(n -> "host,h" + n + ",4096\n")
+                        .collect(Collectors.joining())),
                 "10,000 hosts");
     }
 

@@ -1,7 +1,7 @@
 package dev.liveset.daemon.admin.storage;
 
-import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.Timings;
+import dev.liveset.daemon.config.StatefileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,8 +41,9 @@ public record PathFailover(long seconds, boolean multipath, String settings) {
     /** Returns the slowest path of the iSCSI or Fibre Channel disk that holds a file or is a device; else nothing. */
     static Optional<PathFailover> of(Path storage) throws IOException {
         Path real = storage.toRealPath();
-        Path device =
-                Files.isRegularFile(real) || Files.isDirectory(real) ? Path.of(Files.getFileStore(real).name()) : real;
+        Path device = Files.isRegularFile(real) || Files.isDirectory(real)
+                ? Path.of(Files.getFileStore(real).name())
+                : real;
         return device.startsWith("/dev") && Files.exists(device)
                 ? of(Path.of("/sys/class"), device.toRealPath().getFileName().toString())
                 : Optional.empty();
