@@ -233,6 +233,7 @@ public final class ConfigChanges {
 
     private static void requireNew(PoolConfig pool, String name) {
         if (name.isBlank()
+                || name.startsWith("-")
                 || name.chars().anyMatch(Character::isISOControl)
                 || pool.host(0).vacated().name().equals(name)) {
             throw invalid("'" + name + "' is not a valid host name; give another one.");
