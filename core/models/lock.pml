@@ -5,7 +5,7 @@
 #include "common.pml"
 
 mtype = { GRANT_OF_EVERY_MEMBER, LOWER_INDEX_WINS, NO_REQUEST_WHILE_GRANTING, OLD_GRANTS_WITHDRAWN, LATE_GRANTS_AWAITED,
-          GRANTS_ARE_WITHDRAWN, READ_BEFORE_REVOKING };
+          GRANTS_ARE_WITHDRAWN, READ_BEFORE_REVOKING, REMOVAL_IS_WRITTEN };
 
 #define WRITES_TO_KNOW 3
 
@@ -82,13 +82,14 @@ Section filled[N], disk[N];
 mtype:step = { FILL, LAND, READ };   /* the steps of a cycle */
 mtype:step next[N] = FILL;
 byte up = EVERYONE;
+byte outdated;                       /* the hosts whose write in progress still counts a host that they have removed */
 byte unread[N];                      /* the sections that have changed, for a host that counts writes */
 
 #define MASTERS (IS_MASTER(0) + IS_MASTER(1) + (N > 2 && IS_MASTER(N - 1)))
 #define UP IN(up, me)
 #define GRANTS(p) MAY_GRANT(me, p)
 #define REVOKES(p) MAY_REVOKE(me, p)
-#define REMOVES(p) (IN(lock[me].peers & ~up, p) && next[me] == FILL)  /* a removal follows a read */
+#define REMOVES(p) IN(lock[me].peers & ~up, p)  /* at any point of a cycle, because a packet can bring a goodbye */
 #define HAS_REMOVED_ALL(h) ((lock[h].peers & ~up) == 0)
 
 /* A host may delay a decision for any time. Fairness means that it decides before it continues its cycle. */
@@ -109,12 +110,13 @@ inline readAll(reader) {
     unread[reader] = 0
 }
 
-inline endCycle(x) { filled[x].request = false; filled[x].grants = 0; next[x] = FILL }
+inline endCycle(x) { filled[x].request = false; filled[x].grants = 0; next[x] = FILL; PUT(outdated, x, false) }
 
 #define DECISIONS_ABOUT(p) \
     :: d_step { UP && GRANTS(p) -> PUT(lock[me].grants, p, true) } \
     :: d_step { UP && REVOKES(p) -> PUT(lock[me].grants, p, false) } \
     :: d_step { UP && REMOVES(p) -> setPeers(me, lock[me].peers & ~BIT(p)); PUT(lock[me].grants, p, false); \
+                PUT(outdated, me, next[me] == LAND && !OFF(REMOVAL_IS_WRITTEN)); \
                 assert(MASTERS <= 1) }
 
 proctype agent(byte me) {
@@ -134,13 +136,13 @@ end:do
                 endCycle(me); next[me] = READ }
     :: d_step { CYCLES && next[me] == READ -> readAll(me); next[me] = FILL; assert(MASTERS <= 1) }
 
-    /* The host yields or loses the election, its agent is replaced, or it is reset. */
+    /* The host yields or loses the election, its agent is replaced, or it leaves or is reset. */
     :: d_step { FAULT(lock[me].request); withdraw(me) }
     :: d_step { FAULT(UP && next[me] != LAND); startAgent(me, disk[me].grants); withdraw(me); next[me] = READ }
     :: d_step { FAULT(UP && up != BIT(me)); PUT(up, me, false); startAgent(me, 0); setPeers(me, 0); endCycle(me) }
 
-    /* It joins when all members have removed its previous incarnation, and have read its new section. */
-    :: d_step { !UP && ALL(HAS_REMOVED_ALL) ->
+    /* It joins when no section counts its previous incarnation, and all members have read its new section. */
+    :: d_step { !UP && ALL(HAS_REMOVED_ALL) && outdated == 0 ->
                 PUT(up, me, true); startAgent(me, EVERYONE); setPeers(me, up);
                 disk[me].request = false; disk[me].grants = lock[me].grants;
                 readAll(me);

@@ -10,6 +10,7 @@
 #define PERMITS 1024
 
 #include "silence.pml"
+#include "departure.pml"
 #include "lock.pml"
 #include "claims.pml"
 
@@ -44,8 +45,11 @@ inline silenceAction() {
     :: IS("announcement") -> hearAnnouncement(a[0], a[1])
     :: IS("newer-boot") -> hearNewerBoot(a[0])
     :: IS("newer-member") -> watch[a[0]].announced = false; watch[a[0]].ended = false
+    :: IS("member") -> seeMember(a[0], a[1])
+    :: IS("echoing") -> seeEcho(a[0], a[1])
+    :: IS("goodbye") -> seeGoodbye(a[0], a[1])
     :: IS("FEED") -> REQUIRE(MAY_FEED(a[0], a[1]))
-    :: IS("REMOVE") -> REQUIRE(MAY_REMOVE(a[0], a[1]))
+    :: IS("REMOVE") -> REQUIRE((MAY_REMOVE(a[0], a[1]) || HAS_LEFT(a[0])))
     :: else -> lockAction()
     fi
 }
