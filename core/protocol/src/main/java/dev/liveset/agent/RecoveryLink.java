@@ -56,8 +56,9 @@ final class RecoveryLink implements RecoveryActions {
             long nowNanos, QuorumView quorum, boolean mayHost, boolean readable, int watchdogMillis, boolean leaves) {
         view.nowNanos = nowNanos;
         view.online = mayHost && quorum.online();
-        boolean divided = quorum.sr2() || quorum.networkLost() || quorum.inRound();
-        view.statefileUsable = quorum.online() ? quorum.statefileAccess() && !divided : readable;
+        boolean isConnected = quorum.statefileAccess() && !quorum.sr2() && !quorum.networkLost();
+        view.statefileUsable = quorum.online() ? isConnected && !quorum.inRound() : readable;
+        view.handlesFault = isConnected && quorum.inRound();
         view.watchdogTimeoutMillis = watchdogMillis;
         view.leaves = leaves;
         view.lockHolder = quorum.master();

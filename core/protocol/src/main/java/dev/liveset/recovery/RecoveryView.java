@@ -29,6 +29,11 @@ public final class RecoveryView {
      */
     public boolean statefileUsable;
     /**
+     * Whether {@link #statefileUsable} is false only because a failure is being handled. Commands should wait for the
+     * end of that.
+     */
+    public boolean handlesFault;
+    /**
      * The timeout that the watchdog reported, in milliseconds. The value is 0 if the watchdog is not running, or if the
      * host must announce itself as unarmed.
      */

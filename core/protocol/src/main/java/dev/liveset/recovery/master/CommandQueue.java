@@ -46,7 +46,7 @@ public final class CommandQueue {
     RuleBranch take(long id, PoolCommand command, RecoveryView view, RecoveryActions actions) {
         if (!view.holdsLock() || !view.online) {
             actions.passOn(id, command, notMaster(view));
-        } else if (!view.statefileUsable) {
+        } else if (!view.statefileUsable && !view.handlesFault) {
             actions.answer(id, CommandResult.POOL_BUSY);
             return RuleBranch.E9_COMMAND_REFUSED;
         } else if (waiting.size() + applied.size() >= CAPACITY) {

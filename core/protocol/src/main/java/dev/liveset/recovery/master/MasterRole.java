@@ -116,7 +116,7 @@ public final class MasterRole {
     }
 
     public RuleBranch onCommand(long id, PoolCommand command, RecoveryView view, RecoveryActions actions) {
-        boolean acts = view.holdsLock() && view.online && view.statefileUsable;
+        boolean acts = view.holdsLock() && view.online && (view.statefileUsable || view.handlesFault);
         if (acts
                 && !epochAcquisition.isTaken()
                 && command instanceof PoolCommand.ConfirmHostDead confirm
