@@ -9,8 +9,8 @@ package dev.liveset;
  * @param former a hash of the configuration that preceded this version, or 0 if there is none
  * @param others during a change of timings, the timings that hosts on the previous or next edition may be using;
  *     otherwise null
- * @param diskOnly whether only a host's own statefile writes allow it to feed its watchdog. If false, acknowledgements
- *     of its heartbeats may also do so. The value is true during a change of policy, for example.
+ * @param diskOnly whether a host needs the statefile even if a majority hears it. The pool still survives losing the
+ *     statefile as a whole. The value is true during a change of policy, for example.
  * @param statefile the disk that hosts read and write
  * @param mirror a second disk that hosts also write while the statefile is being moved; otherwise null
  */

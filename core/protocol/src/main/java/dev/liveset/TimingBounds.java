@@ -55,12 +55,13 @@ final class TimingBounds {
     }
 
     /**
-     * Returns the extra wait under the majority policy. Half of the pool must not have heard the host for 3·T1 before
-     * the silence, and they report this in their heartbeats. The newest heartbeat is at most t1 old, and each packet
-     * also spends some time in transit.
+     * Returns the extra wait under the majority policy. After the silence, a heartbeat must reach half of the pool and
+     * be echoed. Two may be lost in each direction, and the reported silence is shortened by the drift.
      */
     private long longerByMajority() {
-        return majority ? 3 * v.heartbeatTimeout() + v.heartbeatInterval() + 4 * v.tick() : 0;
+        long echo = 6 * (v.heartbeatInterval() + v.tick());
+        long reported = v.watchdogTimeout() + v.margin(v.watchdogTimeout()) + echo;
+        return majority ? echo + (long) Math.ceil(2 * v.drift() * reported) : 0;
     }
 
     /** Returns the time until the host has left every survivor's liveset and the last rendezvous is over. */
@@ -75,7 +76,7 @@ final class TimingBounds {
                 term("the verdict is later by", later),
                 term("last rendezvous", waits)));
         if (majority) {
-            terms.add(3, term("3 T1, and told by half of the pool", longerByMajority()));
+            terms.add(3, term("confirmed by half of the pool", longerByMajority()));
         }
         return new TimingBound("removal", terms);
     }

@@ -105,7 +105,9 @@ class TimingProofTest {
         TimingProof proof = timings.proof();
         TimingProof byMajority = proof.under(PoolConfig.Policy.MAJORITY);
         long longer = byMajority.removal().nanos() - proof.removal().nanos();
-        assertTrue(longer >= 3 * timings.heartbeatTimeoutNanos(), byMajority::report);
+        assertTrue(
+                longer >= 2 * timings.heartbeatIntervalNanos() && longer < timings.heartbeatTimeoutNanos(),
+                byMajority::report);
         assertEquals(longer, byMajority.failover().nanos() - proof.failover().nanos());
         assertEquals(
                 longer,

@@ -56,6 +56,8 @@ final class PacketLayout {
     static final int JOINING = 742;
     /** A Liveset field. xhad does not use this byte, so it is valid only in a packet with a trailer. */
     static final int WANTS_MORE = 743;
+    /** The value at {@link #WANTS_MORE} with which a host says goodbye. */
+    static final byte GOODBYE = 2;
 
     /** The length of the packet that xhad sends and reads. */
     static final int XHAD_BYTES = 744;

@@ -47,6 +47,7 @@ final class InputFields {
         beat.joining = (flags & 32) != 0;
         beat.wantsMore = (flags & 64) != 0;
         beat.trailer = (flags & 128) != 0;
+        beat.goodbye = (flags & 256) != 0;
         beat.incarnation = to.next(beat.incarnation);
         beat.longSequence = to.next(beat.longSequence);
         beat.regionSequence = to.next(beat.regionSequence);
@@ -64,7 +65,8 @@ final class InputFields {
                 | (beat.sr2 ? 16 : 0)
                 | (beat.joining ? 32 : 0)
                 | (beat.wantsMore ? 64 : 0)
-                | (beat.trailer ? 128 : 0);
+                | (beat.trailer ? 128 : 0)
+                | (beat.goodbye ? 256 : 0);
     }
 
     static void snapshot(FieldCodec to, StatefileSnapshot disk, int hosts) {

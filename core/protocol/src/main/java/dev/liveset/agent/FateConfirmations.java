@@ -2,7 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
-import dev.liveset.quorum.roles.QuorumView;
+import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.ConfirmedDead;
 import dev.liveset.recovery.PoolCommand;
@@ -18,7 +18,7 @@ import java.util.List;
 final class FateConfirmations {
     private final PoolConfig pool;
     private final int self;
-    private final QuorumView quorum;
+    private final LivesetQuorum quorum;
     private final RecoveryLink link;
     private final BootLedger ledger;
     private final LastIncarnation[] hosts;
@@ -31,7 +31,7 @@ final class FateConfirmations {
     long confirmed;
 
     FateConfirmations(
-            AgentConfig config, QuorumView quorum, RecoveryLink link, BootLedger ledger, LastIncarnation[] hosts) {
+            AgentConfig config, LivesetQuorum quorum, RecoveryLink link, BootLedger ledger, LastIncarnation[] hosts) {
         pool = config.pool();
         self = config.self();
         this.quorum = quorum;
@@ -130,6 +130,7 @@ final class FateConfirmations {
         LastIncarnation last = hosts[host];
         if (last.number <= through && !HostSet.contains(quorum.currentLiveset(), host)) {
             last.record(End.UNARMED);
+            quorum.keepOut(host);
         }
         for (BootRecord record : ledger.records()) {
             boolean isOpen = BootLedger.proof(ledger.records(), last.key, record.last()) == null;

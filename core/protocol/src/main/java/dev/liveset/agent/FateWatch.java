@@ -3,7 +3,7 @@ package dev.liveset.agent;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.Fates.Reason;
-import dev.liveset.quorum.roles.QuorumView;
+import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecovery;
@@ -25,7 +25,7 @@ final class FateWatch {
     private final AgentConfig config;
     private final PoolConfig pool;
     private final int self;
-    private final QuorumView quorum;
+    private final LivesetQuorum quorum;
     private final Arming arming;
     private final FenceProof proof;
     private final BootLedger ledger = new BootLedger();
@@ -63,7 +63,7 @@ final class FateWatch {
 
     FateWatch(
             AgentConfig config,
-            QuorumView quorum,
+            LivesetQuorum quorum,
             VmRecovery recovery,
             Arming arming,
             FenceProof proof,

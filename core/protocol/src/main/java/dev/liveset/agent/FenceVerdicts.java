@@ -140,6 +140,10 @@ final class FenceVerdicts {
     }
 
     Verdict removed(int host, long nowNanos) {
+        if (quorum.saidGoodbye(host)) {
+            return new Verdict(
+                    VerdictCode.LEFT, host, List.of(new Evidence(pool.host(host).name(), "said so")));
+        }
         VerdictCode code = quorum.restarted(host)
                 ? VerdictCode.HOST_RESTARTED
                 : quorum.poweredOff(host) ? VerdictCode.HOST_POWERED_OFF : VerdictCode.HOST_REMOVED;
@@ -148,6 +152,7 @@ final class FenceVerdicts {
             evidence.add(
                     0, new Evidence(pool.host(host).name(), "said that it fences itself: " + reason(farewell[host])));
         }
+
         Evidence off = power.evidence(host);
         if (off != null) {
             evidence.add(code == VerdictCode.HOST_POWERED_OFF ? 0 : 1, off);

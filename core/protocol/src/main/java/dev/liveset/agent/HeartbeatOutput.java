@@ -24,7 +24,7 @@ final class HeartbeatOutput {
     private final List<Effect> effects;
     private final boolean isStrict;
 
-    /** The master while a round is in progress, or else -1. */
+    /** The master at the last step, or -1. Always -1 beside xhad. */
     private int master = -1;
 
     HeartbeatOutput(AgentParts parts) {
@@ -61,7 +61,7 @@ final class HeartbeatOutput {
         if (master >= 0 && !HostSet.contains(quorum.currentLiveset(), master)) {
             statefile.rush(nowNanos);
         }
-        master = quorum.inRound() && isStrict ? quorum.master() : -1;
+        master = isStrict ? quorum.master() : -1;
         statefile.hastenRemoval(nowNanos, quorum);
         statefile.beginWhenDue(nowNanos, quorum.accelerate());
         Effect.WriteSection write = statefile.takeWrite();

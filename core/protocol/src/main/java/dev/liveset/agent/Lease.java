@@ -30,7 +30,7 @@ final class Lease {
     private final OutageReporter outages;
     private final Invariants invariants;
 
-    /** Whether only this host's writes extend the lease, because the pool is switching policies (EDITIONS.md). */
+    /** Whether a majority cannot extend the lease, because the pool is changing what counts as one (EDITIONS.md). */
     private final boolean diskOnly;
     /** The start time of this host's latest write that has been read back. */
     private long readBackNanos = Sightings.NEVER;
@@ -101,7 +101,7 @@ final class Lease {
         long unfilled = ~pool.allHosts();
         facts.gone = quorum.gone() | unfilled;
         facts.leftBehind = quorum.leftBehind() | unfilled;
-        facts.excluded = quorum.excluded() & facts.gone & pool.countedHosts();
+        facts.excluded = quorum.listed() & facts.gone & pool.countedHosts();
         facts.listed = keptOut(nowNanos) & facts.gone;
         facts.readBackNanos = readBackNanos;
     }
@@ -139,7 +139,7 @@ final class Lease {
      * @param saidRule2 whether the last heartbeat reported that this host is under rule 2
      */
     boolean feed(long nowNanos, boolean saidRule2, List<Effect> effects) {
-        if (quorum.sr2() && saidRule2 && !diskOnly) { // The peers must know that this host is under rule 2.
+        if (quorum.sr2() && saidRule2) { // The peers must know that this host is under rule 2.
             deadMan.statefileExcused(heardByAllNanos(nowNanos));
             excusedNanos = nowNanos;
         }

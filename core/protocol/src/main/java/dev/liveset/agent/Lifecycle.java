@@ -38,7 +38,9 @@ final class Lifecycle {
 
     /** Whether the host sends heartbeats. It keeps sending them until a clean leave is complete. */
     boolean showsItself() {
-        return state == AgentState.RUNNING || state == AgentState.DEPARTING && departure.isClean();
+        return state == AgentState.RUNNING
+                || state == AgentState.DEPARTING
+                        && (departure.isClean() || parts.quorum.saidGoodbye(parts.config.self()));
     }
 
     /** Fails the start. If the sentence is empty, the code's default sentence is used. */
@@ -67,7 +69,10 @@ final class Lifecycle {
             return RuleBranch.LEAVE_CALLED_OFF;
         }
         endIf(departure.advance(nowNanos, parts.recovery.durablyDisarmed() && parts.proof.mayDisarm()));
-        parts.publisher.excluded |= departure.saysGoodbye();
+        if (departure.saysGoodbye()) {
+            parts.publisher.excluded = true;
+            parts.quorum.sayGoodbye();
+        }
         return null;
     }
 
@@ -101,11 +106,11 @@ final class Lifecycle {
     }
 
     /**
-     * Fences this host at another host's request. Does nothing if the notice is null or the operator has disarmed this
-     * host.
+     * Fences this host at another host's request. Does nothing if the notice is null, the operator has disarmed this
+     * host, or it has left.
      */
     void obey(long nowNanos, Evidence notice) {
-        if (notice != null && !arming.doesWithout()) {
+        if (notice != null && !arming.doesWithout() && !departure.saysGoodbye()) {
             fence(nowNanos, VerdictCode.FENCE_REQUESTED, notice);
         }
     }

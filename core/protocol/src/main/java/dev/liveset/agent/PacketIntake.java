@@ -80,7 +80,8 @@ final class PacketIntake {
 
     /** Processes a packet. Returns the evidence if it requires this host to fence itself, or else null. */
     Evidence take(long nowNanos, HeartbeatMessage beat) {
-        if (beat.hostIndex == self) {
+        // After its goodbye, this host must not renew any peer's lease with an echo.
+        if (beat.hostIndex == self || quorum.saidGoodbye(self)) {
             return null;
         }
         if (!machineCheck.isFrom(
@@ -104,9 +105,8 @@ final class PacketIntake {
             statefileCheck.onPacket(nowNanos, beat);
         }
         quorum.onHeartbeat(nowNanos, beat);
-        if (pool.policy() == PoolConfig.Policy.MAJORITY) {
-            quorum.onAges(lease.heardByPeers().cameNanos(nowNanos), beat);
-        }
+        long sentNanos = lease.heardByPeers().sentAfterNanos(beat);
+        quorum.onEcho(nowNanos, lease.heardByPeers().cameNanos(nowNanos), sentNanos, beat);
         if (beat.livesAtMostMillis > 0) {
             verdicts.onFarewell(beat.hostIndex, beat.incarnation, beat.errString);
             quorum.onLastFeed(nowNanos, beat.hostIndex, beat.incarnation, beat.livesAtMostMillis * 1_000_000L);
@@ -116,7 +116,6 @@ final class PacketIntake {
                 view.regionSequence[beat.hostIndex] = beat.regionSequence;
                 view.revision++;
             }
-            long sentNanos = lease.heardByPeers().sentAfterNanos(beat);
             view.aliveNanos[beat.hostIndex] = Math.max(view.aliveNanos[beat.hostIndex], sentNanos);
             if (beat.vmsListedMillis >= 0) {
                 long sinceNanos =

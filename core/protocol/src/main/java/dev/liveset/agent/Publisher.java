@@ -122,6 +122,7 @@ final class Publisher {
         beat.sr2 = quorum.sr2();
         saidRule2 = beat.sr2;
         beat.joining = quorum.joining();
+        beat.goodbye = quorum.saidGoodbye(self);
         beat.trailer = true;
         beat.machine = machine;
         beat.configDigest = beatDigest;
@@ -157,7 +158,7 @@ final class Publisher {
         section.machine = machine;
         section.hostsDigest = hostsDigest;
         section.timingsDigest = timingsDigest;
-        section.excludedHosts = HostSet.without(quorum.excluded() | vacant, self);
+        section.excludedHosts = HostSet.without(quorum.listed() | vacant, self);
         proof.fill(section);
         fates.fill(section);
     }

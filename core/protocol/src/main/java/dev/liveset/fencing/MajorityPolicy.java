@@ -6,8 +6,9 @@ import dev.liveset.Internal;
 /**
  * Lets a host survive if it hears more than half of the pool, including itself, with or without the statefile. Exactly
  * half is enough for a host that has the statefile and wins by survival rule 1. A pool therefore survives an even
- * split, and a pool of two survives the loss of one host. <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a> proves
- * that two sides never both survive.
+ * split, and a pool of two survives the loss of one host. Members that are too few for a majority outlive a storage
+ * outage by survival rule 2. <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a> proves that two sides never both
+ * survive.
  *
  * @hidden
  */
@@ -23,7 +24,11 @@ public final class MajorityPolicy implements FencingPolicy {
         boolean statefile = HostSet.contains(facts.sfd(), facts.self());
         boolean half = 2 * (heard + HostSet.size(facts.gone() & facts.configuredHosts())) >= pool;
         boolean survives = 2 * heard > pool || statefile && half && facts.rule1();
-        return survives ? Decision.SURVIVE_BY_MAJORITY : Decision.FENCE_SELF;
+        if (survives) {
+            return Decision.SURVIVE_BY_MAJORITY;
+        }
+        // Hosts that are out may leave too few members for a majority.
+        return facts.rule2() ? Decision.SURVIVE_BY_RULE2 : Decision.FENCE_SELF;
     }
 
     @Override

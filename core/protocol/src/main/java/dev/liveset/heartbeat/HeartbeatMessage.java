@@ -52,6 +52,8 @@ public final class HeartbeatMessage {
     public boolean joining;
     /** Whether the sender is losing packets from a member and asks all members to send heartbeats more often. */
     public boolean wantsMore;
+    /** Whether this incarnation of the sender has left, and will never act as a member again. */
+    public boolean goodbye;
     /** Whether the packet had a valid Liveset trailer. If not, the echoes and all fields below are 0. */
     public boolean trailer;
     /** The sender's incarnation. Each new start of a host has a higher one. */

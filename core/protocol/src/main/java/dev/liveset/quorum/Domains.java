@@ -28,8 +28,11 @@ final class Domains {
     }
 
     void update(long nowNanos) {
+        long absent = state.goodbyes.absent();
+        state.hbdomain &= ~absent;
+        state.sfdomain &= ~absent;
         if (!isSettled(nowNanos)) {
-            lookAtAll(nowNanos);
+            lookAtAll(nowNanos, absent);
             settle(nowNanos);
         }
         if (!HostSet.contains(state.sfdomain, state.self)) {
@@ -72,13 +75,13 @@ final class Domains {
         settledUntilNanos = until;
     }
 
-    private void lookAtAll(long nowNanos) {
+    private void lookAtAll(long nowNanos, long absent) {
         noteLook();
         boolean mayJudge = nowNanos >= state.noJudgementUntilNanos;
         boolean mayEnter = !state.joinBlock;
         updateStatefile(state.self, nowNanos, nowNanos, mayEnter, mayJudge);
         for (int host = 0; host < seen.hostCount; host++) {
-            if (host != state.self) {
+            if (host != state.self && !HostSet.contains(absent, host)) {
                 long age = nowNanos - seen.heardNanos[host];
                 state.hbdomain =
                         judge(state.hbdomain, host, age, state.timings.heartbeatTimeoutNanos(), mayEnter, mayJudge);

@@ -189,10 +189,7 @@ final class FaultHandler {
             boolean endsSilent = seen.watchdogNanos[host] > 0 || HostSet.contains(seen.excluded, host);
             boolean isReplaced = seen.incarnation(host) > seen.livesetIncarnation(host);
             if (HostSet.contains(seen.restarted, host) || (endsSilent || isReplaced) && silence.isSilent(host)) {
-                state.kept = HostSet.without(state.kept, host);
-                state.proposed = HostSet.without(state.proposed, host);
-                state.acked = HostSet.without(state.acked, host);
-                state.remove(host, nowNanos);
+                state.letGo(host, nowNanos);
             }
         }
     }
@@ -397,7 +394,7 @@ final class FaultHandler {
         view.statefileAccess = state.statefileAccess;
         view.sr2 = state.sr2;
         view.besideXhad = state.pool.mode() == PoolConfig.Mode.INTEROP;
-        view.excluded = seen.excluded;
+        view.excluded = state.listed();
         view.gone = state.gone() | state.departed();
         view.leftBehind = state.leftBehind();
         System.arraycopy(seen.heardHbdomain, 0, view.heardHbdomain, 0, seen.hostCount);
@@ -408,6 +405,7 @@ final class FaultHandler {
         view.readHbdomain[state.self] = state.hbdomain;
         view.readSfdomain[state.self] = state.sfdomain;
         view.weight[state.self] = state.weight;
+        view.dropLeavers(state.goodbyes.absent()); // Some members may have published their domains before a goodbye.
     }
 
     /** Step 3: this host either fences itself or continues with the other survivors. */
@@ -418,6 +416,9 @@ final class FaultHandler {
             return resumeWith(view.sfdomain, null, nowNanos);
         }
         Decision decision = judge.judge(view, SurvivalRules.rule1(view, state.rules), SurvivalRules.rule2(view));
+        if (decision == Decision.MAJORITY && state.pool.edition().diskOnly() && SurvivalRules.rule2(view)) {
+            decision = Decision.RULE2; // In this mode, a majority does not keep a host without the statefile alive.
+        }
         RuleBranch reason = switch (decision) {
             case FENCE -> state.sr2 ? RuleBranch.RULE_2_LOST_AGAIN : RuleBranch.SURVIVAL_LOST;
             case RULE1 -> state.sr2 ? RuleBranch.RULE_1_UNDER_RULE_2 : null;

@@ -126,6 +126,17 @@ public interface LivesetQuorum extends QuorumInput, QuorumView {
     void onAges(long arrivedNanos, int host, int[] sinceHeartbeatMillis);
 
     @Override
+    default void onEcho(long nowNanos, long arrivedNanos, long echoedNanos, HeartbeatMessage beat) {
+        onAges(arrivedNanos, beat);
+    }
+
+    @Override
+    default void sayGoodbye() {}
+
+    @Override
+    default void keepOut(int host) {}
+
+    @Override
     default boolean onSection(long beganNanos, long nowNanos, int host, HostSection section) {
         return onSection(beganNanos, nowNanos, host, Sightings.Section.of(section));
     }
@@ -231,6 +242,16 @@ public interface LivesetQuorum extends QuorumInput, QuorumView {
 
     @Override
     long keptOut();
+
+    @Override
+    default long listed() {
+        return excluded();
+    }
+
+    @Override
+    default boolean saidGoodbye(int host) {
+        return false;
+    }
 
     @Override
     default long leftBehind() {

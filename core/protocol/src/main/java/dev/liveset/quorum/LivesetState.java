@@ -23,6 +23,8 @@ final class LivesetState {
     final boolean majority;
 
     final Sightings seen;
+    final Goodbyes goodbyes;
+    final ConfirmedHosts confirmedHosts;
 
     Phase phase = Phase.STARTING;
     long current;
@@ -110,6 +112,8 @@ final class LivesetState {
         this.majority = pool.policy() == PoolConfig.Policy.MAJORITY;
         this.seen = new Sightings(pool.hostCount(), self, pool.mode() == PoolConfig.Mode.INTEROP);
         this.hbdomain = HostSet.of(self);
+        this.goodbyes = new Goodbyes(this);
+        this.confirmedHosts = new ConfirmedHosts(this);
     }
 
     /**
@@ -159,6 +163,21 @@ final class LivesetState {
         return HostSet.contains(seen.excluded, host) && seen.watchdogNanos[host] == 0;
     }
 
+    /** Returns when a host that has left sent its last echo. An older release waits up to T2 for its last write. */
+    long leftNanos(int host) {
+        return seen.signNanos[host] + (goodbyes.hasLeft(host) ? 0 : timings.statefileTimeoutNanos());
+    }
+
+    /** Returns the hosts that this host's section lists as excluded. */
+    long listed() {
+        return seen.excluded | confirmedHosts.listed();
+    }
+
+    /** Whether no agent has run in the slot: it is vacant, or its host was newly added. */
+    boolean isEmpty(int host) {
+        return !HostSet.contains(counted, host) || pool.edition().number() > 0 && seen.hasNeverWritten(host);
+    }
+
     boolean online() {
         return !starting && HostSet.contains(current, self);
     }
@@ -172,12 +191,19 @@ final class LivesetState {
         bursts++;
     }
 
+    /** Removes a host without a verdict about it. */
+    void letGo(int host, long nowNanos) {
+        kept = HostSet.without(kept, host);
+        proposed = HostSet.without(proposed, host);
+        acked = HostSet.without(acked, host);
+        withoutStatefile = HostSet.without(withoutStatefile, host);
+        remove(host, nowNanos);
+    }
+
     /** Removes a host that is dead, or whose previous incarnation is proven to have ended. */
     void remove(int host, long nowNanos) {
         poweredOff = HostSet.without(poweredOff, host); // That report was about an earlier incarnation.
-        // A member that has left cleanly counts as outside since its last sign of life, even after its removal
-        // (PROTOCOL.md §5, <i>Majority policy</i>).
-        goneNanos[host] = HostSet.contains(departed(), host) ? seen.signNanos[host] : nowNanos;
+        goneNanos[host] = HostSet.contains(departed(), host) ? Math.min(leftNanos(host), nowNanos) : nowNanos;
         current = HostSet.without(current, host);
         removed = HostSet.with(removed, host);
         removedIncarnation[host] = Math.max(removedIncarnation[host], seen.livesetIncarnation(host));
@@ -202,6 +228,7 @@ final class LivesetState {
     /** Records that the host's current incarnation is now in this host's liveset. */
     void admit(int host, long nowNanos) {
         seen.admitted(host, nowNanos);
+        confirmedHosts.onAdmitted(host);
         mayHaveEntered = HostSet.without(mayHaveEntered, host);
         if (!HostSet.contains(sfdomain & ~seen.unwritten, host)) {
             unseen = HostSet.with(unseen, host);
@@ -283,11 +310,13 @@ final class LivesetState {
                 left = HostSet.with(left, host);
                 continue;
             }
-            // A newly added host has never run, and no host starts in a vacant slot.
-            boolean isEmpty =
-                    !HostSet.contains(counted, host) || pool.edition().number() > 0 && seen.hasNeverWritten(host);
-            boolean waits = isEmpty || (seen.readNetworkSigns[host] & NetworkSigns.KNOWS_RULE_3) != 0;
-            boolean isDead = isEmpty || seen.watchdogNanos[host] > 0 || HostSet.contains(seen.excluded, host);
+            int knowsOutage =
+                    majority || pool.edition().diskOnly() ? NetworkSigns.KNOWS_GOODBYE : NetworkSigns.KNOWS_RULE_3;
+            boolean waits = isEmpty(host) || (seen.readNetworkSigns[host] & knowsOutage) != 0;
+            boolean isDead = isEmpty(host)
+                    || seen.watchdogNanos[host] > 0
+                    || HostSet.contains(listed(), host)
+                    || goodbyes.hasLeft(host);
             left = waits && (isDead || withUnarmed) ? HostSet.with(left, host) : left;
         }
         return left;
@@ -302,7 +331,7 @@ final class LivesetState {
     int networkSigns() {
         boolean knows = pool.mode() == PoolConfig.Mode.STRICT;
         return signs
-                | (knows ? NetworkSigns.KNOWS_RULE_3 | NetworkSigns.KNOWS_ANY_ID : 0)
+                | (knows ? NetworkSigns.KNOWS_RULE_3 | NetworkSigns.KNOWS_ANY_ID | NetworkSigns.KNOWS_GOODBYE : 0)
                 | (networkLost ? NetworkSigns.RULE_3 : 0);
     }
 }

@@ -4,23 +4,31 @@ import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 
 /**
  * The proof that a removal needs under the majority policy, in addition to the {@link SilenceRule}. At least half of
- * the configured hosts, counting this one, must support the removal. A host supports it by recently reporting that it
- * has not heard the lost host for long enough, or by having been outside every liveset for that long. PROTOCOL.md §5
- * and {@code MajorityPolicy} explain why this proves the host dead.
+ * the configured hosts, counting this one, must have acknowledged none of the lost host's packets during one common
+ * period, in which its section did not change either. PROTOCOL.md §5 explains why this proves the host dead.
  */
 final class MajoritySilence {
     private final LivesetState state;
     private final Sightings seen;
+    private final LongSupplier fullSilenceNanos;
     private final long freshNanos;
     /** When each host (first index) last heard each other host (second index), according to its own reports. */
     private final long[][] heardBy;
 
     private final long[] reportedNanos = new long[HostSet.MAX_HOSTS];
 
-    MajoritySilence(LivesetState state) {
+    /** For each host: a time that is not after the sending of its latest report. */
+    private final long[] sentAfterNanos = new long[HostSet.MAX_HOSTS];
+    // Used by isProven alone: for each host, a period in which it acknowledged nothing.
+    private final long[] fromNanos = new long[HostSet.MAX_HOSTS];
+    private final long[] untilNanos = new long[HostSet.MAX_HOSTS];
+
+    MajoritySilence(LivesetState state, LongSupplier fullSilenceNanos) {
+        this.fullSilenceNanos = fullSilenceNanos;
         this.state = state;
         this.seen = state.seen;
         freshNanos = state.timings.heartbeatTimeoutNanos() / 2;
@@ -32,55 +40,95 @@ final class MajoritySilence {
      * Records the ages in a packet. A sender vouches only for the hosts in its liveset. Other hosts that it hears, such
      * as the next incarnation of a host that it has removed, do not matter. A starting sender has not vouched for any
      * host. A sender that has left its liveset may have vouched for any host until it left.
+     *
+     * @param echoedNanos when this host sent the heartbeat that the packet echoes, or {@link Sightings#NEVER}
      */
-    void onAges(long arrivedNanos, HeartbeatMessage beat) {
+    void onAges(long nowNanos, long arrivedNanos, long echoedNanos, HeartbeatMessage beat) {
         long outside = beat.phase == Phase.STARTING.ordinal() ? HostSet.EMPTY : state.all;
         long vouched = HostSet.contains(beat.currentLiveset, beat.hostIndex) ? beat.currentLiveset : outside;
-        onAges(arrivedNanos, beat.hostIndex, beat.sinceHeartbeatMillis, vouched);
+        onReport(arrivedNanos, echoedNanos, beat.hostIndex);
+        onAges(nowNanos, beat.hostIndex, beat.sinceHeartbeatMillis, vouched);
     }
 
     /** Records the ages from a sender that may vouch for any host. */
     void onAges(long arrivedNanos, int host, int[] sinceMillis) {
+        onReport(arrivedNanos, Sightings.NEVER, host);
         onAges(arrivedNanos, host, sinceMillis, state.all);
     }
 
+    /** Without an echo, a packet is assumed to be at most 3·T1 old when it arrives. */
+    private void onReport(long arrivedNanos, long echoedNanos, int host) {
+        reportedNanos[host] = Math.max(reportedNanos[host], arrivedNanos);
+        sentAfterNanos[host] =
+                echoedNanos != Sightings.NEVER ? echoedNanos : arrivedNanos - 3 * state.timings.heartbeatTimeoutNanos();
+    }
+
     /**
-     * Records how long ago a packet's sender heard each host, in milliseconds, or -1 for never. The packet arrived no
-     * earlier than {@code arrivedNanos}. The sender's previous incarnation may have heard a host that this one never
-     * has, and that host's lease may rely on it. <i>Never</i> is therefore treated as the time when the sender's
-     * current incarnation was first seen.
+     * Records how long ago a packet's sender heard each host, in milliseconds, or -1 for never. The sender's previous
+     * incarnation may have heard a host that this one never has, and that host's lease may rely on it. <i>Never</i> is
+     * therefore treated as the time when the sender's current incarnation was first seen.
      */
-    private void onAges(long arrivedNanos, int host, int[] sinceMillis, long vouched) {
+    private void onAges(long nowNanos, int host, int[] sinceMillis, long vouched) {
         if (!state.majority) {
             return;
         }
-        reportedNanos[host] = Math.max(reportedNanos[host], arrivedNanos);
+        long nanosPerMilli = (long) (1_000_000 * (1 - state.timings.drift())); // The sender's clock may be fast.
         for (int other = 0; other < seen.hostCount; other++) {
             int since = HostSet.contains(vouched, other) ? sinceMillis[other] : -1;
-            long heard = since < 0 ? seen.bootNanos[host] : arrivedNanos - since * 1_000_000L;
+            long heard = since < 0 ? seen.bootNanos[host] : nowNanos - since * nanosPerMilli;
             heardBy[host][other] = Math.max(heardBy[host][other], heard);
         }
     }
 
     /**
-     * Whether enough hosts had not heard the host for {@code silenceNanos} + 3·T1 before the read that started at
-     * {@code readNanos}.
+     * Whether the host's lease was not renewed for a full silence before the read that started at {@code readNanos}.
+     *
+     * @param neededNanos how long after the host's last sign of life that period may end at the earliest
      */
-    boolean isProven(int host, long readNanos, long silenceNanos) {
-        long before = readNanos - silenceNanos - 3 * state.timings.heartbeatTimeoutNanos();
-        int silent = 0;
-        for (int other = 0; other < seen.hostCount; other++) {
-            if (other == host || !HostSet.contains(state.counted, other)) {
-                continue;
-            }
-            boolean proves = other == state.self
-                    ? Math.max(seen.heardNanos[host], seen.beganNanos) <= before
-                    : hasNotHeard(other, host, readNanos, before)
-                            || isOutside(other, readNanos, before)
-                            || offSinceNanos(other, host) <= before;
-            silent += proves ? 1 : 0;
+    boolean isProven(int host, long readNanos, long neededNanos) {
+        long periodNanos = Math.min(neededNanos, fullSilenceNanos.getAsLong());
+        long others = HostSet.without(state.counted, host);
+        for (long rest = others; rest != 0; rest &= rest - 1) {
+            findPeriod(HostSet.lowest(rest), host, readNanos);
         }
-        return isHalf(silent);
+        for (long rest = others; rest != 0; rest &= rest - 1) {
+            long endNanos = Math.min(untilNanos[HostSet.lowest(rest)], readNanos);
+            if (endNanos - seen.signNanos[host] >= neededNanos
+                    && isHalf(covering(others, endNanos - periodNanos, endNanos))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Finds the longest known period in which {@code other} acknowledged no packet of {@code host}. */
+    private void findPeriod(int other, int host, long readNanos) {
+        fromNanos[other] =
+                other == state.self ? Math.max(seen.heardNanos[host], seen.beganNanos) : offSinceNanos(other, host);
+        untilNanos[other] = readNanos;
+        if (other != state.self && readNanos - seen.observedNanos[other] <= freshNanos) {
+            offer(other, outsideSinceNanos(other), seen.observedNanos[other]);
+        }
+        if (readNanos - reportedNanos[other] <= freshNanos) {
+            offer(other, heardBy[other][host], sentAfterNanos[other]);
+        }
+    }
+
+    private void offer(int other, long from, long until) {
+        if (from <= until
+                && (fromNanos[other] == Long.MAX_VALUE || until - from > untilNanos[other] - fromNanos[other])) {
+            fromNanos[other] = from;
+            untilNanos[other] = until;
+        }
+    }
+
+    private int covering(long hosts, long startNanos, long endNanos) {
+        int count = 0;
+        for (long rest = hosts; rest != 0; rest &= rest - 1) {
+            int other = HostSet.lowest(rest);
+            count += fromNanos[other] <= startNanos && untilNanos[other] >= endNanos ? 1 : 0;
+        }
+        return count;
     }
 
     /** Whether {@link #isProven} will eventually hold on a starting host, unless other hosts appear or disappear. */
@@ -112,18 +160,15 @@ final class MajoritySilence {
         boolean isCounted =
                 seen.isUnusable(host) || HostSet.contains(seen.readCurrent[host] | seen.readProposed[host], other);
         return state.hasLeft(other) && (state.hasLeft(host) || !isCounted)
-                ? Math.max(seen.signNanos[other], seen.shownNanos(other))
+                ? Math.max(state.leftNanos(other), seen.shownNanos(other))
                 : Long.MAX_VALUE;
     }
 
-    private boolean hasNotHeard(int other, int host, long readNanos, long before) {
-        return readNanos - reportedNanos[other] <= freshNanos && heardBy[other][host] <= before;
-    }
-
-    private boolean isOutside(int other, long readNanos, long before) {
-        boolean isGone = HostSet.contains(state.gone(), other) && state.goneNanos[other] <= before;
-        return (isGone || HostSet.contains(state.departed(), other))
-                && seen.signNanos[other] <= before
-                && readNanos - seen.observedNanos[other] <= freshNanos;
+    /** Returns since when the host has been outside every liveset, or {@link Long#MAX_VALUE} if it may be in one. */
+    private long outsideSinceNanos(int host) {
+        if (HostSet.contains(state.gone(), host)) {
+            return Math.max(state.goneNanos[host], seen.signNanos[host]);
+        }
+        return HostSet.contains(state.departed(), host) ? state.leftNanos(host) : Long.MAX_VALUE;
     }
 }

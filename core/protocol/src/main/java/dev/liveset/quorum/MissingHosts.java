@@ -56,7 +56,7 @@ final class MissingHosts {
             unused = HostSet.without(unused, first);
             for (long rest = unused & ~ended; rest != 0; rest &= rest - 1) {
                 int host = HostSet.lowest(rest);
-                if (expiryNanos[host] == UNKNOWN && needs(host, first, starting)) {
+                if (expiryNanos[host] == UNKNOWN && needs(host, first)) {
                     expiryNanos[host] = endNanos[first] + fullSilence;
                     endNanos[host] = Math.max(expiryNanos[host], seen.signNanos[host] + formingSilence);
                 }
@@ -88,16 +88,13 @@ final class MissingHosts {
      * Whether the host cannot consider {@code other} kept out, and so can run indefinitely only while {@code other}
      * vouches for it.
      */
-    private boolean needs(int host, int other, long starting) {
+    private boolean needs(int host, int other) {
         if (seen.unreadableNanos[host] != Sightings.NEVER
                 && seen.observedNanos[state.self] - seen.unreadableNanos[host]
                         > state.timings.statefileTimeoutNanos()) {
             return false; // No read can prove its silence.
         }
-        if (!seen.isUnusable(host)) {
-            return !HostSet.contains(seen.readExcluded[host], other);
-        }
-        // The host's list is lost. A starting host may have lost its own flag too, so only a missing host qualifies.
-        return !seen.isUnusable(other) && !HostSet.contains(seen.excluded | starting, other);
+        // A damaged section may have listed any host.
+        return !seen.isUnusable(host) && !HostSet.contains(seen.readExcluded[host], other);
     }
 }

@@ -28,6 +28,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
     private final StorageLoss rule2;
     private final MasterLock lock;
     private boolean begun;
+    private boolean hasLeft;
     private boolean readCompleted;
 
     /**
@@ -113,10 +114,14 @@ public final class RendezvousQuorum implements LivesetQuorum {
 
     @Override
     public void onHeartbeat(long nowNanos, HeartbeatMessage beat) {
-        if (!seen.heard(nowNanos, beat, state.current)) {
+        if (beat.goodbye) {
+            state.goodbyes.onGoodbye(beat.hostIndex, beat.incarnation, beat.currentLiveset | beat.proposedLiveset);
+        }
+        if (!seen.heard(nowNanos, beat, state.current) || beat.goodbye) {
             return;
         }
         int host = beat.hostIndex;
+
         state.rules.hit(domains.dropOneWay(host));
         boolean ofLiveset = HostSet.contains(state.current, host) && HostSet.contains(beat.currentLiveset, host);
         if (ofLiveset) {
@@ -166,7 +171,34 @@ public final class RendezvousQuorum implements LivesetQuorum {
 
     @Override
     public void onAges(long arrivedNanos, HeartbeatMessage beat) {
-        silence.majority().onAges(arrivedNanos, beat);
+        onEcho(arrivedNanos, arrivedNanos, Sightings.NEVER, beat);
+    }
+
+    @Override
+    public void onEcho(long nowNanos, long arrivedNanos, long echoedNanos, HeartbeatMessage beat) {
+        state.goodbyes.onEcho(beat.hostIndex, beat.incarnation, echoedNanos);
+        if (state.majority) {
+            silence.majority().onAges(nowNanos, arrivedNanos, echoedNanos, beat);
+        }
+    }
+
+    @Override
+    public void sayGoodbye() {
+        boolean mayBeCounted = HostSet.contains(state.current | state.proposed, state.self);
+        if (!hasLeft && mayBeCounted && state.pool.mode() == PoolConfig.Mode.STRICT) {
+            hasLeft = true;
+            state.bursts++;
+        }
+    }
+
+    @Override
+    public boolean saidGoodbye(int host) {
+        return host == state.self ? hasLeft : state.goodbyes.hasLeft(host);
+    }
+
+    @Override
+    public void keepOut(int host) {
+        state.confirmedHosts.add(host);
     }
 
     @Override
@@ -176,6 +208,9 @@ public final class RendezvousQuorum implements LivesetQuorum {
 
     @Override
     public boolean onSection(long beganNanos, long nowNanos, int host, HostSection section) {
+        if ((section.networkSigns & NetworkSigns.GOODBYE) != 0) {
+            state.goodbyes.onGoodbye(host, section.incarnation, section.currentLiveset | section.proposedLiveset);
+        }
         return seen.read(beganNanos, nowNanos, host, section, state.current);
     }
 
@@ -239,17 +274,22 @@ public final class RendezvousQuorum implements LivesetQuorum {
 
     @Override
     public void advance(long nowNanos) {
-        if (!begun) {
+        if (!begun || hasLeft) {
             return;
         }
+        state.goodbyes.advance(nowNanos);
         domains.update(nowNanos);
         if (readCompleted) {
             readCompleted = false;
+            state.confirmedHosts.update();
             // The host has access if this read completed and its own section changed within T2.
             state.statefileAccess = nowNanos - seen.movedNanos[state.self] < state.timings.statefileTimeoutNanos();
         }
         if (state.starting) {
             state.rules.hit(start.advance(nowNanos));
+            if (start.failure() != null) {
+                sayGoodbye(); // Members that have accepted this host cannot tell otherwise that it never joined.
+            }
         }
         joining.meetInvited(nowNanos);
         faults.advance(nowNanos);
@@ -331,7 +371,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
 
     @Override
     public int networkSigns() {
-        return state.networkSigns();
+        return state.networkSigns() | (hasLeft ? NetworkSigns.GOODBYE : 0);
     }
 
     @Override
@@ -351,7 +391,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
 
     @Override
     public int master() {
-        return lock.holder();
+        return hasLeft ? MasterLock.NOBODY : lock.holder();
     }
 
     @Override
@@ -361,12 +401,17 @@ public final class RendezvousQuorum implements LivesetQuorum {
 
     @Override
     public long excluded() {
-        return seen.excluded;
+        return seen.excluded | state.goodbyes.left();
     }
 
     @Override
     public long keptOut() {
-        return seen.excluded & ~state.mayHaveEntered & ~state.proposed;
+        return state.listed() & ~state.mayHaveEntered & ~state.proposed;
+    }
+
+    @Override
+    public long listed() {
+        return state.listed();
     }
 
     @Override
@@ -376,7 +421,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
 
     @Override
     public long fenceRequests(long nowNanos) {
-        return state.fenceRequests | joining.toBeFenced(nowNanos);
+        return hasLeft ? 0 : state.fenceRequests | joining.toBeFenced(nowNanos);
     }
 
     @Override

@@ -28,7 +28,7 @@ final class SilenceRule {
 
     SilenceRule(LivesetState state) {
         this.state = state;
-        majority = new MajoritySilence(state);
+        majority = new MajoritySilence(state, this::silenceNanos);
         power = new PowerProof(state);
         finalFeeds = new FinalFeedProof(state);
         others = state.pool.edition().others();
@@ -151,13 +151,13 @@ final class SilenceRule {
 
     /** Returns how long a host may run after its last write, unless it relies on all outside hosts being kept out. */
     long formingSilenceNanos() {
-        boolean mayOutliveWatchdog = state.pool.mode() == PoolConfig.Mode.STRICT && !state.majority;
+        boolean mayOutliveWatchdog = state.pool.mode() == PoolConfig.Mode.STRICT;
         long longest = others == null ? 0 : others.diskOutageNanos();
         long outage = mayOutliveWatchdog ? Math.max(longest, state.timings.diskOutageNanos()) : 0;
         return Math.max(silenceNanos(), outage + marginNanos(outage));
     }
 
-    /** Returns those of the given hosts that are proven dead. */
+    /** Returns those of the given hosts that are proven dead or have left. */
     long silent(long hosts) {
         if (hosts == 0) {
             return 0;
@@ -166,7 +166,7 @@ final class SilenceRule {
         long silent = 0;
         for (long rest = hosts; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            if (isSilentSince(host, state.seen.signNanos[host], silence)) {
+            if (state.goodbyes.isRecorded(host) || isSilentSince(host, state.seen.signNanos[host], silence)) {
                 silent = HostSet.with(silent, host);
             }
         }

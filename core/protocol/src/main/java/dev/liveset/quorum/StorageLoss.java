@@ -49,7 +49,7 @@ final class StorageLoss {
             }
         }
         // A removed host without a watchdog may still run, but with the statefile its claims protect its VMs again.
-        long accounted = state.hbdomain | state.seen.excluded | state.leftBehind(true);
+        long accounted = state.hbdomain | state.listed() | state.leftBehind(true);
         return HostSet.isSubset(state.counted, accounted) ? RuleBranch.RULE_2_ENDS : null;
     }
 }

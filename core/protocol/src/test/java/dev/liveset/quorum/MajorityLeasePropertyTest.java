@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.heartbeat.HeartbeatMessage;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Random;
@@ -19,10 +20,10 @@ class MajorityLeasePropertyTest {
     private static final long MILLI = 1_000_000L;
     private static final long STEP = 50 * MILLI;
     private static final long W = 4_000 * MILLI;
-    private static final long LATEST = 4_900 * MILLI; // less than 5/2 of T1
+    private static final long LATEST = 10_000 * MILLI;
 
     /** @param echoNanos when the target sent this packet, or the newest one that its sender had heard */
-    private record Word(long atNanos, int from, int to, int sinceMillis, long echoNanos) {}
+    private record Word(long atNanos, int from, int to, int sinceMillis, long echoNanos, long sentNanos) {}
 
     /** One run: three-second phases in which each direction of each link works or not. */
     private static final class Run {
@@ -36,7 +37,7 @@ class MajorityLeasePropertyTest {
         private final long[] vouched;
         private final boolean[][] passes;
         private final ArrayDeque<Word> flying = new ArrayDeque<>();
-        private final int[] ages = new int[64];
+
         private final long margin;
 
         Run(long seed) {
@@ -93,7 +94,7 @@ class MajorityLeasePropertyTest {
                     if (from != to && passes[from][to] && (from != target || alive)) {
                         int since = (int) ((now - heardTarget[from]) / MILLI);
                         long late = random.nextInt(4) == 0 ? (long) (random.nextDouble() * LATEST) : MILLI;
-                        flying.add(new Word(now + late, from, to, since, from == target ? now : echo[from]));
+                        flying.add(new Word(now + late, from, to, since, from == target ? now : echo[from], now));
                     }
                 }
             }
@@ -111,8 +112,10 @@ class MajorityLeasePropertyTest {
                 } else if (word.to == target) {
                     vouched[word.from] = Math.max(vouched[word.from], word.echoNanos);
                 } else if (word.to == 0) {
-                    ages[target] = word.sinceMillis;
-                    silence.majority().onAges(now, word.from, ages);
+                    HeartbeatMessage beat =
+                            QuorumPools.beat(word.from, state.all, state.all, 0, 0, 1, false, false, false, 1);
+                    beat.sinceHeartbeatMillis[target] = word.sinceMillis;
+                    silence.majority().onAges(now, now, word.sentNanos, beat); // No echo can be newer than this.
                 }
                 return true;
             });
@@ -127,9 +130,9 @@ class MajorityLeasePropertyTest {
     @Test
     void shouldSeeAWaitThatIsTooShort() {
         int caught = 0;
-        for (long seed = 0; seed < 20_000; seed++) {
-            caught += new Run(seed).findsALivingHostDead(5_000 * MILLI) ? 1 : 0;
+        for (long seed = 0; seed < 20_000 && caught == 0; seed++) {
+            caught += new Run(seed).findsALivingHostDead(1_000 * MILLI) ? 1 : 0;
         }
-        assertTrue(caught > 0, "the property must see a wait without what packets may be late");
+        assertTrue(caught > 0, "the property must see a period that is shorter than the lease");
     }
 }

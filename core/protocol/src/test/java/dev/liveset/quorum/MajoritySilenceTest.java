@@ -17,7 +17,7 @@ class MajoritySilenceTest {
     private final LivesetState state =
             new LivesetState(QuorumPools.pool(3).withPolicy(PoolConfig.Policy.MAJORITY), 0, QuorumRules.OURS);
     private final MajoritySilence majority = new SilenceRule(state).majority();
-    private final long wait = W + 3 * state.timings.heartbeatTimeoutNanos();
+    private final long wait = W;
     private final int[] ages = new int[64];
 
     MajoritySilenceTest() {
@@ -35,15 +35,29 @@ class MajoritySilenceTest {
                 QuorumPools.beat(1, liveset, liveset, 0, 0, phase.ordinal(), false, false, false, incarnation);
         beat.sinceHeartbeatMillis[2] = sinceMillis;
         state.seen.heard(now, beat, 0b111);
-        majority.onAges(now, beat);
+        majority.onAges(now, now, now, beat);
     }
 
     @Test
     void shouldTakeTheWordOfAHostThatHasNotHeardItForLongEnough() {
         tells(3 * SECOND, 1, 500);
         long read = 3 * SECOND + wait;
-        tells(read, 1, (int) (wait / 1_000_000));
-        assertTrue(majority.isProven(2, read, W));
+        tells(read, 1, 4_000);
+        assertFalse(majority.isProven(2, read, W), "its clock may be fast");
+        tells(read + SECOND / 10, 1, 4_100);
+        assertTrue(majority.isProven(2, read + SECOND / 10, W));
+    }
+
+    @Test
+    void shouldTrustAReportOnlyUpToTheHeartbeatThatItEchoes() {
+        HeartbeatMessage beat = QuorumPools.beat(1, 0b111, 0b111, 0, 0, 1, false, false, false, 1);
+        beat.sinceHeartbeatMillis[2] = 5_000;
+        majority.onAges(9 * SECOND, 9 * SECOND, 8 * SECOND, beat);
+        assertFalse(majority.isProven(2, 9 * SECOND, W));
+        majority.onAges(9 * SECOND, 9 * SECOND, 8 * SECOND + SECOND / 10, beat);
+        assertTrue(majority.isProven(2, 9 * SECOND, W));
+        state.seen.signNanos[2] = 5 * SECOND;
+        assertFalse(majority.isProven(2, 9 * SECOND, W), "the two silences overlap for less than W");
     }
 
     @Test
@@ -100,7 +114,7 @@ class MajoritySilenceTest {
     void shouldTakeAWordForHalfOfT1() {
         tells(3 * SECOND, 1, 500);
         long told = 4 * SECOND + wait;
-        tells(told, 1, (int) (wait / 1_000_000));
+        tells(told, 1, 5_500);
         assertTrue(majority.isProven(2, told + SECOND, W));
         assertFalse(majority.isProven(2, told + SECOND + 1, W), "it may have heard it since");
     }
@@ -124,12 +138,12 @@ class MajoritySilenceTest {
 
     @Test
     void shouldCountAHostThatIsOutsideEveryLivesetForAsLong() {
-        long read = 3 * SECOND + wait;
+        long read = 4 * SECOND + wait;
         outside(3 * SECOND, read - SECOND);
         assertTrue(majority.isProven(2, read, W), "who is in no liveset vouches for nobody");
-        outside(3 * SECOND + 1, read);
+        outside(4 * SECOND + 1, read);
         assertFalse(majority.isProven(2, read, W), "it was removed too late");
-        outside(3 * SECOND, read - SECOND - 1);
+        outside(2 * SECOND, read - SECOND - 1);
         assertFalse(majority.isProven(2, read, W), "who knows what its section shows by now");
     }
 
@@ -160,9 +174,10 @@ class MajoritySilenceTest {
                 QuorumPools.pool(HostSet.MAX_HOSTS).withPolicy(PoolConfig.Policy.MAJORITY), 0, QuorumRules.OURS);
         MajoritySilence many = new SilenceRule(large).majority();
         large.seen.begin(SECOND);
-        long read = 3 * SECOND + wait;
+        long withoutEcho = wait + 3 * large.timings.heartbeatTimeoutNanos() + SECOND;
+        long read = 3 * SECOND + withoutEcho;
         for (int host = 2; host <= 31; host++) {
-            ages[1] = (int) (wait / 1_000_000);
+            ages[1] = (int) (withoutEcho / 1_000_000);
             large.seen.bootNanos[host] = SECOND;
             many.onAges(read, host, ages);
         }

@@ -4,6 +4,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.fencing.Verdict;
+import dev.liveset.fencing.VerdictCode;
 import dev.liveset.runtime.support.BoundedLog;
 
 /** Logs the pool's events. A status is logged only if its line differs from the previous one. */
@@ -24,7 +25,11 @@ public final class EventLog {
             }
         } else if (event instanceof PoolEvent.HostRemoved removed) {
             Verdict verdict = removed.verdict();
-            log.warn("Host " + name(verdict.host()) + " left the liveset: " + verdict.words());
+            if (verdict.code() == VerdictCode.LEFT) {
+                log.info("Host " + name(verdict.host()) + " left the pool cleanly.");
+            } else {
+                log.warn("Host " + name(verdict.host()) + " left the liveset: " + verdict.words());
+            }
         } else if (event instanceof PoolEvent.HostJoined joined) {
             log.info("Host " + name(joined.host()) + " joined the liveset.");
         } else if (event instanceof PoolEvent.Overcommitted alert) {

@@ -64,8 +64,11 @@ public final class VerdictRecorder {
     public void take(PoolEvent event) {
         vms.take(event);
         if (event instanceof PoolEvent.HostRemoved removed) {
-            if (last == null
-                    || !HostSet.contains(last.excluded(), removed.verdict().host())) {
+            // A clean departure is recorded when the status shows it.
+            if (removed.verdict().code() != VerdictCode.LEFT
+                    && (last == null
+                            || !HostSet.contains(
+                                    last.excluded(), removed.verdict().host()))) {
                 verdictStore.add(self, removed.verdict());
             }
         } else if (event instanceof PoolEvent.StatusChanged changed) {
@@ -119,10 +122,10 @@ public final class VerdictRecorder {
         if (last == null || !now.online()) {
             return;
         }
-        long left = HostSet.without(now.liveset() & last.liveset() & now.excluded() & ~last.excluded(), self);
+        long left = HostSet.without(last.liveset() & now.excluded() & ~last.excluded(), self);
         for (; left != 0; left &= left - 1) {
             int host = HostSet.lowest(left);
-            add(VerdictCode.LEFT, host, new Evidence(name(host), "said so on the statefile"));
+            add(VerdictCode.LEFT, host, new Evidence(name(host), "said so"));
         }
         long evicted = now.liveset() & ~now.proposed() & ~now.excluded();
         for (long rest = evicted & ~(last.liveset() & ~last.proposed()); rest != 0; rest &= rest - 1) {

@@ -79,6 +79,19 @@ public interface QuorumInput {
     void onAges(long arrivedNanos, HeartbeatMessage beat);
 
     /**
+     * Handles the ages and the echo in the latest heartbeat.
+     *
+     * @param echoedNanos when this host sent the heartbeat that the packet echoes, or {@code NEVER} if unknown
+     */
+    void onEcho(long nowNanos, long arrivedNanos, long echoedNanos, HeartbeatMessage beat);
+
+    /** Ends this host's membership for good. It decides nothing more, and its peers may remove it at once. */
+    void sayGoodbye();
+
+    /** Lists a host that is confirmed off as excluded, until it joins again. */
+    void keepOut(int host);
+
+    /**
      * Handles a heartbeat's ages that are given as an array of milliseconds, with -1 for never. The sender is assumed
      * to vouch for every host that it hears.
      */

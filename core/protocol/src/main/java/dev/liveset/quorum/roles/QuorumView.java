@@ -72,6 +72,12 @@ public interface QuorumView {
      */
     long keptOut();
 
+    /** Returns the hosts to list in this host's section: those that are excluded or confirmed off. */
+    long listed();
+
+    /** Returns whether the host's last incarnation in a liveset has said goodbye. The host may be this one. */
+    boolean saidGoodbye(int host);
+
     /**
      * Returns the dead hosts that, after a restart, will not form their own liveset until the other hosts have been
      * silent for {@link dev.liveset.Timings#diskOutageNanos}.

@@ -96,12 +96,11 @@ final class FedByWrites extends Checker {
 
     private long allowedNanos(SimHost host) {
         noteRule2(host);
-        if (host.config().policy() == PoolConfig.Policy.MAJORITY) {
+        if (host.config().policy() == PoolConfig.Policy.MAJORITY
+                && !host.config().edition().diskOnly()) {
             ruledNanos[host.index()] = Math.max(ruledNanos[host.index()], heardByMajorityNanos(host));
         }
-        long proven = host.config().edition().diskOnly()
-                ? landedNanos[host.index()]
-                : Math.max(landedNanos[host.index()], ruledNanos[host.index()]);
+        long proven = Math.max(landedNanos[host.index()], ruledNanos[host.index()]);
         return proven + host.timings().statefileWatchdogTimeoutNanos();
     }
 

@@ -38,6 +38,7 @@ final class LastRelease {
         beat.configDigest = 0;
         beat.machine = 0;
         beat.wantsMore = false;
+        beat.goodbye = false;
         beat.regionSequence = 0;
         beat.vmsListedMillis = 0;
         beat.livesAtMostMillis = 0;

@@ -15,11 +15,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The actions of silence.pml: the agent feeds its own watchdog, and removes other hosts. */
+/** The actions of silence.pml and departure.pml: the agent feeds its own watchdog, and removes other hosts. */
 final class SilenceMapping implements Mapping {
     private static final long OLD_MICROS = 1_000_000_000;
     /** Times are rounded to microseconds, so a limit is relaxed by this much. */
     private static final long ROUNDING_MICROS = 2;
+
+    /** The flag in a section (FORMATS.md). */
+    private static final int GOODBYE = 64;
 
     private final AgentConfig config;
     private final QuorumView quorum;
@@ -28,6 +31,8 @@ final class SilenceMapping implements Mapping {
     private final long waitMicros;
     private final Map<Integer, Long> sentNanos = new HashMap<>();
     private final long[] memberIncarnation = new long[HostSet.MAX_HOSTS];
+    private final long[] echoing = new long[HostSet.MAX_HOSTS];
+    private long onlineNanos = Long.MAX_VALUE;
     private boolean begun;
     private long nowMicros;
     private long toldMicros;
@@ -61,6 +66,7 @@ final class SilenceMapping implements Mapping {
         } else if (event instanceof Event.WatchdogArmed) {
             add("armed", 0);
         }
+        onlineNanos = quorum.online() ? Math.min(onlineNanos, nowNanos) : onlineNanos;
         onLiveset(quorum.online() ? quorum.currentLiveset() : liveset);
         if (quorum.sr2()) {
             add("rule-2", HostSet.without(liveset, config.self()));
@@ -86,6 +92,14 @@ final class SilenceMapping implements Mapping {
             add("newer-boot", host);
         }
         onAnnouncement(host, beat.livesAtMostMillis);
+        if (beat.goodbye) {
+            add("goodbye", host, Wide.of(beat.incarnation));
+        }
+        if (beat.incarnation > echoing[host]
+                && sentNanos.getOrDefault(beat.heardEcho[config.self()], Long.MIN_VALUE) >= onlineNanos) {
+            echoing[host] = beat.incarnation;
+            add("echoing", host, Wide.of(beat.incarnation));
+        }
         if (beat.sr2 && sentNanos.containsKey(beat.heardEcho[config.self()])) {
             add("echo", host, age(sentNanos.get(beat.heardEcho[config.self()])));
         }
@@ -106,6 +120,9 @@ final class SilenceMapping implements Mapping {
                 boolean isMember = HostSet.contains(section.currentLiveset, host);
                 onMember(host, isMember ? section.incarnation : 0);
                 onAnnouncement(host, section.livesAtMostMillis);
+                if ((section.networkSigns & GOODBYE) != 0) {
+                    add("goodbye", host, Wide.of(section.incarnation));
+                }
                 add("section", host, version(section), isMember, age(read.beganNanos));
             }
         }
@@ -121,6 +138,7 @@ final class SilenceMapping implements Mapping {
         if (incarnation > memberIncarnation[host]) {
             memberIncarnation[host] = incarnation;
             add("newer-member", host);
+            add("member", host, Wide.of(incarnation));
         }
     }
 
