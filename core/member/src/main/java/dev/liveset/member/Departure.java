@@ -1,6 +1,7 @@
 package dev.liveset.member;
 
 import dev.liveset.agent.ReplacementRule.Occasion;
+import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
 
@@ -41,14 +42,18 @@ final class Departure implements Procedure {
                             + " statefile.");
         } else if (stage == Situation.Stage.PARKED) {
             return new Step.HandOver(Occasion.NEEDED); // It has nothing to disarm, and no goodbye to write.
-        } else if (mayHaveVms(now)) {
-            boolean canWait = stage.isInPool() && spentNanos < QUIET_NANOS;
-            return mayHandOver
-                    ? new Step.HandOver(canWait ? Occasion.PLANNED : Occasion.NEEDED)
-                    : Step.refused(VMS_RUN);
-        } else if (answer.status() == Status.REFUSED && stage.isInPool()) {
-            // The agent knows better than its status.
-            return mayHandOver ? new Step.HandOver(Occasion.NEEDED) : Step.refused(answer.sentence());
+        }
+        // Only the agent can tell whether VMs may run here that it has not read yet.
+        boolean mustStay = last instanceof Step.Leave && answer.status() == Status.REFUSED;
+        if (mayHaveVms(now) || mustStay && stage == Situation.Stage.LEARNING) {
+            boolean canWait = stage == Situation.Stage.ONLINE && spentNanos < QUIET_NANOS;
+            // A VM that is stopping may be gone by the agent's next tick, and the host must then leave instead.
+            boolean isBusy =
+                    canWait && now.status().claims().stream().anyMatch(claim -> claim.state() != ClaimState.RUNNING);
+            Step handOver = isBusy ? Step.Plain.WAIT : new Step.HandOver(canWait ? Occasion.PLANNED : Occasion.NEEDED);
+            return mayHandOver ? handOver : Step.refused(VMS_RUN);
+        } else if (mustStay && stage.isInPool() && !mayHandOver) {
+            return Step.refused(answer.sentence());
         }
         return new Step.Leave(LIMIT_NANOS - spentNanos);
     }

@@ -102,6 +102,17 @@ class MemberLifecycleTest {
     }
 
     @Test
+    void shouldReportAVmThatStartsNowhereElseButStopItForAReboot() {
+        pool.play("refuse-vm 1 h1 for 900", "refuse-vm 1 h2 for 900");
+
+        assertFails(true, "db1", third.enterMaintenance());
+        assertEquals(MemberState.DRAINING, third.state());
+
+        pool.await(third.leaveForReboot());
+        pool.play("30 expect-online 110", "30 expect-no-vm 1", "30 expect-died none");
+    }
+
+    @Test
     void shouldRememberMaintenanceInAPoolWithoutATable() {
         try (TestPool own = TestPool.of(3).eachHost((host, member) -> member.livesetOnly(() -> false))) {
             own.await(own.member("h3").enterMaintenance());
@@ -122,6 +133,18 @@ class MemberLifecycleTest {
 
         assertFails(true, "later command", out);
         pool.play("90 expect-online all", "90 expect-died none");
+    }
+
+    @Test
+    void shouldLeaveWhenItsLastVmStopsDuringTheClose() {
+        pool.play("hang-calls h3 for 5");
+        pool.await(first.orders().stop(VmId.of(vm)).written());
+        pool.run(Duration.ofSeconds(2));
+
+        third.close();
+
+        assertEquals(MemberState.ENDED, third.state());
+        pool.play("40 expect-died none");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
+import dev.liveset.fencing.KeptWatchdog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,6 +84,20 @@ class WatchdogTimeoutsTest {
         assertTrue(30_000 + next.granularityNanos() / 1_000_000 >= itcoMillis(30));
         next.feed(driver.nowNanos + 30 * SECOND);
         assertEquals(30, driver.timeoutSeconds);
+    }
+
+    @Test
+    void shouldUseThePoolsNewTimeoutOnAHandleThatStaysOpen() throws IOException {
+        HardwareWatchdog device = watchdog(itco(10));
+        KeptWatchdog kept = new KeptWatchdog(() -> device);
+        kept.lend().arm(10 * SECOND);
+        kept.close();
+
+        assertTrue(kept.lend().takeUp(30 * SECOND));
+        kept.feed(driver.nowNanos + 30 * SECOND);
+
+        assertEquals(30, driver.timeoutSeconds);
+        assertTrue(30_000 + kept.granularityNanos() / 1_000_000 >= itcoMillis(30));
     }
 
     @Test

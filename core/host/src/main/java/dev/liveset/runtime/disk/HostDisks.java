@@ -200,7 +200,7 @@ public final class HostDisks {
     }
 
     /**
-     * Opens and reads each disk that the next edition adds. Throws {@link LivesetException} unless it is formatted for
+     * Opens and reads each disk of the next edition. Throws {@link LivesetException} unless it is formatted for
      * this pool and sealed with one of this host's keys. May block, and may be called from any thread.
      */
     public void checkNew(Edition next) {
@@ -210,6 +210,14 @@ public final class HostDisks {
             String why = place == null || isOpen ? null : problemWith(place);
             if (why != null) {
                 throw refused("The disk " + place.disk() + " cannot be used: " + why);
+            }
+            if (place != null && isOpen && hasDeadlines) { // The next agent opens every disk again, by its name.
+                StatefileVdi disk = open(place);
+                try {
+                    StatefileFormat.inspect(disk, pool, keys);
+                } finally {
+                    DeadlineVdi.closeQuietly(disk);
+                }
             }
         }
     }

@@ -1,6 +1,7 @@
 package dev.liveset.recovery.local;
 
 import dev.liveset.HostSet;
+import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
@@ -166,7 +167,7 @@ public final class VmLocator {
                 last.manifest().incarnation() == claim.move.destination().incarnation() && last.claim(claim.vm) == null;
         return hasReleased
                         || last.showsArrival(claim.vm, claim.move.destination())
-                        || !last.manifest().knowsAttributes()
+                        || !Capabilities.of(last.manifest()).reportsArrivals()
                 ? host
                 : OUTSIDE;
     }

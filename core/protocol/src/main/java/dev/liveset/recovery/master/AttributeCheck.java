@@ -4,6 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.NearestWord;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.regions.AttributeSpace;
@@ -59,7 +60,7 @@ final class AttributeCheck {
             KnownManifest known = regionCache.anyManifest(HostSet.lowest(rest));
             if (known != null
                     && known.manifest().incarnation() > 0
-                    && !known.manifest().knowsAttributes()) {
+                    && !Capabilities.of(known.manifest()).keepsAttributes()) {
                 return HostSet.lowest(rest);
             }
         }

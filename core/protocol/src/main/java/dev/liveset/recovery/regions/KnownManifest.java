@@ -2,6 +2,7 @@ package dev.liveset.recovery.regions;
 
 import dev.liveset.VmId;
 import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
@@ -66,7 +67,10 @@ public final class KnownManifest {
      */
     public boolean mayHaveStartedAtBoot(VmId vm) {
         Claim claim = claims.get(vm);
-        return claim != null && claim.permit().epoch() == 0 && !claim.arrived() && manifest.knowsAttributes();
+        return claim != null
+                && claim.permit().epoch() == 0
+                && !claim.arrived()
+                && Capabilities.of(manifest).reportsArrivals();
     }
 
     /** Returns the answer to exactly this permit, or null. */
