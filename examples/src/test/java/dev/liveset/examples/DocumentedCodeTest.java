@@ -1,12 +1,18 @@
 package dev.liveset.examples;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.StringWriter;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,15 +22,21 @@ import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** Every Java example of the README and of the manual compiles. {@link EmbeddingGuideTest} covers its own page. */
+/** Every Java example of the README and of the manual compiles, and runs if it needs no hypervisor. {@link EmbeddingGuideTest} covers its own page. */
 class DocumentedCodeTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\\n(.*?)^```$");
-    private static final Pattern TYPE = Pattern.compile("(?m)^(?:[a-z]+ )*(?:class|interface|record|enum) \\w+");
+    private static final Pattern TYPE = Pattern.compile("(?m)^(?:[a-z]+ )*(?:class|interface|record|enum) (\\w+)");
 
     private static final List<String> PACKAGES = List.of(
             "dev.liveset",
@@ -54,19 +66,17 @@ class DocumentedCodeTest {
     /** What the pages take as given. */
     private static final String GIVEN = """
             abstract class Given {
-                Generation generation;
-                List<HostConfig> hosts;
-                HostId thisHost;
-                PoolConfig pool;
-                Timings timings;
-                LivesetHost host;
-                Watchdog watchdog;
-                Hypervisor hypervisor;
-                long memoryMib;
-                VmId vm;
-                org.slf4j.Logger log;
+                PoolConfig pool = SimPools.fast(3);
+                HostId thisHost = pool.idOf(0);
+                Hypervisor hypervisor = new Hypervisor() {
+                    public Set<VmId> running() { return Set.of(); }
+                    public void start(VmRecord vm, Permit permit) {}
+                    public void stop(VmId vm, Permit permit) {}
+                };
+                long memoryMib = 1024;
+                org.slf4j.Logger log = org.slf4j.helpers.NOPLogger.NOP_LOGGER;
 
-                abstract Path diskOf(VmId vm);
+                Path diskOf(VmId vm) { return Path.of(vm.toString()); }
             }
             """;
 
@@ -93,17 +103,65 @@ class DocumentedCodeTest {
     @ParameterizedTest
     @MethodSource("pages")
     void shouldCompile(Path page) throws IOException {
+        compile(page, read(page));
+    }
+
+    /** The examples get fewer schedules, and the observer asks a silent port of this test. */
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(strings = {"SIMULATING.md", "OBSERVING.md", "STORAGE.md"})
+    void shouldRun(String name) throws Exception {
+        Path page = Path.of("..", "core", "docs", name);
+        Path key = Files.writeString(directory.resolve("key"), "00".repeat(16));
+        try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+                URLClassLoader loader = new URLClassLoader(
+                        new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
+            String text = read(page)
+                    .replaceAll(
+                            "InetSocketAddress\\([^)]*",
+                            "InetSocketAddress(java.net.InetAddress.getLoopbackAddress(), " + silent.getLocalPort())
+                    .replace("/etc/mystack/office.key", key.toString())
+                    .replace("seed <= 100", "seed <= 2")
+                    .replace("randomSchedules(3, 20", "randomSchedules(3, 2");
+            List<String> classes = compile(page, text);
+            assertFalse(classes.isEmpty());
+            for (String test : classes) {
+                assertPasses(loader.loadClass(test));
+            }
+        }
+    }
+
+    static void assertPasses(Class<?> test) {
+        SummaryGeneratingListener results = new SummaryGeneratingListener();
+        LauncherFactory.create()
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(DiscoverySelectors.selectClass(test))
+                                .build(),
+                        results);
+        results.getSummary().getFailures().forEach(failure -> {
+            throw new AssertionError(test + " fails", failure.getException());
+        });
+        assertTrue(results.getSummary().getTestsSucceededCount() > 0, test + " ran no test");
+    }
+
+    /** Returns the class of each block. A block of statements becomes a test. */
+    private List<String> compile(Path page, String text) {
+        List<String> classes = new ArrayList<>();
         StringBuilder program = new StringBuilder(IMPORTS + GIVEN);
-        Matcher blocks = BLOCK.matcher(read(page));
+        Matcher blocks = BLOCK.matcher(text);
         for (int block = 1; blocks.find(); block++) {
             String code = blocks.group(1);
             if (code.startsWith("import ") && page.equals(Path.of("..", "README.md"))) {
                 continue; // The consumer project compiles this program.
             }
+            Matcher type = TYPE.matcher(code);
+            boolean isType = type.find();
+            classes.add(isType ? type.group(1) : "Block" + block);
             program.append(
-                    TYPE.matcher(code).find()
+                    isType
                             ? code
-                            : "abstract class Block" + block + " extends Given { void run() throws Exception {\n" + code
+                            : "class Block" + block + " extends Given { @Test void run() throws Exception {\n" + code
                                     + "}}\n");
         }
         JavaFileObject source =
@@ -121,6 +179,7 @@ class DocumentedCodeTest {
                 compiler.getTask(complaints, null, null, options, null, List.of(source))
                         .call(),
                 complaints::toString);
+        return classes;
     }
 
     @Test

@@ -27,10 +27,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.platform.engine.discovery.DiscoverySelectors;
-import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
-import org.junit.platform.launcher.core.LauncherFactory;
-import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
  * Compiles and runs every code block of the embedding guide. A block that begins with imports is a source file, and is
@@ -119,17 +115,7 @@ class EmbeddingGuideTest {
                 .toList();
         assertTrue(tests.contains("FailoverTest"), tests::toString);
         for (String name : tests) {
-            SummaryGeneratingListener results = new SummaryGeneratingListener();
-            LauncherFactory.create()
-                    .execute(
-                            LauncherDiscoveryRequestBuilder.request()
-                                    .selectors(DiscoverySelectors.selectClass(loader.loadClass(name)))
-                                    .build(),
-                            results);
-            results.getSummary().getFailures().forEach(failure -> {
-                throw new AssertionError(name + " fails", failure.getException());
-            });
-            assertTrue(results.getSummary().getTestsSucceededCount() > 0, name + " ran no test");
+            DocumentedCodeTest.assertPasses(loader.loadClass(name));
         }
     }
 

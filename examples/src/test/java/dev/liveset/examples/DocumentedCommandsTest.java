@@ -1,0 +1,47 @@
+package dev.liveset.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.liveset.daemon.config.HostFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the guides' commands that need no pool, with fewer schedules. {@link OperatingIT} runs those that need one. */
+@Tag("slow")
+class DocumentedCommandsTest {
+    private static final Pattern COMMAND = Pattern.compile("(?m)^ {4}(?:\\$ )?liveset ((?:simulate|whatif) .*)");
+    private static final Pattern SHOWN_FILE = Pattern.compile("(?m)^ {4}\\$ cat (\\S+)\n([^$]*)\n");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SIMULATING.md", "CAPACITY.md"})
+    void theCommandsSucceed(String name, @TempDir Path directory) throws IOException {
+        String page = Files.readString(Path.of("../core/docs", name));
+        Files.writeString(directory.resolve("liveset.conf"), HostFile.EXAMPLE);
+        for (MatchResult shown : SHOWN_FILE.matcher(page).results().toList()) {
+            Path file = directory.resolve(shown.group(1));
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, shown.group(2).stripIndent());
+        }
+        List<MatchResult> commands = COMMAND.matcher(page).results().toList();
+        assertFalse(commands.isEmpty());
+        for (MatchResult command : commands) {
+            String words = command.group(1)
+                    .replaceAll("--schedules \\d+", "--schedules 2")
+                    .replace("0/64", "0/2")
+                    .replace("part-*", "part-0")
+                    .replace("benchmarks/", "../benchmarks/")
+                    .replaceAll("(--(?:pool|scenario|campaign|join|picture) )(?:/etc/)?", "$1" + directory + "/");
+            CommandRun tool = new CommandRun();
+            assertEquals(0, tool.run(words.split(" ", -1)), () -> words + "\n" + tool.out + tool.err);
+        }
+    }
+}
