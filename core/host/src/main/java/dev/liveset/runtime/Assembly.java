@@ -23,9 +23,11 @@ import dev.liveset.runtime.calls.EmbedderCalls;
 import dev.liveset.runtime.calls.HealthCalls;
 import dev.liveset.runtime.calls.HypervisorPort;
 import dev.liveset.runtime.calls.ListenerThread;
+import dev.liveset.runtime.calls.PoolVms;
 import dev.liveset.runtime.calls.PowerCalls;
 import dev.liveset.runtime.calls.ProbeCalls;
 import dev.liveset.runtime.calls.ReadinessGate;
+import dev.liveset.runtime.calls.VmSurvey;
 import dev.liveset.runtime.changes.ChangeContext;
 import dev.liveset.runtime.changes.ChangeRunner;
 import dev.liveset.runtime.changes.DiskMessages;
@@ -251,6 +253,9 @@ final class Assembly {
                 spec.clock(),
                 pool.paceNanos(Timings::tickNanos));
         witness = witness();
+        if (isStrict && spec.recovery() == null) {
+            attachHypervisor(requests, eventLog);
+        }
         log.info(startOrResume.sentence());
     }
 
@@ -356,6 +361,22 @@ final class Assembly {
                         spec.pool().hostCount()),
                 queue::put,
                 log);
+    }
+
+    private void attachHypervisor(HostRequests requests, EventLog eventLog) {
+        spec.hypervisor().attach(new PoolVms(this::status));
+        if (VmSurvey.isOfferedBy(spec.hypervisor())) {
+            VmSurvey survey = new VmSurvey(
+                    spec.hypervisor(),
+                    command -> requests.submit(new Command.ForPool(command), LivesetHost.COMMAND_PATIENCE.toNanos()),
+                    spec.clock(),
+                    name,
+                    text -> warn(eventLog, text));
+            machine.repeat("liveset-survey-" + name, VmSurvey.PAUSE_MILLIS, () -> {
+                survey.pass(this::status);
+                return !futures.over();
+            });
+        }
     }
 
     private ProbeCalls probeCalls() {

@@ -6,7 +6,9 @@ import dev.liveset.agent.Event;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.fencing.Watchdog;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.calls.EmbedderCalls;
 import dev.liveset.runtime.calls.HealthCalls;
 import dev.liveset.runtime.calls.PowerCalls;
@@ -234,7 +236,9 @@ final class EffectRunner implements Effect.Taker {
     @Override
     public void take(Effect.StopVm stop) {
         log.info((stop.moved() == null ? "Stopping VM " : "Moving VM ") + stop.vm() + ".");
-        calls.stop(hostContext.nowNanos(), stop);
+        PoolStatus status = futures.status();
+        VmRecord record = status == null ? null : status.table().find(stop.vm());
+        calls.stop(hostContext.nowNanos(), stop, record == null ? Attributes.NONE : record.attributes());
     }
 
     @Override

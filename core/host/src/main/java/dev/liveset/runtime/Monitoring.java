@@ -1,5 +1,6 @@
 package dev.liveset.runtime;
 
+import dev.liveset.VmId;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.MonitoringSettings;
 import dev.liveset.recovery.Probe;
@@ -43,7 +44,7 @@ public final class Monitoring {
     /**
      * Returns a copy with other limits for the liveness probe.
      *
-     * @param grace how long after its start a VM is never reset; 60 s by default
+     * @param grace how long after its start or a reboot a VM is never reset; 60 s by default
      * @param timeout how long the probe must keep failing before a reset; 30 s by default
      * @param resetsPerHour how often a host resets one VM within an hour; 3 by default. With 0, a hung guest is only
      *     reported.
@@ -95,11 +96,19 @@ public final class Monitoring {
                 limits.resetsPerHour());
     }
 
+    /** The agent knows only of the boot at the VM's start. */
+    private boolean isBooting(VmId vm, Hypervisor hypervisor) throws Exception {
+        return hypervisor
+                .sinceBoot(vm)
+                .filter(time -> time.toNanos() < limits.graceNanos())
+                .isPresent();
+    }
+
     /** Runs a probe on the calling thread. Returns false if a guest does not respond. */
     boolean run(Probe probe, Hypervisor hypervisor) throws Exception {
         switch (probe.kind()) {
             case GUEST -> {
-                return liveness.isAlive(probe.vm());
+                return liveness.isAlive(probe.vm()) || isBooting(probe.vm().vm(), hypervisor);
             }
             case HOST -> hostCheck.check();
             case DISKS -> hypervisor.checkDisks(probe.vm());

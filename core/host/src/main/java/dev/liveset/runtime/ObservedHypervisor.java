@@ -7,6 +7,7 @@ import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmStop;
 import dev.liveset.runtime.calls.HypervisorPort;
 import dev.liveset.runtime.support.ApplicationErrors;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -36,6 +37,11 @@ final class ObservedHypervisor implements HypervisorPort {
     }
 
     @Override
+public void shutDown(VmStop order, Duration timeout, Runnable powerCut, Consumer<Throwable> end) {
+        behind.shutDown(order, timeout, powerCut, reporting("Stopping a VM", end));
+}
+
+@Override
     public void move(VmMove order, Consumer<Throwable> end) {
         behind.move(order, reporting("Migrating a VM", end));
     }

@@ -10,6 +10,7 @@ import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
 import dev.liveset.recovery.VmSpec;
 import dev.liveset.runtime.commands.VmGoal;
@@ -97,6 +98,27 @@ public final class PoolOrders {
     /** Removes a VM from the pool. The VM must be shut down. */
     public CompletableFuture<CommandResult> remove(VmId vm) {
         return submit(new PoolCommand.RemoveVm(vm));
+    }
+
+    /**
+     * Removes a VM from the pool without stopping it. A running VM is first made {@link Attribute#UNMANAGED}. After an
+     * {@code UNKNOWN} result it may be left so; repeat the call.
+     */
+    public CompletableFuture<CommandResult> release(VmId vm) {
+        return remove(vm)
+                .thenCompose(removed -> removed.status() != CommandResult.Status.REFUSED
+                        ? CompletableFuture.completedFuture(removed)
+                        : order(unmanaged(vm, true), new VmGoal(vm, VmGoal.Kind.RELEASED, ANY))
+                                .done(LivesetHost.COMMAND_PATIENCE)
+                                .thenCompose(released -> released.status() == CommandResult.Status.DONE
+                                        ? remove(vm)
+                                        : submit(unmanaged(vm, false)).thenApply(undone -> released)));
+    }
+
+    private static PoolCommand unmanaged(VmId vm, boolean value) {
+        VmRecord values = VmRecord.agile(vm, vm.toString(), 1, VmRecord.Protection.UNPROTECTED);
+        return PoolCommand.edit(
+                values.withAttributes(Attributes.NONE.with(Attribute.UNMANAGED, value)), Set.of(VmSetting.ATTRIBUTES));
     }
 
     /** Starts the VM on any host that has enough capacity. */

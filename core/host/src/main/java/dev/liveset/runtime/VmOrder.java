@@ -30,7 +30,7 @@ public final class VmOrder {
 
     /**
      * Like {@link #done(Duration)} with a limit of three minutes. That is enough for a start or a stop, but not for
-     * every migration.
+     * every migration, or for a longer shutdown timeout.
      */
     public CompletableFuture<CommandResult> done() {
         return done(USUAL);
@@ -39,7 +39,8 @@ public final class VmOrder {
     /**
      * Returns a future that completes with {@code DONE} when the VM has started, stopped or moved as requested. The
      * result is {@code REFUSED} if the VM is no longer going to reach that state, and {@code UNKNOWN} if the VM has not
-     * reached it within the limit. Both results include the reason. Neither result cancels the command.
+     * reached it within the limit. Both results include the reason. Neither result cancels the command. If a
+     * stop had to cut the power, the result is {@code DONE} with a sentence that says so.
      */
     public CompletableFuture<CommandResult> done(Duration limit) {
         return written.thenCompose(result -> result.status() == CommandResult.Status.DONE

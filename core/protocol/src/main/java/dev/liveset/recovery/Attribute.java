@@ -29,7 +29,13 @@ public enum Attribute {
     /** Whether a VM that cannot leave the host by live migration may be stopped and started elsewhere. */
     COLD_MOVES("cold-moves", Scope.HOST, Type.FLAG),
     /** Whether the pool must be able to survive the loss of any one rack. */
-    TOLERATE_RACK("tolerate-rack", Scope.POOL, Type.FLAG);
+    TOLERATE_RACK("tolerate-rack", Scope.POOL, Type.FLAG),
+    /** How long the guest may take to shut down before its power is cut. */
+    SHUTDOWN_TIMEOUT("shutdown-timeout", Scope.VM, Type.TIME),
+    /** The hosts that lack something for a start of the VM. Each keeps its own entry; see {@link Hypervisor#inspect}. */
+    CANNOT_START_ON("cannot-start-on", Scope.VM, Type.HOSTS),
+    /** Whether the pool lets go of the VM once it runs. It is then not restarted, and may be removed while it runs. */
+    UNMANAGED("unmanaged", Scope.VM, Type.FLAG);
 
     /** What an attribute belongs to. */
     public enum Scope {
@@ -41,6 +47,7 @@ public enum Attribute {
     private enum Type {
         FLAG("yes|no", "yes"),
         NUMBER("N", "[1-9][0-9]{0,8}"),
+        TIME("TIME", "[1-9][0-9]{0,4}(s|min)"),
         NAME("NAME", "[\\p{L}\\p{N}][\\p{L}\\p{N}._/:-]{0,31}"),
         /** Stored as host indexes, and shown as host names. */
         HOSTS("HOST,HOST", "([1-5]?[0-9]|6[0-3])(,([1-5]?[0-9]|6[0-3])){0,63}");
@@ -100,7 +107,7 @@ public enum Attribute {
             return "";
         }
         String value = type != Type.HOSTS
-                ? written
+                ? (type == Type.TIME ? written.replaceFirst(" (?=[sm])", "") : written)
                 : Stream.of(written.split(",", -1))
                         .map(name -> hosts.applyAsInt(name.strip()))
                         .distinct()
@@ -112,6 +119,7 @@ public enum Attribute {
                     LivesetException.Code.INVALID_CONFIG,
                     "'" + key + "=" + written + "' is invalid; write " + key + "=" + type.form
                             + (type == Type.NAME ? " with up to 32 letters, digits or ._/:-" : "")
+                            + (type == Type.TIME ? " such as 90s or 20min" : "")
                             + (type == Type.FLAG ? "." : ", or " + key + "=none."));
         }
         return value;

@@ -5,6 +5,7 @@ import dev.liveset.Internal;
 import dev.liveset.LivesetException;
 import dev.liveset.NearestWord;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,6 +111,14 @@ public record Attributes(String text) {
     public int number(Attribute attribute) {
         String value = get(attribute);
         return value.isEmpty() ? 0 : Integer.parseInt(value);
+    }
+
+    /** Returns the value of an attribute that is a time, if it is set. */
+    public Optional<Duration> time(Attribute attribute) {
+        return Optional.of(get(attribute))
+                .filter(value -> !value.isEmpty())
+                .map(value -> Duration.ofSeconds(
+                        Long.parseLong(value.replaceAll("[a-z]", "")) * (value.endsWith("min") ? 60 : 1)));
     }
 
     /** Returns the value of an attribute that lists hosts, as a {@link HostSet}. */

@@ -47,7 +47,11 @@ public record Claim(
         /** The VM is paused because its storage is full. */
         DISK_FULL,
         /** The guest does not answer the liveness probe, and the host may not reset it. */
-        HUNG
+        HUNG,
+        /** An operator or the guest has paused the VM. */
+        PAUSED,
+        /** The guest has crashed, and its process is still there. */
+        CRASHED
     }
 
     /** Creates a record that a VM may be running on a host, for a VM that has no problem. */

@@ -2,10 +2,13 @@ package dev.liveset.recovery;
 
 import dev.liveset.Internal;
 import dev.liveset.VmId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The interface through which Liveset starts, stops and lists the VMs on the <b>local</b> host. Your application
@@ -68,6 +71,43 @@ public interface Hypervisor {
     default void stop(VmStop order) throws Exception {
         stop(order.vm(), order.permit());
     }
+
+    /**
+     * Asks the guest to shut down, and powers it off after the timeout. Liveset calls this for a shutdown and for a move
+     * without live migration. The default implementation calls {@link #stop(VmStop)}, whose contract applies.
+     *
+     * @param timeout the VM's {@link Attribute#SHUTDOWN_TIMEOUT}, or else three quarters of the order's time limit
+     * @return false if the power had to be cut, which Liveset reports
+     */
+    default boolean shutDown(VmStop order, Duration timeout) throws Exception {
+        stop(order);
+        return true;
+    }
+
+    /**
+     * Returns a pool VM's current name and size, and whether this host could start it. The pool follows changes of name
+     * and size, and does not count on a host that reports an obstacle. Every host calls this for every VM, up to once a
+     * second, so cache what is expensive. After an exception or an empty result, the last answer stands.
+     */
+    default Optional<VmDefinition> inspect(VmRecord vm) throws Exception {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns how long ago the guest last booted or rebooted, if that is known. The liveness probe's grace period starts
+     * again at each boot.
+     */
+    default Optional<Duration> sinceBoot(VmId vm) throws Exception {
+        return Optional.empty();
+    }
+
+    /**
+     * Tells a hypervisor that looks after VMs in the background which ones are the pool's. Liveset calls this each time
+     * the host starts, before it lists the VMs. Unlike the other methods, it must neither block nor throw.
+     *
+     * @param poolVms returns the pool's VMs at that moment, or empty while this host does not know them; thread-safe
+     */
+    default void attach(Supplier<Optional<Set<VmId>>> poolVms) {}
 
     /**
      * Returns whether all VMs are child processes of this process. If a separate service runs them, a software watchdog

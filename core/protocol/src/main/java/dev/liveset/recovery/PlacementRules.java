@@ -1,7 +1,10 @@
 package dev.liveset.recovery;
 
+import dev.liveset.HostSet;
 import dev.liveset.Internal;
+import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.Protection;
 import dev.liveset.failover.VmPreference;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +26,34 @@ public final class PlacementRules {
                 vm.assignment() == null ? PlannerVm.NO_HOST : vm.assignment().host());
     }
 
-    /** Returns the numbers of the anti-affinity groups in which some VM asks to be kept apart by rack. */
+    /** Returns the hosts on which the VM is allowed and could start. */
+    public static long fitHosts(VmRecord vm) {
+        return vm.allowedHosts() & ~vm.attributes().hosts(Attribute.CANNOT_START_ON);
+    }
+
+    /**
+ * Returns the most host failures that leave each protected VM a host that could start it. The planner exempts a VM
+ * whose allowed hosts are all lost, which is right only if an operator has chosen them.
+ *
+ * @param pool the model of these VMs, in the same order
+ */
+public static int toleranceLimit(List<VmRecord> vms, PlannerPool pool) {
+long targets = HostSet.EMPTY;
+for (int host = 0; host < pool.hostCount(); host++) {
+targets |= pool.host(host).alive() && pool.host(host).enabled() ? HostSet.of(host) : HostSet.EMPTY;
+}
+int limit = Integer.MAX_VALUE;
+for (int place = 0; place < vms.size(); place++) {
+PlannerVm vm = pool.vm(place);
+long fit = targets & fitHosts(vms.get(place));
+if (vm.protection() == Protection.PROTECTED && fit != (targets & vms.get(place).allowedHosts())) {
+limit = Math.min(limit, HostSet.size(vm.host() == PlannerVm.NO_HOST ? fit : HostSet.with(fit, vm.host())) - 1);
+}
+}
+return limit;
+}
+
+/** Returns the numbers of the anti-affinity groups in which some VM asks to be kept apart by rack. */
     public static Set<Integer> rackGroups(List<VmRecord> vms) {
         return vms.stream()
                 .filter(vm -> vm.attributes().isSet(Attribute.APART_RACKS))

@@ -87,6 +87,9 @@ public interface PoolNews {
     /** A VM could not be moved to another host and keeps running where it was. */
     record MoveFailed(VmId vm, int host, int to, String sentence) implements PoolNews {}
 
+    /** A guest did not shut down when asked, so its power was cut. */
+    record PoweredOff(VmId vm, int host, String sentence) implements PoolNews {}
+
     /** The hypervisor could not start or stop a VM. The message includes the hypervisor's error. */
     record CallFailed(VmId vm, int host, String sentence) implements PoolNews {}
 

@@ -7,18 +7,22 @@ import dev.liveset.VmId;
 import dev.liveset.io.ReservationReport.Status;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmDefinition;
 import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Wraps a {@link Hypervisor} and adds I/O fencing with disk reservations. Before a VM starts on this host, the VM's
@@ -166,6 +170,28 @@ public final class ReservingHypervisor implements Hypervisor {
     @Override
     public boolean runsVmsAsChildren() {
         return hypervisor.runsVmsAsChildren();
+    }
+
+    @Override
+    public boolean shutDown(VmStop order, Duration timeout) throws Exception {
+        boolean isClean = hypervisor.shutDown(order, timeout);
+        forEach(order.vm(), disk -> reportUnlessConflict(disk.unregister(key)));
+        return isClean;
+    }
+
+    @Override
+    public Optional<VmDefinition> inspect(VmRecord vm) throws Exception {
+        return hypervisor.inspect(vm);
+    }
+
+    @Override
+    public Optional<Duration> sinceBoot(VmId vm) throws Exception {
+        return hypervisor.sinceBoot(vm);
+    }
+
+    @Override
+    public void attach(Supplier<Optional<Set<VmId>>> poolVms) {
+        hypervisor.attach(poolVms);
     }
 
     @Override

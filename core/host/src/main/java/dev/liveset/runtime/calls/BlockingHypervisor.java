@@ -6,6 +6,7 @@ import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmStop;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -29,6 +30,17 @@ public final class BlockingHypervisor implements HypervisorPort {
     @Override
     public void stop(VmStop order, Consumer<Throwable> end) {
         call(() -> hypervisor.stop(order), end);
+    }
+
+    @Override
+    public void shutDown(VmStop order, Duration timeout, Runnable powerCut, Consumer<Throwable> end) {
+        call(
+                () -> {
+                    if (!hypervisor.shutDown(order, timeout)) {
+                        powerCut.run();
+                    }
+                },
+                end);
     }
 
     @Override

@@ -4,6 +4,8 @@ import dev.liveset.HostConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CallOutcome;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.RecoverySettings;
@@ -120,9 +122,14 @@ public final class EmbedderCalls {
         }
     }
 
-    /** Stops or live-migrates a VM. */
-    public void stop(long nowNanos, Effect.StopVm order) {
+    /** Stops or live-migrates a VM that has the given settings. */
+    public void stop(long nowNanos, Effect.StopVm order, Attributes settings) {
         HostConfig next = order.next() < 0 ? null : hosts.get(order.next());
+        if (order.moved() == null
+                && (order.reason() == VmStop.Reason.SHUTDOWN || order.reason() == VmStop.Reason.MOVE)) {
+            shutDown(nowNanos, order, next, settings);
+            return;
+        }
         Duration within = order.moved() == null ? deadlines.stop() : deadlines.move();
         Body body = order.moved() == null
                 ? end -> hypervisor.stop(new VmStop(order.vm(), order.permit(), order.reason(), next, within), end)
@@ -134,6 +141,30 @@ public final class EmbedderCalls {
                 body,
                 (outcome, why) -> new Event.VmStopped(order.vm(), order.callId(), outcome, why));
         add(nowNanos, call);
+    }
+
+    /** A quarter of the stop deadline is kept for cutting the power. */
+    private void shutDown(long nowNanos, Effect.StopVm order, HostConfig next, Attributes settings) {
+        Duration reserve = deadlines.stop().dividedBy(4);
+        Duration timeout = settings.time(Attribute.SHUTDOWN_TIMEOUT)
+                .orElse(deadlines.stop().minus(reserve));
+        VmStop stop = new VmStop(order.vm(), order.permit(), order.reason(), next, timeout.plus(reserve));
+        String powerCut =
+                "Its power was cut, because the guest was paused, had crashed, or did not shut down within its"
+                        + " shutdown-timeout of " + timeout.toSeconds() + " s.";
+        AtomicBoolean isCut = new AtomicBoolean();
+        add(
+                nowNanos,
+                new VmCall(
+                        order.vm(),
+                        nowNanos + stop.within().toNanos(),
+                        Kind.STOP,
+                        end -> hypervisor.shutDown(stop, timeout, () -> isCut.set(true), end),
+                        (outcome, why) -> new Event.VmStopped(
+                                order.vm(),
+                                order.callId(),
+                                outcome,
+                                outcome == CallOutcome.DONE && isCut.get() ? powerCut : why)));
     }
 
     /**

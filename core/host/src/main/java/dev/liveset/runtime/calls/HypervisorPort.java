@@ -5,6 +5,7 @@ import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmStop;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -17,6 +18,11 @@ public interface HypervisorPort {
     void start(VmRecord vm, Permit permit, Consumer<Throwable> end);
 
     void stop(VmStop order, Consumer<Throwable> end);
+
+    /** Like {@link #stop}. Runs {@code powerCut} before {@code end} if the guest did not shut down by itself. */
+    default void shutDown(VmStop order, Duration timeout, Runnable powerCut, Consumer<Throwable> end) {
+        stop(order, end);
+    }
 
     void move(VmMove order, Consumer<Throwable> end);
 

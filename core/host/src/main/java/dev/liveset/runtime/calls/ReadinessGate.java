@@ -7,6 +7,7 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmStop;
 import dev.liveset.runtime.support.BoundedLog;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -140,6 +141,11 @@ public final class ReadinessGate implements HypervisorPort {
     @Override
     public void stop(VmStop order, Consumer<Throwable> end) {
         behind.stop(order, end);
+    }
+
+    @Override
+    public void shutDown(VmStop order, Duration timeout, Runnable powerCut, Consumer<Throwable> end) {
+        behind.shutDown(order, timeout, powerCut, end);
     }
 
     @Override

@@ -22,7 +22,9 @@ public record VmGoal(VmId vm, Kind kind, int to) {
     public enum Kind {
         RUNNING,
         STOPPED,
-        MOVED
+        MOVED,
+        /** The host has let go of the VM, which may still run. */
+        RELEASED
     }
 
     /**
@@ -30,7 +32,8 @@ public record VmGoal(VmId vm, Kind kind, int to) {
      *
      * @param isReached whether the VM has reached the goal
      * @param isOver whether the goal can no longer be reached without a new command
-     * @param why why the goal has not been reached, worded to follow a colon
+     * @param why why the goal has not been reached, worded to follow a colon; for a stop that had to cut the
+     *     power, a sentence that says so
      */
     record Judgement(boolean isReached, boolean isOver, String why) {
         private static final Judgement REACHED = new Judgement(true, false, "");
@@ -59,6 +62,12 @@ public record VmGoal(VmId vm, Kind kind, int to) {
         VmRecord record = status.table().find(vm);
         if (kind == Kind.STOPPED) {
             return stopped(record, status, manifest, pool);
+        }
+        if (kind == Kind.RELEASED) {
+            return record == null || !record.desiredRunning()
+                    ? Judgement.REACHED
+                    : Judgement.notYet(
+                            "it is starting, moving or waiting to start, or its host runs an older release; try again, or stop it first");
         }
         if (record == null) {
             return Judgement.over("the pool does not know it any more");
@@ -125,7 +134,11 @@ public record VmGoal(VmId vm, Kind kind, int to) {
         }
         boolean hasEnded = claim(manifest, record.vm()) == null
                 && (answer(manifest, record.vm(), given) != null || manifest.incarnation() > given.incarnation());
-        return hasEnded ? Judgement.REACHED : Judgement.notYet("it is still shutting down on " + host);
+        Answer answer = answer(manifest, record.vm(), given);
+        String powerCut = answer != null && answer.kind() == Answer.Kind.STOPPED ? answer.words() : "";
+        return hasEnded
+                ? new Judgement(true, false, powerCut)
+                : Judgement.notYet("it is still shutting down on " + host);
     }
 
     private static Claim claim(Manifest manifest, VmId vm) {

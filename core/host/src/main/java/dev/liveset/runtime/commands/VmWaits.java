@@ -114,7 +114,7 @@ public final class VmWaits {
         wait.isOver = judgement.isOver();
         wait.overSinceNanos = wasOver ? wait.overSinceNanos : nanos;
         if (judgement.isReached()) {
-            answers.accept(wait.id, CommandResult.OK);
+            answers.accept(wait.id, new CommandResult(Status.DONE, judgement.why()));
         } else if (judgement.isOver() && nanos - wait.overSinceNanos >= SURE_NANOS) {
             answers.accept(wait.id, CommandResult.refused(sentence(wait, now, judgement)));
         } else if (nanos - wait.limitNanos >= 0) {
@@ -159,6 +159,7 @@ public final class VmWaits {
         String end = switch (wait.goal.kind()) {
             case RUNNING -> " does not run";
             case STOPPED -> " is not stopped";
+            case RELEASED -> " is not released";
             case MOVED -> " has not moved";
         };
         return "VM " + name + end + (judgement.isOver() ? ": " : " yet: ") + judgement.why() + ".";

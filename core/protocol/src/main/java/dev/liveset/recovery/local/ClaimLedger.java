@@ -3,6 +3,7 @@ package dev.liveset.recovery.local;
 import dev.liveset.HostSet;
 import dev.liveset.RuleBranch;
 import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
@@ -391,7 +392,12 @@ public final class ClaimLedger {
         boolean isProtected = record.protection() == VmRecord.Protection.RESTART
                 && table.table().haEnabled();
         if (claim.state() == ClaimState.RUNNING && !claim.presence.isMissing() && !crashed) {
-            if (monitor.mustReset(claim, record, usable && isProtected && record.move() == null, view, actions)) {
+            if (usable && record.move() == null && record.attributes().isSet(Attribute.UNMANAGED)) {
+                // One write answers the permit and claims the VM without one, so it is never unclaimed (E2).
+                own.end(claim, Answer.Kind.HALTED);
+                own.add(LocalClaim.found(own, claim.vm, false));
+            } else if (monitor.mustReset(
+                    claim, record, usable && isProtected && record.move() == null, view, actions)) {
                 calls.stop(claim, VmStop.Reason.UNDO, -1, view, actions); // The master then restarts it.
             }
             return null;

@@ -46,9 +46,13 @@ final class ClaimNews {
 
     /** Reports each problem once. A failed call is retried, and usually fails in the same way. */
     void reportProblems(TableIndex table, RecoveryActions actions) {
-        if (calls.troubles().isEmpty()) {
+        if (calls.troubles().isEmpty() && calls.powerCuts().isEmpty()) {
             return;
         }
+        calls.powerCuts()
+                .forEach((vm, why) -> actions.tell(new PoolNews.PoweredOff(
+                        vm, settings.self(), sentence(vm, table.find(vm), "was stopped by force. " + why))));
+        calls.powerCuts().clear();
         calls.troubles().forEach((vm, trouble) -> {
             if (!trouble.words().equals(reportedProblems.put(vm, trouble.words()))) {
                 actions.tell(news(vm, table.find(vm), trouble));
@@ -57,9 +61,13 @@ final class ClaimNews {
         calls.troubles().clear();
     }
 
+    private String sentence(VmId vm, VmRecord record, String what) {
+        return "VM " + (record == null ? vm : record.name()) + " on host " + settings.name(settings.self()) + " "
+                + what;
+    }
+
     private PoolNews news(VmId vm, VmRecord record, VmCalls.Trouble trouble) {
-        String name = record == null ? vm.toString() : record.name();
-        String sentence = "VM " + name + " on host " + settings.name(settings.self()) + " " + trouble.words();
+        String sentence = sentence(vm, record, trouble.words());
         return trouble.to() < 0
                 ? new PoolNews.CallFailed(vm, settings.self(), sentence)
                 : new PoolNews.MoveFailed(vm, settings.self(), trouble.to(), sentence);

@@ -129,7 +129,7 @@ public final class LocalClaim {
     void beginPass(VmRecord record, long nowNanos) {
         boolean isWanted = record != null && record.desiredRunning();
         runsAgain = isWanted && stop.reason() != VmStop.Reason.SECOND_COPY;
-        wasWanted |= isWanted;
+        wasWanted |= isWanted && !(isFound() && isGivenUp(record));
         // The end of a move is timed when it is seen, although fault handling may delay acting on it.
         if (move.hasLeft() || move.hasBegun() && listing.verdict() == LastListing.Verdict.ABSENT) {
             move.timeEnd(nowNanos);
@@ -140,6 +140,14 @@ public final class LocalClaim {
         if (isFound() && foundNanos == 0) {
             foundNanos = nowNanos;
         }
+    }
+
+    /** Whether the table wants the VM only because the master has not yet read that this host has given it up. */
+    private boolean isGivenUp(VmRecord record) {
+        Answer answer = own.answer(vm);
+        return answer != null
+                && answer.kind() == Answer.Kind.HALTED
+                && answer.permit().equals(record.assignment());
     }
 
     /** Transfers the claim to a newer permit. */

@@ -185,7 +185,11 @@ public final class OwnManifest {
         if (!claim.isFound()) {
             answers.put(
                     claim.vm,
-                    new Answer(claim.vm, claim.permit(), kind, kind == Answer.Kind.FAILED ? claim.call.words() : ""));
+                    new Answer(
+                            claim.vm,
+                            claim.permit(),
+                            kind,
+                            kind == Answer.Kind.FAILED ? claim.call.words() : claim.stop.powerCut()));
             touch();
         }
     }

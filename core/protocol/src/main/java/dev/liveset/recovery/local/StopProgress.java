@@ -18,6 +18,8 @@ final class StopProgress {
     private int nextHost = -1;
     private Answer.Kind answer = Answer.Kind.STOPPED;
 
+    private String powerCut = "";
+
     void begin() {
         state = state == State.NONE ? State.STOPPING : state;
     }
@@ -31,6 +33,16 @@ final class StopProgress {
 
     void onCallSucceeded() {
         state = State.CONFIRMING;
+    }
+
+    /** @param why why the guest's power was cut */
+    void onPowerCut(String why) {
+        powerCut = why;
+    }
+
+    /** Empty unless the power was cut. */
+    String powerCut() {
+        return powerCut;
     }
 
     void onStillListed() {

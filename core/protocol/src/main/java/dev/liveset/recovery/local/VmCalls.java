@@ -38,6 +38,8 @@ public final class VmCalls {
 
     /** The last failed call for each VM, until it is reported. */
     private final Map<VmId, Trouble> troubles = new LinkedHashMap<>();
+    /** Why the power of each VM was cut, until that is reported. */
+    private final Map<VmId, String> powerCuts = new LinkedHashMap<>();
 
     public VmCalls(RecoverySettings settings, OwnManifest own, RunningList list, WakeTime wake) {
         this.settings = settings;
@@ -180,6 +182,11 @@ public final class VmCalls {
         return troubles;
     }
 
+    /** Like {@link #troubles}, for stops that had to cut the power. */
+    Map<VmId, String> powerCuts() {
+        return powerCuts;
+    }
+
     void noteDisksUnreachable(VmId vm, String why) {
         keepWords(vm, CallOutcome.FAILED, -1, "cannot be restarted, because this host lacks its disks too: ", why);
     }
@@ -256,6 +263,10 @@ public final class VmCalls {
         switch (outcome) {
             case DONE -> {
                 claim.call.onReturned();
+                if (!why.isEmpty()) {
+                    claim.stop.onPowerCut(why);
+                    powerCuts.put(vm, why);
+                }
                 // Stopping a VM that another tool has just migrated away also succeeds. Only a listing can tell.
                 if (claim.inheritance.mayHaveCalled() || claim.runsAgain() && list.asksHowVmsEnded()) {
                     claim.stop.onCallSucceeded();

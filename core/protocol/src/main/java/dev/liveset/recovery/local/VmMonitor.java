@@ -7,6 +7,7 @@ import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
+import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.regions.TableIndex;
 import dev.liveset.recovery.support.Probes;
 
@@ -59,6 +60,13 @@ public final class VmMonitor {
         if (claim.guest.isHung()) {
             return Claim.Problem.HUNG;
         }
-        return claim.shortRuns.count() > 1 ? Claim.Problem.KEEPS_ENDING : Claim.Problem.NONE;
+        if (claim.shortRuns.count() > 1) {
+            return Claim.Problem.KEEPS_ENDING;
+        }
+        return switch (claim.listing.isHere() && !claim.isForeign() ? claim.listing.state() : VmState.GONE) {
+            case PAUSED -> Claim.Problem.PAUSED;
+            case CRASHED -> Claim.Problem.CRASHED;
+            default -> Claim.Problem.NONE;
+        };
     }
 }

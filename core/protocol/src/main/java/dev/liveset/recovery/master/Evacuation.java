@@ -10,6 +10,7 @@ import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
@@ -302,7 +303,7 @@ final class Evacuation {
                 }
                 leavers.add(new EvacuationQuestion.Leaver(
                         place,
-                        failed == 0 ? vm : vm.allowedOn(record.allowedHosts() & ~failed),
+                        failed == 0 ? vm : vm.allowedOn(PlacementRules.fitHosts(record) & ~failed),
                         record.protection() == VmRecord.Protection.RESTART));
             }
         }

@@ -10,6 +10,7 @@ import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
@@ -157,7 +158,7 @@ final class Failback {
     }
 
     private long available(VmRecord record, RecoveryView view) {
-        long hosts = record.attributes().hosts(Attribute.PREFER) & record.allowedHosts() & view.liveset;
+        long hosts = record.attributes().hosts(Attribute.PREFER) & PlacementRules.fitHosts(record) & view.liveset;
         for (long rest = hosts; rest != 0; rest &= rest - 1) {
             hosts = model.isTarget(HostSet.lowest(rest), view) ? hosts : HostSet.without(hosts, HostSet.lowest(rest));
         }

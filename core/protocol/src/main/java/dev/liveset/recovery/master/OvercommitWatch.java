@@ -6,6 +6,7 @@ import dev.liveset.failover.PlannerAlerts;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.RackTolerance;
 import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.local.OwnManifest;
@@ -26,17 +27,17 @@ final class OvercommitWatch {
     /** @param brokenRack a rack whose loss the pool cannot tolerate although it should, or null */
     private record Tolerance(int hostFailures, RackTolerance.Rack brokenRack) {}
 
-    private record Question(PlannerPool pool, boolean watchesRacks) implements Planning.Question<Tolerance> {
+    private record Question(PlannerPool pool, int limit, boolean watchesRacks) implements Planning.Question<Tolerance> {
         @Override
         public Tolerance answer(FailoverPlanner planner) {
             return new Tolerance(
-                    planner.toleratedHostFailures(pool),
+                    Math.min(limit, planner.toleratedHostFailures(pool)),
                     watchesRacks ? planner.rackTolerance(pool).brokenBy().orElse(null) : null);
         }
 
         @Override
         public boolean isSameAs(Planning.Question<?> question) {
-            return question instanceof Question other && watchesRacks == other.watchesRacks && pool.equals(other.pool);
+            return question instanceof Question other && limit == other.limit && watchesRacks == other.watchesRacks && pool.equals(other.pool);
         }
     }
 
@@ -126,8 +127,8 @@ final class OvercommitWatch {
     }
 
     private Question question(RecoveryView view) {
-        return new Question(
-                model.build(view, false),
+        PlannerPool pool = model.build(view, false);
+return new Question(pool, PlacementRules.toleranceLimit(table.vms(), pool),
                 table.isHaEnabled() && table.poolAttributes().isSet(Attribute.TOLERATE_RACK));
     }
 

@@ -131,6 +131,15 @@ final class PoolModel {
                 && !table.hostAttributes(host).isSet(Attribute.CORDONED);
     }
 
+    private boolean hasTarget(long hosts, RecoveryView view) {
+        for (long rest = hosts & view.liveset; rest != 0; rest &= rest - 1) {
+            if (isTarget(HostSet.lowest(rest), view)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean hasHealthyTarget(RecoveryView view) {
         for (long rest = view.liveset; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
@@ -153,6 +162,11 @@ final class PoolModel {
         long allowed = record.allowedHosts() & all;
         if (needed) {
             allowed &= needs.candidates(record, view);
+        }
+        long fit = allowed & PlacementRules.fitHosts(record);
+        // A check can be wrong, so a VM that would otherwise stay down is tried on the hosts that fail it.
+        if (fit != allowed && (!needed || hasTarget(fit, view))) {
+            allowed = fit;
         }
         if (!HostSet.isSubset(all & ~view.vacant, allowed)) {
             vm = vm.allowedOn(allowed);

@@ -235,6 +235,10 @@ final class RestartPlanner {
         if (record.desiredRunning() || record.gone() || record.move() != null || last == null) {
             return;
         }
+        Answer answer = assignmentFacts.answer(record.vm(), last);
+        if (answer != null && answer.kind() == Answer.Kind.HALTED) {
+            return; // The host gave the VM up, and nobody has ordered a shutdown.
+        }
         Claim claim = assignmentFacts.claim(last.host(), record.vm(), view);
         int finder = assignmentFacts.finder(record.vm(), -1, view);
         if (finder < 0 && assignmentFacts.claimer(record.vm(), view) >= 0) {
@@ -247,7 +251,6 @@ final class RestartPlanner {
         if (last.epoch() == table.epoch()) {
             return;
         }
-        Answer answer = assignmentFacts.answer(record.vm(), last);
         boolean refused = answer != null && answer.kind() == Answer.Kind.REFUSED;
         if (refused && claim != null && claim.permit().epoch() == 0 && assignmentFacts.isReceiving(last.host(), view)) {
             assign(record, last.host(), view);
@@ -278,7 +281,7 @@ final class RestartPlanner {
         int host = wish.host();
         if (record.hasMoveTurned() && mayHaveMoved(record, view, actions)
                 || !model.isTarget(host, view)
-                || !HostSet.contains(record.allowedHosts(), host)
+                || !HostSet.contains(PlacementRules.fitHosts(record), host)
                 || !assignmentFacts.isClear(record.vm(), host, view)) {
             return false;
         }
@@ -296,7 +299,7 @@ final class RestartPlanner {
     private boolean awaitsPreferredHost(VmRecord record, RecoveryView view) {
         Wish wish = preferred.get(record.vm());
         return wish != null
-                && HostSet.contains(view.liveset & record.allowedHosts(), wish.host())
+                && HostSet.contains(view.liveset & PlacementRules.fitHosts(record), wish.host())
                 && !assignmentFacts.isReceiving(wish.host(), view)
                 && view.nowNanos - wish.nanos() < ARMING_NANOS;
     }

@@ -10,6 +10,7 @@ import dev.liveset.recovery.ConfirmedDead;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Operation;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
@@ -219,9 +220,10 @@ final class TableEditor {
         if (record.desiredRunning() || record.hold().isOff()) {
             return "VM " + record.name() + " is to run; shut it down first.";
         }
+        int keeper = record.attributes().isSet(Attribute.UNMANAGED) ? assignmentFacts.finder(vm, -1, view) : -1;
         boolean nowhere = assignmentFacts.isEnded(vm, record.assignment(), view)
                 && assignmentFacts.isEnded(vm, record.move(), view)
-                && assignmentFacts.isClear(vm, -1, view);
+                && assignmentFacts.isClear(vm, keeper, view);
         if (!nowhere) {
             return "VM " + record.name() + " may still run on a host; wait until it is stopped everywhere.";
         }
@@ -365,6 +367,11 @@ final class TableEditor {
         }
         if (!HostSet.contains(record.allowedHosts(), toHost)) {
             return "VM " + record.name() + " is not allowed on host " + where + ".";
+        }
+        // A live migration may be tried, because the VM keeps running if it fails.
+        if (!settings.movesRunningVms() && !HostSet.contains(PlacementRules.fitHosts(record), toHost)) {
+            return "Host " + where + " lacks something that VM " + record.name()
+                    + " needs to start; its log says what.";
         }
         VmRecord apart = restarts.keptApartFrom(record, toHost, view);
         if (apart != null) {

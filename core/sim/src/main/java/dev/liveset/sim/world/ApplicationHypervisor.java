@@ -9,6 +9,7 @@ import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
 import dev.liveset.runtime.AsyncHypervisor;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -73,10 +74,24 @@ public final class ApplicationHypervisor implements AsyncHypervisor {
     public void stop(VmStop order, Consumer<Throwable> end) {
         machine.stop(order, end, () -> {
             application.stop(order);
-            if (machine.runs(order.vm()) && !takenOnTrust.contains(order.vm())) {
-                violated("has returned from the stop of", order.vm());
-            }
+            requireStopped(order.vm());
         });
+    }
+
+    @Override
+    public void shutDown(VmStop order, Duration timeout, Runnable powerCut, Consumer<Throwable> end) {
+        machine.stop(order, end, () -> {
+            if (!application.shutDown(order, timeout)) {
+                powerCut.run();
+            }
+            requireStopped(order.vm());
+        });
+    }
+
+    private void requireStopped(VmId vm) {
+        if (machine.runs(vm) && !takenOnTrust.contains(vm)) {
+            violated("has returned from the stop of", vm);
+        }
     }
 
     @Override

@@ -27,6 +27,7 @@ import dev.liveset.daemon.support.PlainText;
 import dev.liveset.failover.RackTolerance;
 import dev.liveset.member.Member;
 import dev.liveset.member.MemberState;
+import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.PoolCommand;
@@ -173,6 +174,8 @@ public final class ControlHandler {
             case "host name" -> Reply.done(name());
             case "host names" -> Reply.done(String.join("\n", pool.names(pool.allHosts())));
             case "host may-restart" -> RestartCheck.of(picture(), parser.host(words.get(words.size() - 1)));
+            case "vm id" -> Reply.done(named(words, status).vm().toString());
+            case "vm release" -> release(named(words, status), json);
             case "vm export" -> {
                 String list = VmList.write(status.table(), pool);
                 yield Reply.done(json ? JsonText.of(Map.of("list", list)) : list.stripTrailing());
@@ -200,6 +203,17 @@ public final class ControlHandler {
         while (!condition.getAsBoolean() && System.nanoTime() - begun < NEXT_AGENT_NANOS) {
             backoff.pause();
         }
+    }
+
+    private static VmRecord named(List<String> words, PoolStatus status) {
+        return CommandParser.known(words.size() > 2 ? words.get(2) : "", status.table());
+    }
+
+    private Reply release(VmRecord vm, boolean json) throws InterruptedException {
+        CommandResult result = member.orders().release(vm.vm()).join();
+await(() -> result.status() != Status.DONE || member.status().map(now -> now.table().find(vm.vm()) == null).orElse(true));
+        return reply(
+                result, result.status() == Status.DONE ? vm.name() + " has left the pool." : NewsText.of(result), json);
     }
 
     private String name() {
@@ -473,7 +487,12 @@ public final class ControlHandler {
     private Reply awaited(List<String> words, LivesetHost current, Command command, boolean json)
             throws InterruptedException {
         boolean moves = words.get(1).startsWith("m");
-        CompletableFuture<CommandResult> end = awaitable(command).done(moves ? MOVE_LIMIT : START_LIMIT);
+        VmOrder order = awaitable(command);
+        Duration shutdown = named(words, current.status())
+                .attributes()
+                .time(Attribute.SHUTDOWN_TIMEOUT)
+                .orElse(Duration.ZERO);
+        CompletableFuture<CommandResult> end = order.done(shutdown.plus(moves ? MOVE_LIMIT : START_LIMIT));
         CommandResult result = null;
         while (result == null) {
             try {
@@ -489,7 +508,9 @@ public final class ControlHandler {
         String where = vm.assignment() == null
                 ? ""
                 : " on " + member.config().host(vm.assignment().host()).name();
-        String done = words.get(1).equals("stop") ? " is stopped." : " is running" + where + ".";
+        String done = words.get(1).equals("stop")
+                ? (" is stopped. " + result.sentence()).stripTrailing()
+                : " is running" + where + ".";
         return reply(result, result.status() == Status.DONE ? vm.name() + done : NewsText.of(result), json);
     }
 

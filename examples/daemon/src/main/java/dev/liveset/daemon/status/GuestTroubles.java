@@ -3,9 +3,11 @@ package dev.liveset.daemon.status;
 import dev.liveset.ShellWords;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
+import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.VmRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,6 +44,43 @@ final class GuestTroubles {
                 "Fix the host. Until then its VMs move to healthy hosts, if there are any and HA is on."));
     }
 
+    /** Returns the VMs that a failover might not bring back. */
+    static List<Trouble> ofProtection(PoolPicture picture) {
+        List<Trouble> found = new ArrayList<>();
+        for (PoolPicture.Vm vm : picture.vms()) {
+            VmRecord record = vm.record();
+            String name = record.name();
+            long unfit = record.attributes().hosts(Attribute.CANNOT_START_ON)
+                    & record.allowedHosts()
+                    & picture.pool().countedHosts();
+            if (unfit != 0) {
+                found.add(new Trouble(
+                        "unfit " + name,
+                        "",
+                        0,
+                        "VM " + name + " cannot start on "
+                                + TextTable.few(picture.pool().names(unfit)) + ".",
+                        "To see what is missing: liveset doctor"));
+            }
+            if (vm.state() == PoolPicture.VmState.RUNS
+                    && !record.desiredRunning()
+                    && !record.gone()
+                    && picture.claim(record, vm.host()).permit().epoch() == 0) {
+                found.add(new Trouble(
+                        "unmanaged " + name,
+                        "",
+                        0,
+                        "VM " + name + " runs without the pool's permit, so it would not be restarted.",
+                        "To hand it to the pool as it runs: "
+                                + (record.attributes().isSet(Attribute.UNMANAGED)
+                                        ? ShellWords.command("vm", "set", name, "unmanaged=no") + " && "
+                                        : "")
+                                + ShellWords.command("vm", "start", name)));
+            }
+        }
+        return found;
+    }
+
     /** Returns what the VM's host says is wrong with it, or null if nothing is. */
     static DownReason ofVm(PoolPicture picture, PoolPicture.Vm vm) {
         Claim claim = vm.host() >= 0 && picture.isIn(vm.host()) ? picture.claim(vm.record(), vm.host()) : null;
@@ -51,7 +90,11 @@ final class GuestTroubles {
         String host = picture.name(vm.host());
         String paused = "it is paused because " + host + " cannot reach its disk";
         return switch (claim.problem()) {
-            case NONE -> null;
+            case NONE, PAUSED -> null;
+            case CRASHED ->
+                new DownReason(
+                        "its guest has crashed",
+                        "Check its console. Unless the pool restarts it, stop it and start it again.");
             case KEEPS_ENDING ->
                 new DownReason(
                         "it keeps stopping or crashing soon after it starts on " + host,

@@ -85,7 +85,7 @@ public final class HistoryLookup {
         String where = vm.state() == PoolPicture.VmState.MOVES ? " from " : " on ";
         History history = new History(
                 why == null
-                        ? vm.record().name() + " is " + vm.state().word() + where + picture.name(vm.host()) + "."
+                        ? vm.record().name() + " is " + picture.stateWord(vm) + where + picture.name(vm.host()) + "."
                         : why.sentence(vm) + "\n" + why.toDo());
         timestamps
                 .history()

@@ -325,6 +325,16 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
         return new Vm(vm, best, where);
     }
 
+    /** The word for the VM's state. A VM that occupies its host may still not be running. */
+    public String stateWord(Vm vm) {
+        Claim claim = vm.state() == VmState.RUNS ? claim(vm.record(), vm.host()) : null;
+        return switch (claim == null ? Claim.Problem.NONE : claim.problem()) {
+            case PAUSED, DISK_LOST, DISK_LOST_TOO_LONG, DISK_FULL -> "paused";
+            case CRASHED -> "crashed";
+            default -> vm.state().word();
+        };
+    }
+
     private static VmState stateOf(VmRecord vm, ClaimState state) {
         return switch (state) {
             case CLAIMED -> VmState.STARTS;
@@ -356,9 +366,9 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
         if (status.planExistsFor() >= 0) {
             return status.planExistsFor();
         }
-        return hasDisk()
-                ? new SearchingPlanner().maxHostFailuresToTolerate(planned()).tolerate()
-                : -1;
+        if (!hasDisk()) { return -1; }
+PlannerPool planned = planned();
+return Math.min(PlacementRules.toleranceLimit(table().vms(), planned), new SearchingPlanner().maxHostFailuresToTolerate(planned).tolerate());
     }
 
     /** Why no host can take this VM, which should run but is down; null when a host can. */
@@ -438,12 +448,16 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
         Set<Integer> byRack = PlacementRules.rackGroups(table().vms());
         for (Vm vm : vms()) {
             VmRecord record = vm.record();
+            long fit = PlacementRules.fitHosts(record);
+            if (vm.host() < 0 && (fit & status.liveset()) == 0) {
+                fit = record.allowedHosts(); // The master then tries the other hosts.
+            }
             PlannerVm one = PlannerVm.named(record.name(), Math.max(1, record.memoryMib()))
                     .on(vm.host() >= 0 && isIn(vm.host()) ? vm.host() : PlannerVm.NO_HOST)
                     .with(protection(record))
                     .ordered(record.order(), Duration.ofMillis(record.startDelayMillis()));
-            if (!HostSet.isSubset(pool.countedHosts(), record.allowedHosts())) {
-                one = one.allowedOn(record.allowedHosts());
+            if (!HostSet.isSubset(pool.countedHosts(), fit)) {
+                one = one.allowedOn(fit);
             }
             if (record.group() != 0) {
                 one = one.inGroup(groups.computeIfAbsent(

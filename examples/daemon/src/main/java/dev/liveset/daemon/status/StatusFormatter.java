@@ -176,7 +176,7 @@ public final class StatusFormatter {
             VmRecord record = vm.record();
             table.add(
                     PlainText.of(record.name()),
-                    vm.state().word(),
+                    picture.stateWord(vm),
                     picture.name(vm.host()),
                     amount(record.memoryMib()),
                     protection(record),
@@ -268,6 +268,7 @@ public final class StatusFormatter {
                     one.put("uuid", record.vm());
                     one.put("state", vm.state().name().toLowerCase(Locale.ROOT));
                     one.put("host", vm.host() < 0 ? null : picture.name(vm.host()));
+                    one.put("guest", picture.stateWord(vm));
                     one.put("to_run", record.shouldRun());
                     one.put("memory_mib", record.memoryMib());
                     one.put("protection", protection(record));

@@ -61,6 +61,7 @@ public final class Troubles {
         troubles.addAll(ofSilence(picture, nowMillis));
         if (picture.hasDisk()) {
             troubles.addAll(new Placements(picture).brokenRules());
+            troubles.addAll(GuestTroubles.ofProtection(picture));
         }
         long waiting =
                 picture.table().vms().stream().filter(vm -> vm.hold().isOff()).count();

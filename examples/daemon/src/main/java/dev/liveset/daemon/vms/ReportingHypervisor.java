@@ -4,14 +4,18 @@ import dev.liveset.VmId;
 import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmDefinition;
 import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmStop;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** Wraps a hypervisor, and prints each start, stop and move of a VM. */
 public final class ReportingHypervisor implements Hypervisor {
@@ -56,6 +60,28 @@ public final class ReportingHypervisor implements Hypervisor {
     public void stop(VmStop order) throws Exception {
         delegate.stop(order);
         output.vm(name(order.vm()), "stopped");
+    }
+
+    @Override
+    public boolean shutDown(VmStop order, Duration timeout) throws Exception {
+        boolean isClean = delegate.shutDown(order, timeout);
+        output.vm(name(order.vm()), "stopped");
+        return isClean;
+    }
+
+    @Override
+    public Optional<VmDefinition> inspect(VmRecord vm) throws Exception {
+        return delegate.inspect(vm);
+    }
+
+    @Override
+    public Optional<Duration> sinceBoot(VmId vm) throws Exception {
+        return delegate.sinceBoot(vm);
+    }
+
+    @Override
+    public void attach(Supplier<Optional<Set<VmId>>> poolVms) {
+        delegate.attach(poolVms);
     }
 
     @Override

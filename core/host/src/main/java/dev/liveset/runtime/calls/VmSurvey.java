@@ -1,0 +1,182 @@
+package dev.liveset.runtime.calls;
+
+import dev.liveset.HostSet;
+import dev.liveset.VmId;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.Hypervisor;
+import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmDefinition;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSetting;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Keeps the pool table in line with what the hypervisor says about each VM ({@link Hypervisor#inspect}). Every host
+ * keeps its own entry in {@link Attribute#CANNOT_START_ON}, and the master follows names and sizes. Edits of two hosts can
+ * overwrite each other, so each pass compares with the table again.
+ */
+public final class VmSurvey {
+    public static final long PAUSE_MILLIS = 500;
+    /** A refusal usually lasts, as when the master runs an older release. */
+    private static final long AFTER_REFUSAL_NANOS = 15_000_000_000L;
+    /** Leaves room in the master's queue for operators. */
+    private static final int MOST_PENDING = 3;
+
+    private static final long MOST_NANOS_PER_VM = 20_000_000L;
+    private static final int MAX_NAME_BYTES = 63;
+
+    private final Hypervisor hypervisor;
+    private final Function<PoolCommand, CompletableFuture<CommandResult>> commands;
+    private final LongSupplier clock;
+    private final String host;
+    private final Consumer<String> warnings;
+    private final Map<VmId, Known> known = new HashMap<>();
+    private final AtomicInteger pending = new AtomicInteger();
+    private long nextPassNanos;
+
+    private static final class Known {
+        /** The last definition that called for no edit. A name or size that differed from it is the operator's choice. */
+        VmDefinition agreed = new VmDefinition("", 0, "");
+
+        String obstacle = "";
+        CompletableFuture<CommandResult> edit = CompletableFuture.completedFuture(CommandResult.OK);
+        long editNanos;
+    }
+
+    /** @param host this host's name */
+    public VmSurvey(
+            Hypervisor hypervisor,
+            Function<PoolCommand, CompletableFuture<CommandResult>> commands,
+            LongSupplier clock,
+            String host,
+            Consumer<String> warnings) {
+        this.hypervisor = hypervisor;
+        this.commands = commands;
+        this.clock = clock;
+        this.host = host;
+        this.warnings = warnings;
+        nextPassNanos = clock.getAsLong();
+    }
+
+    /** Whether the hypervisor implements {@code inspect}. If not, the host needs no thread for a survey. */
+    public static boolean isOfferedBy(Hypervisor hypervisor) {
+        try {
+            return hypervisor.getClass().getMethod("inspect", VmRecord.class).getDeclaringClass() != Hypervisor.class;
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Inspects every VM. In a large pool some calls return at once, so that passes take a small part of the time. */
+    public void pass(Supplier<PoolStatus> statuses) {
+        long begun = clock.getAsLong();
+        PoolStatus status = statuses.get();
+        if (status == null || !status.online() || begun - nextPassNanos < 0) {
+            return;
+        }
+        known.keySet().retainAll(status.table().vms().stream().map(VmRecord::vm).collect(Collectors.toSet()));
+        for (VmRecord record : status.table().vms()) {
+            inspect(record).ifPresent(found -> compare(record, found, status, statuses));
+        }
+        nextPassNanos = begun
+                + Math.min(
+                        10 * (clock.getAsLong() - begun), status.table().vms().size() * MOST_NANOS_PER_VM);
+    }
+
+    private Optional<VmDefinition> inspect(VmRecord record) {
+        try {
+            return Objects.requireNonNull(hypervisor.inspect(record));
+        } catch (Exception e) {
+            return Optional.empty(); // The listings report a hypervisor that does not answer.
+        }
+    }
+
+    private void compare(VmRecord record, VmDefinition found, PoolStatus status, Supplier<PoolStatus> statuses) {
+        Known vm = known.computeIfAbsent(record.vm(), id -> new Known());
+        if (!found.obstacle().isEmpty()
+                && !found.obstacle().equals(vm.obstacle)
+                && HostSet.contains(record.allowedHosts(), status.host())) {
+            warnings.accept("VM " + record.name() + " cannot start on host " + host + ": " + found.obstacle() + ".");
+        }
+        vm.obstacle = found.obstacle();
+        Set<VmSetting> changes = changes(record, found, vm.agreed, status.table());
+        vm.agreed = changes.isEmpty() && found.memoryMib() > 0 ? found : vm.agreed;
+        if (status.master() != status.host()) {
+            changes.clear();
+        }
+        VmRecord values = VmRecord.agile(
+                record.vm(),
+                changes.contains(VmSetting.NAME) ? found.name() : record.name(),
+                Math.max(1, found.memoryMib()),
+                record.protection());
+        long unfit = record.attributes().hosts(Attribute.CANNOT_START_ON);
+        if (HostSet.contains(unfit, status.host()) == found.obstacle().isEmpty()) {
+            changes.add(VmSetting.ATTRIBUTES);
+            values = values.withAttributes(
+                    Attributes.NONE.with(Attribute.CANNOT_START_ON, indexes(unfit ^ HostSet.of(status.host()))));
+        }
+        if (!changes.isEmpty() && mayEdit(vm) && isCurrent(record, statuses.get())) {
+            pending.incrementAndGet();
+            vm.editNanos = clock.getAsLong();
+            vm.edit = commands.apply(PoolCommand.edit(values, changes))
+                    .whenComplete((result, trouble) -> pending.decrementAndGet());
+        }
+    }
+
+    private static Set<VmSetting> changes(VmRecord record, VmDefinition found, VmDefinition agreed, PoolTable table) {
+        Set<VmSetting> changes = EnumSet.noneOf(VmSetting.class);
+        boolean hasShrunk = found.memoryMib() > 0
+                && found.memoryMib() < record.memoryMib()
+                && record.memoryMib() == agreed.memoryMib();
+        if (hasShrunk || found.memoryMib() > record.memoryMib()) {
+            changes.add(VmSetting.MEMORY);
+        }
+        if (record.name().equals(agreed.name()) && !found.name().equals(record.name()) && isFree(found.name(), table)) {
+            changes.add(VmSetting.NAME);
+        }
+        return changes;
+    }
+
+    private static boolean isFree(String name, PoolTable table) {
+        return !name.isBlank()
+                && name.getBytes(StandardCharsets.UTF_8).length <= MAX_NAME_BYTES
+                && table.vms().stream().noneMatch(other -> other.name().equals(name));
+    }
+
+    private boolean mayEdit(Known vm) {
+        return pending.get() < MOST_PENDING
+                && vm.edit.isDone()
+                && (vm.edit.join().status() == CommandResult.Status.DONE
+                        || clock.getAsLong() - vm.editNanos >= AFTER_REFUSAL_NANOS);
+    }
+
+    /** An inspection can take long. */
+    private static boolean isCurrent(VmRecord record, PoolStatus now) {
+        return now != null && record.equals(now.table().find(record.vm()));
+    }
+
+    private static String indexes(long hosts) {
+        return IntStream.range(0, HostSet.MAX_HOSTS)
+                .filter(index -> HostSet.contains(hosts, index))
+                .mapToObj(Integer::toString)
+                .collect(Collectors.joining(","));
+    }
+}
