@@ -121,6 +121,9 @@ class SetupIT {
         assertSays("keeps running on alpha", run(0, "alpha", "vm", "protect", "test", "order=2"));
         assertSays("\"state\":\"runs\"", run(0, "alpha", "vm", "list", "--json"));
         assertSays("is protected", run(0, "alpha", "vm", "protect", "test"));
+        assertSays("It keeps running", run(0, "alpha", "vm", "unprotect", "test"));
+        assertSays("There is no VM", run(1, "alpha", "vm", "unprotect", "test"));
+        assertSays("keeps running on alpha", run(0, "alpha", "vm", "protect", "test", "shutdown-timeout=5min"));
         assertFalse(alpha.output().contains("test stopped"), alpha::output);
 
         assertSays("has not joined", setUp(1, "beta", "alpha", "127.0.0.42", "pool", "join", token));

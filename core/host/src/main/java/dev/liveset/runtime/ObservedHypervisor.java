@@ -37,11 +37,11 @@ final class ObservedHypervisor implements HypervisorPort {
     }
 
     @Override
-public void shutDown(VmStop order, Duration timeout, Runnable powerCut, Consumer<Throwable> end) {
+    public void shutDown(VmStop order, Duration timeout, Runnable powerCut, Consumer<Throwable> end) {
         behind.shutDown(order, timeout, powerCut, reporting("Stopping a VM", end));
-}
+    }
 
-@Override
+    @Override
     public void move(VmMove order, Consumer<Throwable> end) {
         behind.move(order, reporting("Migrating a VM", end));
     }

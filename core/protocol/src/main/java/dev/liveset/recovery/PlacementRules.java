@@ -32,28 +32,30 @@ public final class PlacementRules {
     }
 
     /**
- * Returns the most host failures that leave each protected VM a host that could start it. The planner exempts a VM
- * whose allowed hosts are all lost, which is right only if an operator has chosen them.
- *
- * @param pool the model of these VMs, in the same order
- */
-public static int toleranceLimit(List<VmRecord> vms, PlannerPool pool) {
-long targets = HostSet.EMPTY;
-for (int host = 0; host < pool.hostCount(); host++) {
-targets |= pool.host(host).alive() && pool.host(host).enabled() ? HostSet.of(host) : HostSet.EMPTY;
-}
-int limit = Integer.MAX_VALUE;
-for (int place = 0; place < vms.size(); place++) {
-PlannerVm vm = pool.vm(place);
-long fit = targets & fitHosts(vms.get(place));
-if (vm.protection() == Protection.PROTECTED && fit != (targets & vms.get(place).allowedHosts())) {
-limit = Math.min(limit, HostSet.size(vm.host() == PlannerVm.NO_HOST ? fit : HostSet.with(fit, vm.host())) - 1);
-}
-}
-return limit;
-}
+     * Returns the most host failures that leave each protected VM a host that could start it. The planner exempts a VM
+     * whose allowed hosts are all lost, which is right only if an operator has chosen them.
+     *
+     * @param pool the model of these VMs, in the same order
+     */
+    public static int toleranceLimit(List<VmRecord> vms, PlannerPool pool) {
+        long targets = HostSet.EMPTY;
+        for (int host = 0; host < pool.hostCount(); host++) {
+            targets |= pool.host(host).alive() && pool.host(host).enabled() ? HostSet.of(host) : HostSet.EMPTY;
+        }
+        int limit = Integer.MAX_VALUE;
+        for (int place = 0; place < vms.size(); place++) {
+            PlannerVm vm = pool.vm(place);
+            long fit = targets & fitHosts(vms.get(place));
+            if (vm.protection() == Protection.PROTECTED
+                    && fit != (targets & vms.get(place).allowedHosts())) {
+                limit = Math.min(
+                        limit, HostSet.size(vm.host() == PlannerVm.NO_HOST ? fit : HostSet.with(fit, vm.host())) - 1);
+            }
+        }
+        return limit;
+    }
 
-/** Returns the numbers of the anti-affinity groups in which some VM asks to be kept apart by rack. */
+    /** Returns the numbers of the anti-affinity groups in which some VM asks to be kept apart by rack. */
     public static Set<Integer> rackGroups(List<VmRecord> vms) {
         return vms.stream()
                 .filter(vm -> vm.attributes().isSet(Attribute.APART_RACKS))

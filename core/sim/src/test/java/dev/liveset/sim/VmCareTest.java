@@ -95,9 +95,11 @@ class VmCareTest {
     }
 
     @BeforeEach
-void letAllHostsReadTheTable() { pool.run(Duration.ofSeconds(2)); }
+    void letAllHostsReadTheTable() {
+        pool.run(Duration.ofSeconds(2));
+    }
 
-@AfterEach
+    @AfterEach
     void end() {
         pool.close();
     }

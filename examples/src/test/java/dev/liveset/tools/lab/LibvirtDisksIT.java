@@ -1,5 +1,7 @@
 package dev.liveset.tools.lab;
 
+import static dev.liveset.tools.lab.LibvirtPair.await;
+import static dev.liveset.tools.lab.LibvirtPair.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -7,21 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.liveset.VmId;
-import dev.liveset.io.libvirt.LibvirtHypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -39,65 +33,26 @@ class LibvirtDisksIT {
     @TempDir
     static Path directory;
 
-    private static final List<Process> POWER = new ArrayList<>();
-    private static final Map<String, LibvirtHypervisor> HOSTS = new HashMap<>();
-    private static final List<String> WARNINGS = new CopyOnWriteArrayList<>();
+    private static LibvirtPair pair;
     private static LibvirtMachines machines;
 
     @BeforeAll
     static void powerOn() throws Exception {
         assumeTrue(LibvirtMachines.missing() == null, LibvirtMachines::missing);
-        machines = new LibvirtMachines(directory);
-        for (String name : List.of("h1", "h2")) {
-            String uuid = "00000000-0000-4000-8000-00000000000" + name.substring(1);
-            // Its standard input is a pipe from here, so a machine ends with this test, however that ends.
-            POWER.add(new ProcessBuilder(machines.around(name, uuid, List.of("cat")))
-                    .inheritIO()
-                    .redirectInput(ProcessBuilder.Redirect.PIPE)
-                    .start());
-        }
-        startAgent("h1");
-        startAgent("h2");
-    }
-
-    private static void startAgent(String name) throws Exception {
-        LibvirtHypervisor hypervisor = LibvirtHypervisor.builder(machines.definitions())
-                .uri(machines.uri(name))
-                .warnings(WARNINGS::add)
-                .build();
-        HOSTS.put(name, hypervisor);
-        await(() -> hypervisor.look() != null);
+        pair = new LibvirtPair(directory);
+        machines = pair.machines;
     }
 
     @AfterAll
     static void powerOff() {
-        HOSTS.values().forEach(LibvirtHypervisor::close);
-        POWER.forEach(Process::destroyForcibly);
-        assertEquals(List.of(), WARNINGS);
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        while (!Thread.interrupted()) { // Within the limit of this class.
-            try {
-                if (condition.call()) {
-                    return;
-                }
-            } catch (IOException e) {
-                // libvirtd is not up yet.
-            }
-            LockSupport.parkNanos(100_000_000L);
+        if (pair != null) {
+            pair.close();
+            assertEquals(List.of(), pair.warnings);
         }
-        throw new InterruptedException();
     }
 
     private static void awaitStored(VmRecord vm, String text) throws Exception {
         await(() -> Files.readString(machines.definition(vm.vm())).contains(text));
-    }
-
-    private static void run(String... command) throws Exception {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), said);
     }
 
     private static String path(String name) {
@@ -117,6 +72,7 @@ class LibvirtDisksIT {
                 machines.definition(id),
                 "<domain type='qemu'><name>vm" + number + "</name><uuid>" + id + "</uuid><memory unit='MiB'>16</memory>"
                         + os + "<devices>" + devices + "<memballoon model='none'/></devices></domain>");
+        pair.pool.add(id);
         return VmRecord.agile(id, "vm" + number, 16, VmRecord.Protection.RESTART);
     }
 
@@ -141,7 +97,7 @@ class LibvirtDisksIT {
     /** Ends the VM behind its host's back, starts it on the other host, and returns its XML there. */
     private static String failOver(VmRecord vm, String from, String to) throws Exception {
         machines.virsh(from, "destroy", vm.name());
-        HOSTS.get(to).start(vm, PERMIT);
+        pair.host(to).start(vm, PERMIT);
         return machines.virsh(to, "dumpxml", "--security-info", vm.name());
     }
 
@@ -150,7 +106,7 @@ class LibvirtDisksIT {
         String console = "<graphics type='vnc' passwd='secret'><listen type='none'/></graphics>";
         VmRecord vm = define(1, OS, disk("base", "vda", "") + console);
         Path file = machines.definition(vm.vm());
-        HOSTS.get("h1").start(vm, PERMIT);
+        pair.host("h1").start(vm, PERMIT);
         Files.writeString(file, Files.readString(file).replace(">16<", ">24<"));
         snapshot("h1", vm, "top");
         write("h1", vm);
@@ -159,21 +115,21 @@ class LibvirtDisksIT {
         assertTrue(xml.contains(path("top")) && xml.contains("passwd='secret'") && xml.contains(">24576<"), xml);
 
         machines.virsh("h2", "blockcommit", vm.name(), "vda", "--active", "--pivot");
-        HOSTS.get("h2").stop(vm.vm(), PERMIT); // Stores the pivot without waiting for the next poll.
-        HOSTS.get("h1").start(vm, PERMIT);
+        pair.host("h2").stop(vm.vm(), PERMIT); // Stores the pivot without waiting for the next poll.
+        pair.host("h1").start(vm, PERMIT);
         assertFalse(machines.virsh("h1", "dumpxml", vm.name()).contains(path("top")));
-        HOSTS.get("h1").stop(vm.vm(), PERMIT);
+        pair.host("h1").stop(vm.vm(), PERMIT);
         run("qemu-io", "-r", "-c", "read -P 0x77 64k 4k", path("base"));
     }
 
     @Test
     void shouldFollowACopyAndHotPluggedDisksAfterALiveMigration() throws Exception {
         VmRecord vm = define(2, OS, disk("old", "vda", ""));
-        HOSTS.get("h1").start(vm, PERMIT);
+        pair.host("h1").start(vm, PERMIT);
         String memory = machines.memoryUri("h2");
         machines.virsh(
                 "h1", "migrate", "--live", "--p2p", "--unsafe", vm.name(), machines.uri("h2"), "--migrateuri", memory);
-        machines.virsh("h2", "blockcopy", vm.name(), "vda", path("copy"), "--pivot");
+        machines.virsh("h2", "blockcopy", vm.name(), "vda", path("copy"), "--pivot", "--transient-job");
         attach("h2", vm, "<controller type='scsi' model='virtio-scsi'/>");
         attach("h2", vm, disk("leaves", "sda", ""));
         attach("h2", vm, disk("stays", "sdb", ""));
@@ -185,19 +141,19 @@ class LibvirtDisksIT {
         for (String expected : List.of(path("copy"), path("stays"), path("virtio"), "virtio-scsi")) {
             assertTrue(xml.contains(expected), xml);
         }
-        HOSTS.get("h1").stop(vm.vm(), PERMIT);
+        pair.host("h1").stop(vm.vm(), PERMIT);
     }
 
     @Test
     void shouldRefuseToStartBelowASnapshotThatWasTakenWhileNoAgentRan() throws Exception {
         VmRecord vm = define(3, OS, disk("lower", "vda", ""));
-        HOSTS.get("h1").start(vm, PERMIT);
-        HOSTS.get("h1").close();
+        pair.host("h1").start(vm, PERMIT);
+        pair.host("h1").close();
         snapshot("h1", vm, "upper");
         write("h1", vm);
         String why = assertThrows(VmNotStartedException.class, () -> failOver(vm, "h1", "h2"))
                 .getMessage();
-        startAgent("h1");
+        pair.startAgent("h1");
         assertTrue(why.startsWith("the overlay " + path("upper") + " holds later writes"), why);
     }
 
@@ -205,8 +161,8 @@ class LibvirtDisksIT {
     void shouldLeaveTheDefinitionOfATransientDiskAlone() throws Exception {
         VmRecord vm = define(4, OS, disk("golden", "vda", "<transient/>"));
         String original = Files.readString(machines.definition(vm.vm()));
-        HOSTS.get("h1").start(vm, PERMIT);
-        HOSTS.get("h1").stop(vm.vm(), PERMIT);
+        pair.host("h1").start(vm, PERMIT);
+        pair.host("h1").stop(vm.vm(), PERMIT);
         assertEquals(original, Files.readString(machines.definition(vm.vm())));
     }
 }

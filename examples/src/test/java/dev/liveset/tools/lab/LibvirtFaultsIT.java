@@ -124,6 +124,21 @@ class LibvirtFaultsIT {
     }
 
     @Test
+    void shouldGiveUpOnAnAgentThatHangsAfterItHasAnswered() throws Exception {
+        try (GuestDisk disk = new GuestDisk(directory.resolve("hung"));
+                StandInAgent agent = new StandInAgent(directory.resolve("agent"))) {
+            VmRecord vm = start(6, disk, agent::addTo);
+            try {
+                assertTrue(hypervisor.guestAgentResponds(vm));
+                agent.hang();
+                assertFalse(hypervisor.guestAgentResponds(vm));
+            } finally {
+                hypervisor.stop(vm.vm(), PERMIT);
+            }
+        }
+    }
+
+    @Test
     void shouldRecognizeAnImageThatAnotherProcessHasLocked() throws Exception {
         Path image = directory.resolve("locked");
         VmRecord vm;

@@ -37,7 +37,10 @@ final class OvercommitWatch {
 
         @Override
         public boolean isSameAs(Planning.Question<?> question) {
-            return question instanceof Question other && limit == other.limit && watchesRacks == other.watchesRacks && pool.equals(other.pool);
+            return question instanceof Question other
+                    && limit == other.limit
+                    && watchesRacks == other.watchesRacks
+                    && pool.equals(other.pool);
         }
     }
 
@@ -128,7 +131,9 @@ final class OvercommitWatch {
 
     private Question question(RecoveryView view) {
         PlannerPool pool = model.build(view, false);
-return new Question(pool, PlacementRules.toleranceLimit(table.vms(), pool),
+        return new Question(
+                pool,
+                PlacementRules.toleranceLimit(table.vms(), pool),
                 table.isHaEnabled() && table.poolAttributes().isSet(Attribute.TOLERATE_RACK));
     }
 

@@ -22,9 +22,9 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Checks on every host what a failover will need, and prints the fix for each problem: the watchdog and its"
-                    + " drill, the storage and its return at boot, each VM's disks, networks and ISO files, the"
+                    + " drill, the storage and its return at boot, what each VM needs to start, the libvirt hook, the"
                     + " connections for migration, libvirt-guests, and the alert program.",
-            "Changes nothing. Uses ssh to reach the other hosts. Exits with 1 if it finds a problem, or if a check"
+            "Changes nothing unless asked. Uses ssh to reach the other hosts. Exits with 1 if it finds a problem, or if a check"
                     + " does not finish."
         },
         mixinStandardHelpOptions = true)
@@ -41,10 +41,18 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(names = "--here", description = "Check only this host.")
     private boolean here;
 
+    @Option(
+            names = "--install-hook",
+            description = "First install the libvirt hook that refuses to start a protected VM by hand.")
+    private boolean installHook;
+
     @Override
     public Integer call() throws ExecutionException, InterruptedException {
         LogOptions.off();
         Checkup checkup = new Checkup(host.config());
+        if (installHook) {
+            checkup.installHook();
+        }
         if (here) {
             return host.report(checkup.run());
         }
@@ -76,9 +84,10 @@ public final class DoctorCommand implements Callable<Integer> {
     }
 
     private Reply check(String name) throws InterruptedException {
+        List<String> words = installHook ? List.of("doctor", "--here", "--install-hook") : List.of("doctor", "--here");
         Reply there;
         try {
-            there = remote.mayForward(host) ? remote.runOn(name, List.of("doctor", "--here")) : Reply.refused("");
+            there = remote.mayForward(host) ? remote.runOn(name, words) : Reply.refused("");
         } catch (IOException e) {
             System.err.println(e.getMessage()); // ssh is not installed.
             there = Reply.refused("");
@@ -86,7 +95,8 @@ public final class DoctorCommand implements Callable<Integer> {
         return there.code() <= 1 && !there.text().isEmpty()
                 ? there
                 : Reply.refused(name + "\n  UNKNOWN  This host could not be checked from here.\n" + " ".repeat(11)
-                        + "Run 'liveset doctor --here' on it, or let root log in there with a key: ssh-copy-id "
+                        + "Run 'liveset " + String.join(" ", words)
+                        + "' on it, or let root log in there with a key: ssh-copy-id "
                         + ShellWords.quote("root@" + name));
     }
 }

@@ -21,11 +21,13 @@ import picocli.CommandLine.Spec;
         name = "vm",
         description = "Lists and manages the VMs of the pool. Works on any host.",
         mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "(list | protect | add | set | remove | start | stop | migrate | export | import)")
+        synopsisSubcommandLabel =
+                "(list | protect | unprotect | add | set | remove | start | stop | migrate | export | import)")
 public final class VmCommand implements Runnable {
     private static final String SETTINGS =
             "protection=restart|best-effort|none, order=N, delay=TIME, memory=AMOUNT, hosts=HOST,HOST or all, group=N,"
-                    + " apart=always|if-possible, stays-down=yes|no, apart-racks=yes|no, together=N, prefer=HOST,HOST or none, failback=yes|no";
+                    + " apart=always|if-possible, stays-down=yes|no, apart-racks=yes|no, together=N, prefer=HOST,HOST or none, failback=yes|no,"
+                    + " shutdown-timeout=TIME";
 
     @Spec
     private CommandSpec spec;
@@ -34,7 +36,7 @@ public final class VmCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "Missing subcommand: list, protect, add, set, remove, start, stop, migrate, export or import.");
+                "Missing subcommand: list, protect, unprotect, add, set, remove, start, stop, migrate, export or import.");
     }
 
     @Command(name = "list", description = "Lists all VMs with their state and host.", mixinStandardHelpOptions = true)
@@ -46,13 +48,13 @@ public final class VmCommand implements Runnable {
             name = "protect",
             description = {
                 "Hands a libvirt domain on this host over to the pool, for example: liveset vm protect db1 order=1",
-                "A running VM keeps running, and a stopped one stays stopped. Its definition moves from libvirt to the"
-                        + " pool's shared directory. The settings are those of 'vm add'."
+                "A running VM keeps running, and a stopped one stays stopped. It remains a libvirt domain, and is"
+                        + " mirrored to the pool's shared directory. The settings are those of 'vm add'."
             },
             mixinStandardHelpOptions = true)
     int protect(
             @Mixin RunningHost host,
-            @Option(names = "--anyway", description = "Accept a VM with a disk that only this host can reach.")
+            @Option(names = "--anyway", description = "Accept a VM that fails the start check, as with a local disk.")
                     boolean anyway,
             @Parameters(index = "0", paramLabel = "NAME", description = "The name of the domain.") String name,
             @Parameters(
@@ -65,6 +67,25 @@ public final class VmCommand implements Runnable {
         LogOptions.off();
         VmAdoption adoption = new VmAdoption(host.config(), words -> host.reply(words.toArray(String[]::new)));
         Reply reply = adoption.protect(name, more == null ? List.of() : more, anyway);
+        return reply.code() == 0 ? host.say(reply.text()) : host.refuse(reply.text());
+    }
+
+    @Command(
+            name = "unprotect",
+            description = {
+                "Returns a VM to plain libvirt, with its snapshots, on the host that ran it last.",
+                "A running VM keeps running. The pool no longer restarts or changes it."
+            },
+            mixinStandardHelpOptions = true)
+    int unprotect(
+            @Mixin RunningHost host,
+            @Option(names = "--here", description = "Define a stopped VM on this host, because its last host is lost.")
+                    boolean here,
+            @Parameters(paramLabel = "NAME", description = "The name of the VM.") String name)
+            throws InterruptedException {
+        LogOptions.off();
+        Reply reply =
+                new VmAdoption(host.config(), words -> host.reply(words.toArray(String[]::new))).unprotect(name, here);
         return reply.code() == 0 ? host.say(reply.text()) : host.refuse(reply.text());
     }
 

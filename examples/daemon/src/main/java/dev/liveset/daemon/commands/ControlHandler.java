@@ -211,7 +211,8 @@ public final class ControlHandler {
 
     private Reply release(VmRecord vm, boolean json) throws InterruptedException {
         CommandResult result = member.orders().release(vm.vm()).join();
-await(() -> result.status() != Status.DONE || member.status().map(now -> now.table().find(vm.vm()) == null).orElse(true));
+        await(() -> result.status() != Status.DONE
+                || member.status().map(now -> now.table().find(vm.vm()) == null).orElse(true));
         return reply(
                 result, result.status() == Status.DONE ? vm.name() + " has left the pool." : NewsText.of(result), json);
     }

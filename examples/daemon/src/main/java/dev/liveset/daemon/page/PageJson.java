@@ -160,7 +160,7 @@ final class PageJson {
                     PoolPicture.assignedHost(record),
                     assigned,
                     record.memoryMib(),
-                    picture.stateWord(vm),
+                    survey.picture().stateWord(vm),
                     vm.host(),
                     record.order(),
                     record.startDelayMillis()));

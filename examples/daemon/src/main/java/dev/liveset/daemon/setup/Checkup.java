@@ -10,20 +10,21 @@ import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.xen.XenHost;
-import dev.liveset.io.libvirt.LibvirtSetup;
+import dev.liveset.io.libvirt.LibvirtDomains;
+import dev.liveset.io.libvirt.StartProblem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Checks what a failover will need on this host. It changes nothing. */
+/** Checks what a failover will need on this host. A check changes nothing. */
 public final class Checkup {
     private final Settings settings;
     private final PoolFile file;
@@ -101,6 +102,17 @@ public final class Checkup {
                 .toList();
     }
 
+    /** Installs the libvirt hook, if this host runs its VMs with libvirt. */
+    public void installHook() throws InterruptedException {
+        if (settings.get("domains").isPresent()) {
+            try (LibvirtDomains libvirt = libvirt(settings.libvirt())) {
+                libvirt.installHook();
+            } catch (IOException e) {
+                throw HostSetup.failed("The libvirt hook is not in effect: " + e.getMessage() + ".");
+            }
+        }
+    }
+
     private Check check(String subject, Check.Body body) {
         return Check.start(subject, patience(), body);
     }
@@ -110,8 +122,8 @@ public final class Checkup {
     }
 
     /** libvirt's own limit is longer than the check's, so that a slow answer is not reported as a failure. */
-    private LibvirtSetup libvirt(String uri) {
-        return new LibvirtSetup(settings.domains(), uri, patience().multipliedBy(2));
+    private LibvirtDomains libvirt(String uri) {
+        return new LibvirtDomains(settings.domains(), uri, patience().multipliedBy(2));
     }
 
     private void statefile(List<Finding> findings) throws IOException {
@@ -157,7 +169,7 @@ public final class Checkup {
     }
 
     private void xen(XenHost xen, List<Finding> findings) throws IOException, InterruptedException {
-        try (LibvirtSetup libvirt = libvirt(settings.libvirt())) {
+        try (LibvirtDomains libvirt = libvirt(settings.libvirt())) {
             XenCheck.run(xen, settings.libvirt(), libvirt::runs, findings);
         }
     }
@@ -171,34 +183,49 @@ public final class Checkup {
             return;
         }
         storage.add(domains);
-        try (LibvirtSetup libvirt = libvirt(settings.libvirt())) {
+        try (LibvirtDomains libvirt = libvirt(settings.libvirt())) {
             libvirt.connect();
-            Map<String, VmId> shared = libvirt.shared();
-            for (Map.Entry<String, VmId> vm : shared.entrySet()) {
-                libvirt.check(
-                        vm.getValue(),
-                        (what, fix) -> findings.add(Finding.problem(vm.getKey() + ": " + what + ".", fix)));
-                libvirt.shared(vm.getValue()).images().stream()
-                        .filter(Files::exists)
-                        .forEach(storage::add);
-            }
-            // Each line of the export that describes a VM starts with its id.
-            for (String line : ask("vm", "export")
-                    .text()
-                    .lines()
-                    .filter(line -> line.matches("[0-9a-f-]{36} .*"))
-                    .toList()) {
-                VmId vm = VmId.parse(line.substring(0, line.indexOf(' ')));
-                if (!shared.containsValue(vm)) {
-                    findings.add(Finding.problem(
-                            "The VM " + vm + " has no usable definition in " + domains + ".",
-                            "Restore " + vm + ".xml, or remove the VM."));
-                }
+            Collection<VmId> vms = poolVms(libvirt);
+            for (VmId vm : vms) {
+                vm(libvirt, vm, findings);
             }
             if (findings.isEmpty()) {
-                findings.add(Finding.ok(
-                        "This host has the disks, ISO files and networks of all VMs (" + shared.size() + ")."));
+                findings.add(Finding.ok("This host has what all VMs need to start (" + vms.size() + ")."));
             }
+            if (libvirt.lacksHook()) {
+                findings.add(Finding.warning(
+                        "Nothing keeps 'virsh start' from running a second copy of a VM.",
+                        "Install the libvirt hook: liveset doctor --install-hook"));
+            }
+        }
+    }
+
+    /** Without the daemon, every definition counts, although some may belong to removed VMs. */
+    private Collection<VmId> poolVms(LibvirtDomains libvirt) throws IOException {
+        Reply export = ask("vm", "export");
+        // Each line of the export that describes a VM starts with its id.
+        return export.code() != 0
+                ? libvirt.shared().values()
+                : export.text()
+                        .lines()
+                        .filter(line -> line.matches("[0-9a-f-]{36} .*"))
+                        .map(line -> VmId.parse(line.substring(0, line.indexOf(' '))))
+                        .toList();
+    }
+
+    private void vm(LibvirtDomains libvirt, VmId vm, List<Finding> findings) throws InterruptedException {
+        try {
+            LibvirtDomains.Domain domain = libvirt.shared(vm);
+            storage.addAll(domain.images());
+            for (StartProblem problem : domain.problems()) {
+                if (problem.effect() != StartProblem.Effect.ONLY_HERE) { // The check of the storage reports those.
+                    findings.add(Finding.problem(domain.name() + ": " + problem.what() + ".", problem.fix()));
+                }
+            }
+        } catch (IOException e) {
+            findings.add(Finding.problem(
+                    "The VM " + vm + " cannot be checked: " + e.getMessage() + ".",
+                    "If it has no usable definition, restore " + vm + ".xml, or remove the VM."));
         }
     }
 
@@ -212,7 +239,7 @@ public final class Checkup {
         }
         boolean isSsh = uri.matches("[a-z]+\\+ssh:.*");
         // libvirtd has no terminal on which ssh could ask for a password.
-        try (LibvirtSetup there = libvirt(isSsh ? uri + (uri.contains("?") ? "&" : "?") + "no_tty=1" : uri)) {
+        try (LibvirtDomains there = libvirt(isSsh ? uri + (uri.contains("?") ? "&" : "?") + "no_tty=1" : uri)) {
             there.connect();
             findings.add(Finding.ok("This host reaches libvirt on " + other + " for migrations."));
         } catch (IOException e) {

@@ -10,7 +10,7 @@ import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.daemon.support.Backoff;
 import dev.liveset.daemon.xen.XenHost;
-import dev.liveset.io.libvirt.LibvirtSetup;
+import dev.liveset.io.libvirt.LibvirtDomains;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -133,8 +133,8 @@ final class HostSetup {
             }
         }
         XenHost xen = XenHost.find(ROOT).orElse(null);
-        try (LibvirtSetup libvirt =
-                new LibvirtSetup(settings.domains(), settings.libvirt(), patience(pool.timings()))) {
+        try (LibvirtDomains libvirt =
+                new LibvirtDomains(settings.domains(), settings.libvirt(), patience(pool.timings()))) {
             libvirt.connect();
             if (xen != null) {
                 warnOfXen(xen, settings, libvirt);
@@ -150,7 +150,7 @@ final class HostSetup {
         }
     }
 
-    private static void warnOfXen(XenHost xen, Settings settings, LibvirtSetup libvirt) throws InterruptedException {
+    private static void warnOfXen(XenHost xen, Settings settings, LibvirtDomains libvirt) throws InterruptedException {
         List<Finding> findings = new ArrayList<>();
         try {
             XenCheck.run(xen, settings.libvirt(), libvirt::runs, findings);
@@ -164,6 +164,7 @@ final class HostSetup {
 
     /** Starts the daemon and waits until the host is online. Returns false if this host's daemon must be started by hand. */
     boolean start(Settings settings, PoolConfig pool) throws IOException, InterruptedException {
+        installHook(settings);
         if (startBy == null && !config.equals(Path.of(CONFIG))) {
             return false;
         }
@@ -185,6 +186,15 @@ final class HostSetup {
             backoff.pause();
         }
         return true;
+    }
+
+    private static void installHook(Settings settings) throws InterruptedException {
+        try (LibvirtDomains libvirt = new LibvirtDomains(settings.domains(), settings.libvirt(), LEAST_PATIENCE)) {
+            libvirt.installHook();
+        } catch (IOException e) {
+            System.err.println("Warning: the libvirt hook is not in effect: " + e.getMessage()
+                    + ". To try again: liveset doctor --here --install-hook");
+        }
     }
 
     /** How long to wait for one step that can hang. Slow machines need slow timings, and get more time here too. */

@@ -5,8 +5,9 @@ import dev.liveset.VmId;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.io.libvirt.LibvirtSetup;
-import dev.liveset.io.libvirt.LibvirtSetup.Domain;
+import dev.liveset.io.libvirt.LibvirtDomains;
+import dev.liveset.io.libvirt.LibvirtDomains.Domain;
+import dev.liveset.io.libvirt.StartProblem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,13 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/** Hands an existing libvirt domain over to the pool. Every step can be repeated, so an interrupted run can be too. */
+/** Hands a libvirt domain over to the pool, or back. Every step can be repeated, so an interrupted run can be too. */
 public final class VmAdoption {
     private final Settings settings;
     private final Function<List<String>, Reply> pool;
     private final Duration patience;
-    private final Mounts mounts = new Mounts(Path.of("/"));
 
     /**
      * @param config this host's configuration file
@@ -34,19 +35,24 @@ public final class VmAdoption {
 
     /**
      * @param more settings as for {@code vm add}
-     * @param anyway whether to accept disks that only this host can reach
+     * @param anyway whether to accept a VM that fails the start check
      */
     public Reply protect(String name, List<String> more, boolean anyway) throws InterruptedException {
         Reply here = ask("host", "name");
         if (here.code() != 0) {
             return here;
         }
-        try (LibvirtSetup libvirt = new LibvirtSetup(settings.domains(), settings.libvirt(), patience)) {
-            Domain domain = find(libvirt, name);
-            if (!anyway) {
-                requireSharedDisks(domain);
+        try (LibvirtDomains libvirt = new LibvirtDomains(settings.domains(), settings.libvirt(), patience)) {
+            Optional<Domain> local = libvirt.local(name);
+            Domain domain = find(libvirt, name, local);
+            List<StartProblem> obstacles = domain.problems().stream()
+                    .filter(problem -> problem.effect() != StartProblem.Effect.RISK)
+                    .toList();
+            if (!anyway && !obstacles.isEmpty()) {
+                return Reply.refused(PlainText.of(name) + " cannot be protected, because a restart would fail:"
+                        + lines("  ", obstacles) + "\nTo protect it regardless, use --anyway.");
             }
-            Reply added = add(libvirt, domain, name, more);
+            Reply added = add(libvirt, domain, local.isPresent(), name, more);
             if (added.code() != 0) {
                 return added;
             }
@@ -58,53 +64,90 @@ public final class VmAdoption {
                             + "\nThe VM keeps running, but is not protected yet. Run the same command again.");
                 }
             }
-            return Reply.done(summary(libvirt, domain, PlainText.of(name), here.text()));
+            return Reply.done(summary(domain, PlainText.of(name), here.text()));
         } catch (IOException e) {
             return Reply.refused(PlainText.of(name + " cannot be protected: " + e.getMessage() + "."));
         }
     }
 
-    private Domain find(LibvirtSetup libvirt, String name) throws IOException, InterruptedException {
-        Optional<Domain> local = libvirt.local(name);
+    /**
+     * Returns a VM to plain libvirt on the host that ran it last.
+     *
+     * @param here whether to define a stopped VM on this host instead
+     */
+    public Reply unprotect(String name, boolean here) throws InterruptedException {
+        try (LibvirtDomains libvirt = new LibvirtDomains(settings.domains(), settings.libvirt(), patience)) {
+            libvirt.connect();
+            Reply known = ask("vm", "id", name);
+            VmId vm = known.code() == 0
+                    ? VmId.parse(known.text())
+                    : libvirt.shared().get(name);
+            if (vm == null) {
+                return known;
+            }
+            if (isInPool(vm)) {
+                Reply released = ask("vm", here && !libvirt.runs(vm) ? "remove" : "release", vm.toString());
+                if (released.code() != 0) {
+                    return released;
+                }
+            }
+            String plain = PlainText.of(name) + " has left the pool, and is a plain libvirt domain on ";
+            Optional<String> home = libvirt.otherHome(vm);
+            if (home.isPresent() && !here) {
+                return Reply.done(plain + PlainText.of(home.get())
+                        + ".\nRun the same command there to restore its autostart and clear its shared files."
+                        + " If that host is lost, add --here.");
+            }
+            libvirt.unshare(vm);
+            return Reply.done(plain + "this host." + (libvirt.runs(vm) ? " It keeps running." : "")
+                    + home.map(other -> "\nUndefine it on " + PlainText.of(other) + ", so that nobody starts it twice.")
+                            .orElse(""));
+        } catch (IOException e) {
+            return Reply.refused(PlainText.of(name + " cannot be returned to libvirt: " + e.getMessage()
+                    + ". Fix that, and run the same command again."));
+        }
+    }
+
+    private static String lines(String lead, List<StartProblem> problems) {
+        return problems.stream()
+                .map(problem -> "\n" + lead + PlainText.of(problem.what() + ". " + problem.fix()))
+                .collect(Collectors.joining());
+    }
+
+    private Domain find(LibvirtDomains libvirt, String name, Optional<Domain> local)
+            throws IOException, InterruptedException {
         VmId shared = libvirt.shared().get(name);
-        if (local.isEmpty() && shared == null) {
+        if (local.isEmpty()
+                && (shared == null
+                        || (!isInPool(shared) && libvirt.otherHome(shared).isPresent()))) {
             throw new IOException(
                     "libvirt on this host has no such domain (see 'virsh list --all'); run this command on the host that has it");
         }
-        if (local.isPresent() && shared != null && !shared.equals(local.get().id())) {
+        if (local.isPresent() && shared != null && !shared.equals(local.get().id()) && isInPool(shared)) {
             throw new IOException("the pool has a different VM with that name (" + shared + "); rename one of them");
         }
         return local.isPresent() ? local.get() : libvirt.shared(shared);
     }
 
-    private void requireSharedDisks(Domain domain) throws IOException {
-        if (mounts.isLocal(settings.domains())) {
-            return; // All hosts of this pool are on one machine.
-        }
-        for (Path image : domain.images()) {
-            if (mounts.isLocal(image)) {
-                throw new IOException("no other host can reach its disk " + image
-                        + "; move the disk to shared storage, or use --anyway");
-            }
-        }
-    }
-
-    private Reply add(LibvirtSetup libvirt, Domain domain, String name, List<String> more) throws IOException {
-        boolean isNew = libvirt.share(domain);
-        if (isInPool(domain)) {
-            List<String> words = new ArrayList<>(List.of("vm", "set", name, "protection=restart"));
+    private Reply add(LibvirtDomains libvirt, Domain domain, boolean isLocal, String name, List<String> more)
+            throws IOException, InterruptedException {
+        if (isInPool(domain.id())) {
+            List<String> words = new ArrayList<>(List.of("vm", "set", name, "protection=restart", "unmanaged=no"));
             words.addAll(more);
             return pool.apply(words);
+        }
+        if (isLocal) {
+            libvirt.share(domain);
         }
         List<String> words = new ArrayList<>(List.of("vm", "add", name, domain.memoryMib() + " MiB"));
         words.addAll(more);
         Reply added = pool.apply(words);
-        if (isInPool(domain)) {
+        if (isInPool(domain.id())) {
             return added;
         }
         // After a timeout the pool may still add the VM, and then needs the file. Code 2 is a rejected request.
         boolean isNamesake = added.code() == 0;
-        if (isNew && added.code() != 1) {
+        if (isLocal && added.code() != 1) {
             libvirt.unshare(domain.id());
         }
         return isNamesake
@@ -112,23 +155,22 @@ public final class VmAdoption {
                 : added;
     }
 
-    private boolean isInPool(Domain domain) {
-        return ask("--json", "vm", "list").text().contains("\"" + domain.id() + "\"");
+    /** Throws without an answer, because the files of a VM in the pool must never be replaced. */
+    private boolean isInPool(VmId vm) throws IOException {
+        Reply list = ask("--json", "vm", "list");
+        if (list.code() != 0) {
+            throw new IOException("this host is not online");
+        }
+        return list.text().contains("\"" + vm + "\"");
     }
 
-    private String summary(LibvirtSetup libvirt, Domain domain, String name, String here) throws InterruptedException {
+    private String summary(Domain domain, String name, String here) {
         StringBuilder text = new StringBuilder(
                 domain.runsHere()
                         ? name + " is protected, and keeps running on " + here + "."
                         : name + " is protected. If it is stopped, start it: "
                                 + ShellWords.command("vm", "start", name));
-        try {
-            libvirt.undefine(domain);
-        } catch (IOException e) {
-            text.append("\nThis host keeps its own definition of the VM (")
-                    .append(PlainText.of(e.getMessage()))
-                    .append("). Never start the VM with virsh, because it may be running on another host.");
-        }
+        text.append(lines("Warning: ", domain.problems()));
         if (ask("pool", "get", "ha-enabled").text().equals("false")) {
             text.append("\nHA is off, so the VM is not restarted after a failure. To turn it on: liveset ha on");
         }

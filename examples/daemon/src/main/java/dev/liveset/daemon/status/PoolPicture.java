@@ -366,9 +366,13 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
         if (status.planExistsFor() >= 0) {
             return status.planExistsFor();
         }
-        if (!hasDisk()) { return -1; }
-PlannerPool planned = planned();
-return Math.min(PlacementRules.toleranceLimit(table().vms(), planned), new SearchingPlanner().maxHostFailuresToTolerate(planned).tolerate());
+        if (!hasDisk()) {
+            return -1;
+        }
+        PlannerPool planned = planned();
+        return Math.min(
+                PlacementRules.toleranceLimit(table().vms(), planned),
+                new SearchingPlanner().maxHostFailuresToTolerate(planned).tolerate());
     }
 
     /** Why no host can take this VM, which should run but is down; null when a host can. */

@@ -7,9 +7,9 @@ import dev.liveset.VmId;
 import dev.liveset.daemon.status.Trouble;
 import dev.liveset.daemon.xen.XenHost;
 import dev.liveset.daemon.xen.XenWatch;
+import dev.liveset.io.libvirt.LibvirtDomains;
 import dev.liveset.io.libvirt.LibvirtHypervisor;
 import dev.liveset.io.libvirt.LibvirtRoute;
-import dev.liveset.io.libvirt.LibvirtSetup;
 import dev.liveset.recovery.VmRecord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -90,7 +90,7 @@ public final class LibvirtOptions {
     }
 
     private boolean runs(VmId vm) throws IOException, InterruptedException {
-        try (LibvirtSetup libvirt = new LibvirtSetup(domains, uri, PATIENCE)) {
+        try (LibvirtDomains libvirt = new LibvirtDomains(domains, uri, PATIENCE)) {
             return libvirt.runs(vm);
         }
     }

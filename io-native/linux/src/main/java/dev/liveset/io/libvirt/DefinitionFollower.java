@@ -1,9 +1,12 @@
 package dev.liveset.io.libvirt;
 
+import dev.liveset.IoReason;
 import dev.liveset.VmId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,9 +18,10 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * Runs a {@link DefinitionKeeper} for every pool VM on this host. It polls, because libvirt sends no event for a
+ * Runs a {@link DomainHome} and a {@link DefinitionKeeper} for every pool VM on this host. It polls, because libvirt sends no event for a
  * snapshot. It has its own thread, because shared storage may hang and the pool must still learn which VMs are running.
  */
 final class DefinitionFollower implements AutoCloseable {
@@ -28,28 +32,41 @@ final class DefinitionFollower implements AutoCloseable {
 
     private final LibvirtLinks libvirtd;
     private final DomainFile files;
-    private final FirmwareState firmware;
+    private final LibvirtHost host;
+    private final StartHook hook;
     private final Duration patience;
     private final Consumer<String> warnings;
     private final Map<VmId, DefinitionKeeper> keepers = new ConcurrentHashMap<>();
+    private final Map<VmId, DomainHome> homes = new ConcurrentHashMap<>();
+    /** The VMs that had a domain or their home here at the last poll. */
+    private final Set<VmId> present = new HashSet<>();
+
     private final Set<VmId> starting = ConcurrentHashMap.newKeySet();
     private final CountDownLatch closed = new CountDownLatch(1);
 
+    /** Null if no Liveset host is attached. Every VM with a definition then counts as the pool's. */
+    private volatile Supplier<Optional<Set<VmId>>> pool;
+
+    private String hookTrouble = "";
     private Thread thread;
     private long lookedNanos = System.nanoTime();
     private volatile long watchedNanos;
 
-    DefinitionFollower(
-            LibvirtLinks libvirtd,
-            DomainFile files,
-            FirmwareState firmware,
-            Duration patience,
-            Consumer<String> warnings) {
-        this.libvirtd = libvirtd;
-        this.files = files;
-        this.firmware = firmware;
+    DefinitionFollower(LibvirtHost host, StartHook hook, Duration patience, Consumer<String> warnings) {
+        this.host = host;
+        this.hook = hook;
+        libvirtd = host.libvirtd;
+        files = host.files;
         this.patience = patience;
         this.warnings = warnings;
+    }
+
+    void attach(Supplier<Optional<Set<VmId>>> poolVms) {
+        pool = poolVms;
+    }
+
+    DomainHome home(VmId vm) {
+        return homes.computeIfAbsent(vm, id -> new DomainHome(id, host, warnings));
     }
 
     /** Records that the agent has listed the VMs on this host. */
@@ -62,6 +79,7 @@ final class DefinitionFollower implements AutoCloseable {
 
     private synchronized void begin() {
         if (thread == null) {
+            hook.grantOnly(StartHook.Kind.STARTING, Set.of());
             thread = daemon(this::run);
         }
     }
@@ -70,19 +88,28 @@ final class DefinitionFollower implements AutoCloseable {
     DefinitionKeeper beginStart(VmId vm) {
         begin();
         starting.add(vm);
+        hook.grant(StartHook.Kind.STARTING, vm);
         DefinitionKeeper keeper = newKeeper(vm);
         keepers.put(vm, keeper);
         return keeper;
     }
 
     void endStart(VmId vm) {
+        hook.withdraw(StartHook.Kind.STARTING, vm);
+        home(vm).resume();
         starting.remove(vm);
     }
 
     /** Records the run of a domain that this host has created. Hung storage delays the start only up to the timeout. */
-    void onCreated(DefinitionKeeper keeper, Xml definition) throws InterruptedException {
+    void onCreated(VmId vm, DefinitionKeeper keeper, Xml definition) throws InterruptedException {
+        hook.grant(StartHook.Kind.RUNNING, vm);
         callWithTimeout(() -> {
             keeper.onCreated(definition);
+            home(vm).resume();
+            // The former home may be writing the record just now.
+            if (home(vm).poll(true) != DomainHome.Role.HOME) {
+                home(vm).poll(true);
+            }
             return true;
         });
     }
@@ -92,7 +119,7 @@ final class DefinitionFollower implements AutoCloseable {
      * not to be stored.
      */
     boolean catchUp(VmId vm) throws InterruptedException {
-        callWithTimeout(() -> follow(vm));
+        callWithTimeout(() -> follow(vm, true) == DomainHome.Role.HOME);
         DefinitionKeeper keeper = keepers.get(vm);
         return keeper == null || !keeper.isBehind();
     }
@@ -142,6 +169,7 @@ final class DefinitionFollower implements AutoCloseable {
             long pauseNanos;
             do {
                 long begun = System.nanoTime();
+                listForHook();
                 followAll();
                 // With hundreds of VMs, polling takes at most a fifth of the time.
                 pauseNanos = Math.max(MIN_PAUSE_NANOS, Math.min(MAX_PAUSE_NANOS, 4 * (System.nanoTime() - begun)));
@@ -151,32 +179,68 @@ final class DefinitionFollower implements AutoCloseable {
         }
     }
 
+    private void listForHook() {
+        try {
+            if (hook.isInstalled()) {
+                // An empty directory may be an unmounted mount point.
+                Optional<Set<VmId>> vms =
+                        pool == null ? Optional.of(files.ids()).filter(ids -> !ids.isEmpty()) : pool.get();
+                if (vms.isPresent()) {
+                    hook.guard(vms.get());
+                }
+            }
+            hookTrouble = "";
+        } catch (IOException e) {
+            if (hookTrouble.isEmpty()) {
+                hookTrouble = "The libvirt hook's list of VMs cannot be updated: " + IoReason.of(e) + ".";
+                warnings.accept(hookTrouble);
+            }
+        }
+    }
+
     private void followAll() throws InterruptedException {
         Map<VmId, DefinitionKeeper> ended = new HashMap<>(keepers);
         ended.keySet().removeAll(starting); // Before listing, which may miss a domain that is being created.
         Set<VmId> active;
         try {
             active = libvirtd.inspect(Domains::active).keySet();
+            present.addAll(libvirtd.inspect(Domains::all));
         } catch (LibvirtException e) {
             return; // The agent's own queries report this.
         }
         ended.keySet().removeAll(active);
         ended.forEach(keepers::remove);
-        for (VmId vm : active) {
+        Set<VmId> atHome = new HashSet<>();
+        for (VmId vm : List.copyOf(present)) {
             try {
-                follow(vm);
+                DomainHome.Role role = follow(vm, active.contains(vm));
+                if (role == DomainHome.Role.NONE) {
+                    present.remove(vm);
+                } else if (role == DomainHome.Role.HOME) {
+                    atHome.add(vm);
+                }
+            } catch (IOException e) {
+                // The agent's own queries report an unresponsive libvirtd.
             } catch (RuntimeException e) {
                 warnings.accept("The definition of the VM " + vm + " cannot be kept up to date: " + e + ".");
             }
         }
+        hook.grantOnly(StartHook.Kind.HOME, atHome);
     }
 
-    private boolean follow(VmId vm) throws InterruptedException {
-        boolean isOurs = closed.getCount() > 0 && !starting.contains(vm) && files.exists(vm);
-        if (isOurs) {
-            keepers.computeIfAbsent(vm, this::newKeeper).follow();
+    private DomainHome.Role follow(VmId vm, boolean isActive) throws IOException, InterruptedException {
+        if (closed.getCount() == 0 || starting.contains(vm) || !files.exists(vm)) {
+            return DomainHome.Role.NONE;
         }
-        return isOurs;
+        boolean isInPool =
+                pool == null || pool.get().filter(vms -> vms.contains(vm)).isPresent();
+        // The disks of a run that the pool began are followed even while the pool's VMs are unknown.
+        DefinitionKeeper keeper =
+                isActive && (isInPool || isMarked(vm)) ? keepers.computeIfAbsent(vm, this::newKeeper) : null;
+        if (keeper != null) {
+            keeper.follow(); // First, because a start refuses a definition that is ahead of the record of the disks.
+        }
+        return isInPool ? home(vm).poll(keeper != null && keeper.isTheVm()) : DomainHome.Role.NONE;
     }
 
     private DefinitionKeeper newKeeper(VmId vm) {
@@ -191,7 +255,7 @@ final class DefinitionFollower implements AutoCloseable {
                 libvirtd.command(connection -> Domains.markRun(connection, vm, run));
             }
         };
-        return new DefinitionKeeper(vm, files, firmware, domain, () -> watchedNanos, warnings);
+        return new DefinitionKeeper(vm, files, host.firmware, domain, () -> watchedNanos, warnings);
     }
 
     /** Waits up to a second for a write in progress. */

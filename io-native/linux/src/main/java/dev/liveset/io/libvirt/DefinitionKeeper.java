@@ -3,18 +3,16 @@ package dev.liveset.io.libvirt;
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.LibvirtException.Outcome;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the stored definition of one VM in sync with its domain on this host (LIBVIRT.md, "The definition follows the
- * running VM"). It tracks only the domain whose run ID is in the {@link RunRecord}, so a second copy changes nothing.
+ * Keeps the disks in the stored definition of one VM in sync with its running domain on this host.
+ * It tracks only the domain whose run ID is in the {@link RunRecord}, so a second copy changes nothing.
  * Every call may block on the shared storage.
  */
 final class DefinitionKeeper {
@@ -35,8 +33,7 @@ final class DefinitionKeeper {
     private final FirmwareState firmware;
     private final Domain domain;
     private final LongSupplier watchedNanos;
-    private final Consumer<String> warnings;
-    private final Set<String> warned = new HashSet<>();
+    private final VmWarnings warnings;
 
     /** The first record of a run that this host has started or adopted, until that record is stored. */
     private RunRecord unstored;
@@ -44,6 +41,9 @@ final class DefinitionKeeper {
     private Long unknownSinceNanos;
     /** The state of the domain and the files when they were last found in sync. */
     private List<Object> lastSynced = List.of();
+
+    /** The recorded run, if the domain here was that run when last seen; otherwise empty. */
+    private volatile String followedRun = "";
 
     private boolean isNewHere = true;
     private volatile boolean isBehind;
@@ -61,7 +61,7 @@ final class DefinitionKeeper {
         this.firmware = firmware;
         this.domain = domain;
         this.watchedNanos = watchedNanos;
-        this.warnings = warnings;
+        this.warnings = new VmWarnings(vm, warnings);
     }
 
     /** Returns the definition to start the VM from. Throws, naming the fix, if that start would lose data. */
@@ -91,6 +91,11 @@ final class DefinitionKeeper {
             warnBehind(e);
         }
         follow();
+    }
+
+    /** Whether the domain here is the real VM, and neither a second copy nor still arriving. */
+    boolean isTheVm() {
+        return !followedRun.isEmpty();
     }
 
     /** Whether the domain has disk changes that could not be stored. */
@@ -132,8 +137,10 @@ final class DefinitionKeeper {
         } else if (mayAdopt(running, stored)) {
             base = adopt(running, stored);
         } else {
+            followedRun = "";
             return false;
         }
+        followedRun = base.run();
         unknownSinceNanos = null;
         RunRecord record = base.after(running);
         isBehind = !record.unsettled().disks().isEmpty();
@@ -156,6 +163,7 @@ final class DefinitionKeeper {
         long nowNanos = watchedNanos.getAsLong();
         unknownSinceNanos = unknownSinceNanos == null ? Long.valueOf(nowNanos) : unknownSinceNanos;
         return stored.isEmpty()
+                || stored.get().run().equals(followedRun) // A revert to a snapshot replaces the metadata.
                 || stored.get().isContinuedBy(running)
                 || nowNanos - unknownSinceNanos >= ADOPTION_NANOS;
     }
@@ -226,11 +234,6 @@ final class DefinitionKeeper {
     }
 
     private void warn(String trouble) {
-        if (warned.size() > 16) {
-            warned.clear();
-        }
-        if (warned.add(trouble)) {
-            warnings.accept("The VM " + vm + " " + trouble + ".");
-        }
+        warnings.accept(trouble);
     }
 }

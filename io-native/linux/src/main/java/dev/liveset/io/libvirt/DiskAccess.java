@@ -68,7 +68,7 @@ final class DiskAccess {
         }
     }
 
-    private static void connect(String protocol, Xml server) throws IOException {
+    static void connect(String protocol, Xml server) throws IOException {
         if (!server.attribute("socket").isEmpty()) {
             SocketChannel.open(UnixDomainSocketAddress.of(server.attribute("socket")))
                     .close();

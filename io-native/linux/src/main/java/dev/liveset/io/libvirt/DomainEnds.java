@@ -1,18 +1,23 @@
 package dev.liveset.io.libvirt;
 
+import com.sun.jna.Callback;
 import dev.liveset.VmId;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Records from libvirt's events how domains stopped on this host. Only recent events are kept. */
+/** Records from libvirt's events how domains stopped and when they booted on this host. Only recent events are kept. */
 final class DomainEnds implements Libvirt.Lifecycle {
     private static final int MAX_ENTRIES = 1_000;
     private static final long RETENTION_NANOS = 300_000_000_000L;
@@ -34,6 +39,8 @@ final class DomainEnds implements Libvirt.Lifecycle {
     private final Map<VmId, End> ended = new LinkedHashMap<>();
 
     private final LongSupplier nanoTime;
+    private final Consumer<VmId> departures;
+    private final Map<VmId, Long> bootedNanos = new HashMap<>();
     /** Domains whose shutdown was requested by the host, not by the guest. */
     private final Set<VmId> shutdownRequested = new HashSet<>();
 
@@ -53,9 +60,26 @@ final class DomainEnds implements Libvirt.Lifecycle {
      */
     record End(VmSight sight, long nanos) {}
 
-    /** {@code nanoTime} is a clock like {@link System#nanoTime}. */
-    DomainEnds(LongSupplier nanoTime) {
+    /**
+     * @param nanoTime a clock like {@link System#nanoTime}
+     * @param departures is told at once of a domain that has migrated away
+     */
+    DomainEnds(LongSupplier nanoTime, Consumer<VmId> departures) {
+        this.departures = departures;
         this.nanoTime = nanoTime;
+    }
+
+    Map<Integer, Callback> listeners() {
+        Libvirt.Reboot reboots = (connection, domain, opaque) -> onBoot(Domains.id(domain));
+        return Map.of(Libvirt.LIFECYCLE, this, Libvirt.REBOOT, reboots);
+    }
+
+    private synchronized void onBoot(VmId vm) {
+        bootedNanos.put(vm, nanoTime.getAsLong());
+    }
+
+    synchronized Optional<Duration> sinceBoot(VmId vm) {
+        return Optional.ofNullable(bootedNanos.get(vm)).map(nanos -> Duration.ofNanos(nanoTime.getAsLong() - nanos));
     }
 
     @Override
@@ -67,6 +91,7 @@ final class DomainEnds implements Libvirt.Lifecycle {
     synchronized void onEvent(VmId vm, int event, int detail) {
         if (event == STARTED) {
             started.add(vm);
+            onBoot(vm);
             ended.remove(vm);
             shutdownRequested.remove(vm);
             if (detail == BY_MIGRATION) {
@@ -83,8 +108,12 @@ final class DomainEnds implements Libvirt.Lifecycle {
                     + (detail < STOP_REASONS.size() ? STOP_REASONS.get(detail) : "for reason " + detail) + "), event "
                     + ++stops;
             started.remove(vm);
+            bootedNanos.remove(vm);
             boolean byHost = shutdownRequested.remove(vm);
             VmState how = arriving.remove(vm) ? VmState.GONE : state(detail, byHost); // It never ran here.
+            if (how == VmState.MIGRATED) {
+                departures.accept(vm);
+            }
             ended.remove(vm); // So that the put makes it the newest entry.
             ended.put(vm, new End(new VmSight(vm, how, words), nanoTime.getAsLong()));
             if (ended.size() > MAX_ENTRIES) {

@@ -6,23 +6,31 @@ import dev.liveset.VmId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Reads and writes the definitions of the pool's VMs in a directory that all hosts share. Each VM has a domain XML file
- * named after its UUID, with its {@link RunRecord} next to it. This class checks that a file is well-formed and belongs
+ * named after its UUID, with its {@link RunRecord} and {@link HomeRecord} next to it. This class checks that a file is well-formed and belongs
  * to the VM; libvirt validates the contents.
  */
 final class DomainFile {
@@ -66,22 +74,40 @@ final class DomainFile {
         }
     }
 
-    private Path path(VmId vm) {
+    Path path(VmId vm) {
         return directory.resolve(vm + ".xml");
+    }
+
+    /** Returns the VMs that have a definition, without reading any. */
+    Set<VmId> ids() throws IOException {
+        Set<VmId> ids = new HashSet<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.xml")) {
+            for (Path file : files) {
+                try {
+                    ids.add(VmId.parse(file.getFileName().toString().replace(".xml", "")));
+                } catch (LivesetException e) {
+                    // An unrelated file.
+                }
+            }
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+        return ids;
     }
 
     /** Returns the VMs that have a usable definition, by domain name. */
     Map<String, VmId> names() throws IOException {
         Map<String, VmId> names = new TreeMap<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.xml")) {
-            for (Path file : files) {
-                String id = file.getFileName().toString().replace(".xml", "");
-                try {
-                    VmId vm = VmId.parse(id);
-                    names.put(parse(vm).child("name").content(), vm);
-                } catch (IOException | LivesetException e) {
-                    // Either an unrelated file or a broken definition. Starting that VM reports what is wrong.
-                }
+        List<VmId> vms = new ArrayList<>(ids());
+        // The file of a removed VM must not hide a newer VM with the same name.
+        Map<VmId, Long> written = new HashMap<>();
+        vms.forEach(vm -> written.put(vm, path(vm).toFile().lastModified()));
+        vms.sort(Comparator.comparing(written::get));
+        for (VmId vm : vms) {
+            try {
+                names.put(parse(vm).child("name").content(), vm);
+            } catch (IOException e) {
+                // Starting that VM reports what is wrong.
             }
         }
         return names;
@@ -105,7 +131,11 @@ final class DomainFile {
 
     /** Returns the memory in the VM's definition, rounded up to MiB. */
     long memoryMib(VmId vm) throws IOException {
-        Xml memory = parse(vm).child("memory");
+        return memoryMib(vm, parse(vm));
+    }
+
+    long memoryMib(VmId vm, Xml definition) throws IOException {
+        Xml memory = definition.child("memory");
         Matcher unit = UNIT.matcher(memory.attribute("unit").isEmpty() ? "KiB" : memory.attribute("unit"));
         if (!unit.matches() || !memory.content().matches("[0-9]{1,18}")) {
             throw new IOException("the VM's definition " + path(vm) + " has no valid <memory>");
@@ -131,7 +161,7 @@ final class DomainFile {
     void replace(VmId vm, Xml former, Xml definition) throws IOException {
         write(vm, path(vm), definition.text(), () -> {
             if (!parse(vm).text().equals(former.text())) {
-                throw new IOException("it was edited meanwhile");
+                throw new ConflictException(path(vm) + " was edited meanwhile");
             }
         });
     }
@@ -143,6 +173,75 @@ final class DomainFile {
         return copy;
     }
 
+    /** Like {@link #keepCopy}, for snapshots and checkpoints. */
+    Path keepPoints(VmId vm, List<RestorePoint> points) throws IOException {
+        Path copy = directory.resolve(vm + ".replaced-points");
+        write(vm, copy, points.stream().map(point -> point.xml() + "\n").collect(Collectors.joining()), () -> {});
+        return copy;
+    }
+
+    /** Writes a new VM's definition. Only its owner may read it, because it may contain the console password. */
+    void create(VmId vm, String definition) throws IOException {
+        Path model = Files.createTempFile(directory, ".", ".tmp"); // Mode 600.
+        try {
+            DurableFile.replace(path(vm), definition, model, () -> {});
+        } finally {
+            Files.deleteIfExists(model);
+        }
+    }
+
+    /** Moves the VM's files to where no host reads them. Without the definition, no host writes the others again. */
+    void retire(VmId vm) throws IOException {
+        refresh();
+        for (Path file : List.of(path(vm), homePath(vm), recordPath(vm))) {
+            if (Files.exists(file)) {
+                Files.move(file, file.resolveSibling(file.getFileName() + ".removed"), StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+        Files.deleteIfExists(savePath(vm));
+    }
+
+    Path savePath(VmId vm) {
+        return directory.resolve(vm + ".save");
+    }
+
+    private Path homePath(VmId vm) {
+        return directory.resolve(vm + ".home");
+    }
+
+    /** A damaged record counts as none, so that it blocks no failover. The host that has the domain writes a new one. */
+    HomeRecord home(VmId vm) throws IOException {
+        String what = "the record " + homePath(vm);
+        Optional<String> text = recordText(what, homePath(vm));
+        try {
+            return text.isPresent() ? HomeRecord.parse(what, text.get()) : HomeRecord.NONE;
+        } catch (IOException e) {
+            return HomeRecord.NONE;
+        }
+    }
+
+    /** Replaces the record. Throws without changing anything if another host has replaced {@code former}. */
+    void write(VmId vm, HomeRecord former, HomeRecord home) throws IOException {
+        if (!home.text().equals(former.text())) {
+            write(vm, homePath(vm), home.text(), () -> {
+                if (!home(vm).text().equals(former.text())) {
+                    throw new ConflictException("another host has written it meanwhile");
+                }
+            });
+        }
+    }
+
+    private Optional<String> recordText(String what, Path file) throws IOException {
+        refresh();
+        try (InputStream in = Files.newInputStream(file)) {
+            return Optional.of(new String(in.readNBytes(MAX_RECORD_BYTES), StandardCharsets.UTF_8));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new IOException(what + " cannot be read: " + IoReason.of(e), e);
+        }
+    }
+
     Path recordPath(VmId vm) {
         return directory.resolve(vm + ".run");
     }
@@ -151,17 +250,9 @@ final class DomainFile {
     Optional<RunRecord> record(VmId vm) throws IOException {
         Path file = recordPath(vm);
         String what = "the record " + file + " of the VM's disks";
-        String text;
-        refresh();
-        try (InputStream in = Files.newInputStream(file)) {
-            text = new String(in.readNBytes(MAX_RECORD_BYTES), StandardCharsets.UTF_8);
-        } catch (NoSuchFileException e) {
-            return Optional.empty();
-        } catch (IOException e) {
-            throw new IOException(what + " cannot be read: " + IoReason.of(e), e);
-        }
+        Optional<String> text = recordText(what, file);
         try {
-            return Optional.of(RunRecord.parse(what, text));
+            return text.isEmpty() ? Optional.empty() : Optional.of(RunRecord.parse(what, text.get()));
         } catch (IOException e) {
             throw new DamagedRecordException(
                     e.getMessage() + "; check that the definition names the VM's latest images, then delete the record",
@@ -182,14 +273,16 @@ final class DomainFile {
     private void write(VmId vm, Path file, String text, DurableFile.Condition condition) throws IOException {
         try {
             DurableFile.replace(file, text, path(vm), condition);
+        } catch (ConflictException e) {
+            throw e;
         } catch (IOException e) {
             throw new IOException(file + " cannot be written: " + IoReason.of(e), e);
         }
     }
 
-    /** Returns a value that changes whenever the VM's definition or record is written. */
+    /** Returns a value that changes whenever the VM's definition or one of its records is written. */
     List<Object> versions(VmId vm) {
-        return List.of(version(path(vm)), version(recordPath(vm)));
+        return List.of(version(path(vm)), version(recordPath(vm)), version(homePath(vm)), version(savePath(vm)));
     }
 
     private static List<Object> version(Path file) {
@@ -198,6 +291,15 @@ final class DomainFile {
             return List.of(found.lastModifiedTime(), found.size(), String.valueOf(found.fileKey()));
         } catch (IOException e) {
             return List.of();
+        }
+    }
+
+    /** Thrown if a file has changed since it was read. A new attempt can succeed. */
+    static final class ConflictException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        ConflictException(String sentence) {
+            super(sentence);
         }
     }
 

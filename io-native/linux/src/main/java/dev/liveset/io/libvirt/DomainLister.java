@@ -24,7 +24,7 @@ final class DomainLister implements AutoCloseable {
 
     private final LibvirtLinks libvirtd;
     private final DomainEnds events;
-    private final AutostartGuard autostart;
+
     /** At most one listing, one lookup for each stuck domain and a few pings are in progress. */
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "libvirt-listing");
@@ -37,10 +37,9 @@ final class DomainLister implements AutoCloseable {
     /** Null unless all events since the last complete listing have arrived. */
     private Map<VmId, DomainState> last;
 
-    DomainLister(LibvirtLinks libvirtd, DomainEnds events, AutostartGuard autostart) {
+    DomainLister(LibvirtLinks libvirtd, DomainEnds events) {
         this.libvirtd = libvirtd;
         this.events = events;
-        this.autostart = autostart;
     }
 
     /** @param starting the VMs that this host is starting, which the result may omit */
@@ -68,10 +67,7 @@ final class DomainLister implements AutoCloseable {
     }
 
     private Map<VmId, DomainState> listAll() throws LibvirtException, InterruptedException {
-        return libvirtd.list(connection -> {
-            autostart.look(connection);
-            return Domains.active(connection);
-        });
+        return libvirtd.list(Domains::active);
     }
 
     /** Events may have been lost if the last listing failed. */

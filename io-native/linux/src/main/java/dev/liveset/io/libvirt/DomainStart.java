@@ -108,7 +108,9 @@ final class DomainStart {
         boolean paused = PAUSING.contains(libvirtd.queryUntilAnswered(Domains::driver));
         Xml definition;
         try {
+            definitions.home(vm).holdForStart();
             definition = keeper.definitionForStart();
+            definitions.home(vm).offerSavedMemory(definition);
         } catch (IOException e) {
             throw VmNotStartedException.because(e);
         }
@@ -117,7 +119,7 @@ final class DomainStart {
         }
         Creation creation = create(vm, definition.text(), paused);
         if (creation != Creation.BY_ANOTHER) {
-            definitions.onCreated(keeper, definition);
+            definitions.onCreated(vm, keeper, definition);
         }
         if (creation == Creation.PAUSED) {
             resume(vm);
@@ -131,11 +133,15 @@ final class DomainStart {
     private Creation create(VmId vm, String xml, boolean paused) throws IOException, InterruptedException {
         try {
             return libvirtd.command(connection -> {
-                long domain = Libvirt.virDomainCreateXML(connection, xml, paused ? Libvirt.START_PAUSED : 0);
-                if (domain == 0) {
-                    throw LibvirtException.last("libvirt did not start the VM");
+                String refusal = "libvirt did not start the VM";
+                definitions.home(vm).onDefined(LocalDomain.define(connection, xml, refusal));
+                if (!Domains.with(
+                        connection,
+                        vm,
+                        refusal,
+                        domain -> Libvirt.virDomainCreateWithFlags(domain, paused ? Libvirt.START_PAUSED : 0))) {
+                    throw LibvirtException.notAsked(refusal + ": it was undefined meanwhile");
                 }
-                Libvirt.virDomainFree(domain);
                 return paused ? Creation.PAUSED : Creation.RUNNING;
             });
         } catch (LibvirtException e) {

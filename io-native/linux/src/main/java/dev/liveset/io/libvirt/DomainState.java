@@ -2,6 +2,7 @@ package dev.liveset.io.libvirt;
 
 import dev.liveset.recovery.VmState;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The state of a domain, in libvirt's numeric codes.
@@ -22,6 +23,8 @@ record DomainState(int state, int reason, long memoryMib) {
     private static final int AFTER_DISK_ERROR = 5;
     private static final int AFTER_CRASH = 10;
     private static final int STARTING_UP = 11;
+    /** Also for saving, dumping, shutting down and creating a snapshot. */
+    private static final Set<Integer> BRIEF_PAUSES = Set.of(FOR_MIGRATION, 3, 4, 8, 9, STARTING_UP);
 
     /** The state of a domain that exists but has not run yet. */
     static final DomainState BEGINNING = new DomainState(PAUSED, STARTING_UP);
@@ -77,6 +80,16 @@ record DomainState(int state, int reason, long memoryMib) {
 
     boolean isPaused() {
         return state == PAUSED;
+    }
+
+    /** Whether the guest cannot shut down until a person acts. libvirt ends its own pauses, as for a snapshot. */
+    boolean isFrozen() {
+        return state == CRASHED || state == SUSPENDED_BY_GUEST || state == PAUSED && !BRIEF_PAUSES.contains(reason);
+    }
+
+    /** Whether the guest has finished its shutdown, and only its process is left. */
+    boolean hasShutDown() {
+        return state == SHUTDOWN;
     }
 
     boolean isBeingBuilt() {

@@ -16,41 +16,38 @@ final class DomainStop {
     }
 
     /**
-     * Asks the guest to shut down, and powers it off after three quarters of the time. The request is repeated, because
-     * a guest ignores it while booting.
+     * Asks the guest to shut down, and returns false if it had to be powered off. The request is repeated, because a
+     * guest ignores it while booting.
      */
-    void gracefully(VmId vm, Duration within) throws LibvirtException, InterruptedException {
+    boolean gracefully(VmId vm, Duration timeout) throws LibvirtException, InterruptedException {
         long begun = System.nanoTime();
-        long guestNanos = within.toNanos() / 4 * 3;
         long askedNanos = -ASK_AGAIN_NANOS;
         DomainState state = libvirtd.ask(connection -> Domains.find(connection, vm));
         while (state != null) {
             long nanos = System.nanoTime() - begun;
-            if (nanos >= guestNanos || !state.isRunning()) {
+            if (nanos >= timeout.toNanos() || state.isFrozen() || state.hasShutDown()) {
                 atOnce(vm);
-                return;
+                return state.hasShutDown();
             }
             if (nanos - askedNanos >= ASK_AGAIN_NANOS) {
                 askedNanos = nanos;
-                if (!ask(vm)) {
-                    atOnce(vm);
-                    return;
-                }
+                ask(vm);
             }
             Thread.sleep(POLL_MILLIS);
             state = libvirtd.ask(connection -> Domains.find(connection, vm));
         }
+        return true;
     }
 
-    private boolean ask(VmId vm) throws LibvirtException, InterruptedException {
+    private void ask(VmId vm) throws LibvirtException, InterruptedException {
         try {
-            return libvirtd.command(connection -> Domains.with(
+            libvirtd.command(connection -> Domains.with(
                     connection, vm, "libvirt did not ask the guest to shut down", Libvirt::virDomainShutdown));
         } catch (LibvirtException e) {
-            if (e.outcome() == Outcome.REFUSED) {
-                return false; // It can still be powered off.
+            // A guest that is already shutting down may refuse, so it keeps its time.
+            if (e.outcome() != Outcome.REFUSED) {
+                throw e;
             }
-            throw e;
         }
     }
 

@@ -6,8 +6,10 @@ import dev.liveset.VmId;
 import dev.liveset.recovery.VmState;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /** Queries and operations on domains, each on an open connection. */
@@ -131,21 +133,49 @@ final class Domains {
         return domain.child("metadata").child(PREFIX + ":run").attribute("id");
     }
 
+    /** Undoes {@link #markRun}. */
+    static int unmarkRun(long domain) {
+        return Libvirt.virDomainSetMetadata(
+                domain, Libvirt.METADATA_ELEMENT, null, null, NAMESPACE, Libvirt.AFFECT_LIVE);
+    }
+
     /** Applies an operation to one domain. Returns false if there is no such domain. */
     static boolean with(long connection, VmId vm, String refusal, Operation operation) throws LibvirtException {
-        long domain = Libvirt.virDomainLookupByUUID(connection, bytes(vm));
+        return on(connection, vm, domain -> Libvirt.checked(operation.to(domain), refusal))
+                .isPresent();
+    }
+
+    /** Calls on one domain, with a result. */
+    interface Calls<T> {
+        T on(long domain) throws LibvirtException;
+    }
+
+    /** Returns the result of the calls, or empty if there is no such domain. */
+    static <T> Optional<T> on(long connection, VmId vm, Calls<T> calls) throws LibvirtException {
+        return on(Libvirt.virDomainLookupByUUID(connection, bytes(vm)), calls);
+    }
+
+    static Optional<VmId> named(long connection, String name) throws LibvirtException {
+        return on(Libvirt.virDomainLookupByName(connection, name), Domains::id);
+    }
+
+    private static <T> Optional<T> on(long domain, Calls<T> calls) throws LibvirtException {
         if (domain == 0) {
             nullIfGone("libvirt cannot look for the VM");
-            return false;
+            return Optional.empty();
         }
         try {
-            if (operation.to(domain) < 0) {
-                throw LibvirtException.last(refusal);
-            }
-            return true;
+            return Optional.of(calls.on(domain));
         } finally {
             Libvirt.virDomainFree(domain);
         }
+    }
+
+    /** Returns all domains, including the stopped ones. */
+    static Set<VmId> all(long connection) throws LibvirtException {
+        Set<VmId> found = new HashSet<>();
+        forEach(connection, Libvirt.LIST_ALL, domain -> found.add(id(domain)));
+        return found;
     }
 
     /** Returns the name of the connection's driver. The client library asks libvirtd only once. */
@@ -157,7 +187,7 @@ final class Domains {
         return driver;
     }
 
-    private static boolean isXen(long connection) throws LibvirtException {
+    static boolean isXen(long connection) throws LibvirtException {
         return driver(connection).equals("Xen");
     }
 

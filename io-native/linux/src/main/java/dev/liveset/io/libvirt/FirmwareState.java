@@ -39,12 +39,8 @@ final class FirmwareState {
         defaultTpms = libvirtState.resolve(isSession ? "qemu/swtpm" : "swtpm");
     }
 
-    static FirmwareState of(Path definitions, String uri) {
-        if (!uri.matches("[^?]*/session(\\?.*)?")) {
-            return new FirmwareState(definitions, Path.of("/var/lib/libvirt"), false);
-        }
-        String config = System.getenv().getOrDefault("XDG_CONFIG_HOME", System.getProperty("user.home") + "/.config");
-        return new FirmwareState(definitions, Path.of(config, "libvirt"), true);
+    static FirmwareState of(Path definitions, LibvirtPaths paths) {
+        return new FirmwareState(definitions, paths.state(), paths.isSession());
     }
 
     /** Throws, naming the fix, if a stop would delete this domain's state or a failover would leave it behind. */
@@ -56,8 +52,8 @@ final class FirmwareState {
                         + " <backend type='emulator' persistent_state='yes'/> with its state on shared storage");
             }
             if (isEmulator(backend) && !backend.attribute("persistent_state").equals("yes")) {
-                throw new IOException("libvirt deletes the state of the VM's TPM, with every key in it, when the VM"
-                        + " stops; add persistent_state='yes' to the TPM's <backend>, and keep "
+                throw new IOException("libvirt may delete the state of the VM's TPM, with every key in it, when the VM"
+                        + " leaves a host; add persistent_state='yes' to the TPM's <backend>, and keep "
                         + tpmPlace(domain, backend).map(Place::path).orElse(defaultTpms)
                         + " on storage that all hosts share");
             }
@@ -74,7 +70,7 @@ final class FirmwareState {
                     + " share, and name it in <os> as <nvram>PATH</nvram>");
         }
         for (Place place : places(domain)) {
-            if (isOnSharedFileSystem(definitions) && LOCAL_FILE_SYSTEMS.contains(fileSystem(place.path))) {
+            if (isLeftBehind(place.path)) {
                 throw new IOException("a failover would leave the VM's " + place.what + " behind, because " + place.path
                         + " lies on a local file system; keep it on storage that all hosts share");
             }
@@ -177,6 +173,11 @@ final class FirmwareState {
                 .map(Path::normalize)
                 .filter(path -> !StaleDisks.isOfDevices(path))
                 .map(path -> new Place(what, path, path.resolveSibling(path.getFileName() + ".stamp")));
+    }
+
+    /** Whether only this host has the file. If the definitions are local too, all hosts are on one machine. */
+    boolean isLeftBehind(Path file) {
+        return isOnSharedFileSystem(definitions) && LOCAL_FILE_SYSTEMS.contains(fileSystem(file));
     }
 
     private static boolean isOnSharedFileSystem(Path path) {

@@ -15,6 +15,7 @@ final class GuestCare {
 
     private static final int MOST_ERRORS = 64;
     private static final int NO_SPACE = 2;
+    private static final int AGENT_SECONDS = 3;
 
     private final LibvirtLinks libvirtd;
     /** The VMs whose last disk error was a lack of space. Finding that out may block, so a listing does not ask. */
@@ -61,14 +62,29 @@ final class GuestCare {
         }
     }
 
-    /** Asks the agent for the guest's time, which is harmless and needs no other library. */
+    /**
+     * Only a raw agent command has a timeout of its own. libvirt's other calls wait forever for an agent that has answered
+     * before, and a timeout for the whole domain would also cut off a backup tool's freeze.
+     */
+    private static int ping(long domain) {
+        long answer = AgentCalls.virDomainQemuAgentCommand(domain, "{\"execute\":\"guest-ping\"}", AGENT_SECONDS, 0);
+        Native.free(answer);
+        return answer == 0 ? -1 : 0;
+    }
+
+    /** Loaded on first use, because only QEMU hosts need this library. */
+    private static final class AgentCalls {
+        static {
+            Native.register(AgentCalls.class, Libvirt.library("libvirt-qemu.so.0"));
+        }
+
+        static native long virDomainQemuAgentCommand(long domain, String command, int seconds, int flags);
+    }
+
     boolean agentResponds(VmId vm) throws IOException, InterruptedException {
         try {
-            if (!libvirtd.askGuest(connection -> Domains.with(
-                    connection,
-                    vm,
-                    "the guest agent did not answer",
-                    domain -> Libvirt.virDomainGetTime(domain, new long[1], new int[1], 0)))) {
+            if (!libvirtd.askGuest(
+                    connection -> Domains.with(connection, vm, "the guest agent did not answer", GuestCare::ping))) {
                 throw new IOException("the VM is not running here");
             }
         } catch (LibvirtException e) {

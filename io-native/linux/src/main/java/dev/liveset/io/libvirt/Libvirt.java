@@ -18,15 +18,16 @@ final class Libvirt {
     static final int NO_SUPPORT = 3;
     static final int INVALID_ARGUMENT = 8;
     static final int NO_DOMAIN = 42;
+    static final int NO_SECRET = 66;
     static final int AGENT_UNRESPONSIVE = 86;
+    static final int AGENT_TIMEOUT = 112;
 
     /** For {@link #virConnectListAllDomains}. */
     static final int LIST_ALL = 0;
 
     static final int LIST_ACTIVE = 1;
-    static final int LIST_AUTOSTART = 1 << 10;
 
-    /** For {@link #virDomainCreateXML}. */
+    /** For {@link #virDomainCreateWithFlags}. */
     static final int START_PAUSED = 1;
 
     /** For {@link #virDomainMigrateToURI3}: live, and peer to peer. */
@@ -41,6 +42,16 @@ final class Libvirt {
     /** For {@link #virDomainGetXMLDesc}: include passwords and other secrets. */
     static final int XML_SECURE = 1;
 
+    /** Describes the next start instead of the running domain. */
+    static final int XML_INACTIVE = 2;
+
+    /** For {@link #virDomainUndefineFlags}. */
+    static final int UNDEFINE_MANAGED_SAVE = 1;
+
+    static final int UNDEFINE_KEEP_NVRAM = 1 << 3;
+    /** Needs libvirt 8.9. */
+    static final int UNDEFINE_KEEP_TPM = 1 << 6;
+
     /** For {@link #virDomainSetMetadata}. */
     static final int METADATA_ELEMENT = 2;
 
@@ -48,6 +59,8 @@ final class Libvirt {
 
     /** For {@link #virConnectDomainEventRegisterAny}. */
     static final int LIFECYCLE = 0;
+
+    static final int REBOOT = 1;
 
     private static final long AFTER_TROUBLE_NANOS = 100_000_000L;
     /**
@@ -66,6 +79,11 @@ final class Libvirt {
         int invoke(long connection, long domain, int event, int detail, long opaque);
     }
 
+    /** Like {@link Lifecycle}, for a guest that reboots within its process. */
+    interface Reboot extends Callback {
+        void invoke(long connection, long domain, long opaque);
+    }
+
     interface ErrorSink extends Callback {
         void invoke(long data, long error);
     }
@@ -82,9 +100,7 @@ final class Libvirt {
 
     private static String start() {
         try {
-            Native.register(
-                    Libvirt.class,
-                    NativeLibrary.getInstance("libvirt.so.0", Map.of(Library.OPTION_STRING_ENCODING, "UTF-8")));
+            Native.register(Libvirt.class, library("libvirt.so.0"));
         } catch (LinkageError e) {
             return e.getMessage();
         }
@@ -98,6 +114,28 @@ final class Libvirt {
         loop.setDaemon(true);
         loop.start();
         return null;
+    }
+
+    static NativeLibrary library(String name) {
+        return NativeLibrary.getInstance(name, Map.of(Library.OPTION_STRING_ENCODING, "UTF-8"));
+    }
+
+    /** Returns and frees a string that libvirt has just returned. Throws if the call failed. */
+    static String text(long pointer, String refusal) throws LibvirtException {
+        if (pointer == 0) {
+            throw LibvirtException.last(refusal);
+        }
+        String text = new Pointer(pointer).getString(0, "UTF-8");
+        Native.free(pointer);
+        return text;
+    }
+
+    /** Returns a number that libvirt has just returned. Throws if the call failed. */
+    static int checked(int result, String refusal) throws LibvirtException {
+        if (result < 0) {
+            throw LibvirtException.last(refusal);
+        }
+        return result;
     }
 
     private static void runEvents() {
@@ -134,7 +172,7 @@ final class Libvirt {
     static native int virConnectSetKeepAlive(long connection, int seconds, int count);
 
     static native int virConnectDomainEventRegisterAny(
-            long connection, long domain, int kind, Lifecycle listener, long opaque, long free);
+            long connection, long domain, int kind, Callback listener, long opaque, long free);
 
     static native int virConnectDomainEventDeregisterAny(long connection, int id);
 
@@ -144,6 +182,8 @@ final class Libvirt {
     static native long virDomainLookupByUUID(long connection, byte[] uuid);
 
     static native int virDomainFree(long domain);
+
+    static native long virDomainGetConnect(long domain);
 
     static native int virDomainGetUUID(long domain, byte[] uuid);
 
@@ -155,8 +195,6 @@ final class Libvirt {
     /** Returns the number of errors. The caller frees the disk name in each. */
     static native int virDomainGetDiskErrors(long domain, Pointer errors, int most, int flags);
 
-    static native int virDomainGetTime(long domain, long[] seconds, int[] nanos, int flags);
-
     /** The caller frees the returned string. */
     static native long virDomainGetXMLDesc(long domain, int flags);
 
@@ -164,7 +202,23 @@ final class Libvirt {
 
     static native int virDomainSetAutostart(long domain, int autostart);
 
-    static native long virDomainCreateXML(long connection, String xml, int flags);
+    static native int virDomainGetAutostart(long domain, int[] autostart);
+
+    static native long virConnectGetHostname(long connection);
+
+    static native long virDomainLookupByName(long connection, String name);
+
+    static native long virDomainDefineXML(long connection, String xml);
+
+    static native int virDomainUndefineFlags(long domain, int flags);
+
+    static native int virDomainIsPersistent(long domain);
+
+    static native int virDomainHasManagedSaveImage(long domain, int flags);
+
+    static native int virDomainManagedSaveRemove(long domain, int flags);
+
+    static native int virDomainCreateWithFlags(long domain, int flags);
 
     static native int virDomainResume(long domain);
 

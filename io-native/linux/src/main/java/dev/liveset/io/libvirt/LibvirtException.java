@@ -53,6 +53,6 @@ final class LibvirtException extends IOException {
     }
 
     boolean isAgentSilent() {
-        return code == Libvirt.AGENT_UNRESPONSIVE && outcome == Outcome.REFUSED;
+        return (code == Libvirt.AGENT_UNRESPONSIVE || code == Libvirt.AGENT_TIMEOUT) && outcome == Outcome.REFUSED;
     }
 }

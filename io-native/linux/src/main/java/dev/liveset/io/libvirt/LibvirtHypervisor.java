@@ -5,6 +5,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmDefinition;
 import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
@@ -18,9 +19,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * A {@link Hypervisor} that runs VMs through this host's libvirtd. A VM's ID is the UUID of its libvirt domain. The
@@ -32,21 +36,23 @@ import java.util.function.Function;
  *         .build();
  * }</pre>
  *
- * <p>Domains are transient, so no host keeps a definition that libvirt could start by itself. If an operator has
- * defined a pool VM on a host and enabled its autostart, this class turns autostart off.
- *
- * <p>The host that runs a VM writes any change in the VM's set of disks back to the definition, so every host needs
- * write access to the directory. A start is refused if it would lose disk writes, UEFI variables or TPM state.
+ * <p>A VM is an ordinary persistent domain on the host that ran it last, with autostart off. That host mirrors the
+ * domain's edits, disks, snapshots, checkpoints and saved memory to the directory, so every host needs write access to
+ * it. A start is refused if it would lose disk writes, saved memory, UEFI variables or TPM state. {@link LibvirtDomains}
+ * hands domains over to the pool and back.
  *
  * <p>While libvirtd is restarting or hung, calls fail. The exception is a call whose outcome only libvirtd can confirm;
- * such a call waits. Domains without a file in the directory are listed but never changed. See
+ * such a call waits. Domains that are not in the pool are listed but never changed. See
  * <a href="{@docRoot}/manual/LIBVIRT.html">LIBVIRT</a>.
  */
 public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
     private final LibvirtLinks libvirtd;
     private final DomainFile files;
     private final Function<HostConfig, LibvirtRoute> routes;
-    private final DomainEnds ends = new DomainEnds(System::nanoTime);
+    private final DomainEnds ends;
+    private final StartHook hook;
+    private final Inspections inspections;
+    private final Consumer<String> warnings;
     private final DefinitionFollower definitions;
     private final DomainStart start;
     private final DomainStop stop;
@@ -59,15 +65,20 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
 
     private LibvirtHypervisor(Builder builder) {
         Libvirt.require();
-        libvirtd = new LibvirtLinks(builder.uri, builder.patience, ends);
+        LibvirtPaths paths = new LibvirtPaths(builder.root, builder.uri);
+        hook = new StartHook(paths);
+        ends = new DomainEnds(System::nanoTime, this::withdrawPermit);
+        libvirtd = new LibvirtLinks(builder.uri, builder.patience, ends.listeners());
+        LibvirtHost host = new LibvirtHost(libvirtd, builder.definitions, paths);
         routes = builder.routes;
-        files = new DomainFile(builder.definitions);
+        warnings = builder.warnings;
+        files = host.files;
         stop = new DomainStop(libvirtd);
-        FirmwareState firmware = FirmwareState.of(builder.definitions, builder.uri);
-        definitions = new DefinitionFollower(libvirtd, files, firmware, builder.patience, builder.warnings);
+        inspections = new Inspections(host);
+        definitions = new DefinitionFollower(host, hook, builder.patience, warnings);
         start = new DomainStart(libvirtd, definitions, stop, ends);
         move = new DomainMove(libvirtd, ends);
-        lister = new DomainLister(libvirtd, ends, new AutostartGuard(libvirtd, files));
+        lister = new DomainLister(libvirtd, ends);
         guests = new GuestCare(libvirtd);
     }
 
@@ -86,8 +97,8 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
         private String uri = "qemu:///system";
         private Duration patience = Duration.ofSeconds(5);
         private Function<HostConfig, LibvirtRoute> routes;
-        private Consumer<String> warnings = sentence ->
-                System.getLogger(LibvirtHypervisor.class.getName()).log(System.Logger.Level.WARNING, sentence);
+        private Consumer<String> warnings = LibvirtHypervisor::log;
+        private Path root = Path.of("/");
 
         private Builder(Path definitions) {
             this.definitions = definitions;
@@ -96,6 +107,15 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
         /** Sets the URI of this host's libvirtd. The default is {@code qemu:///system}. */
         public Builder uri(String libvirtd) {
             uri = libvirtd;
+            return this;
+        }
+
+        /**
+         * Sets the directory in which this process sees libvirtd's {@code /etc}, {@code /run} and {@code /var}, if one of
+         * the two runs in a container. Reload libvirtd yourself after installing the hook there.
+         */
+        public Builder root(Path directory) {
+            root = directory.toAbsolutePath();
             return this;
         }
 
@@ -135,6 +155,31 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
         public LibvirtHypervisor build() {
             return new LibvirtHypervisor(this);
         }
+
+        /** Returns a {@link LibvirtDomains} for the same libvirtd and directory. */
+        public LibvirtDomains domains() {
+            return new LibvirtDomains(definitions, new LibvirtPaths(root, uri), patience);
+        }
+    }
+
+    static void log(String warning) {
+        System.getLogger(LibvirtHypervisor.class.getName()).log(System.Logger.Level.WARNING, warning);
+    }
+
+    @Override
+    public void attach(Supplier<Optional<Set<VmId>>> poolVms) {
+        definitions.attach(poolVms);
+    }
+
+    /** Checks the VM's disks, secrets, networks, filters, boot files, machine type, CPU model and host devices. */
+    @Override
+    public Optional<VmDefinition> inspect(VmRecord vm) throws IOException, InterruptedException {
+        return Optional.of(inspections.of(vm));
+    }
+
+    @Override
+    public Optional<Duration> sinceBoot(VmId vm) {
+        return ends.sinceBoot(vm);
     }
 
     /**
@@ -216,6 +261,13 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
             sights.put(vm, new VmSight(vm, VmState.STARTING, ""));
         }
         known = here;
+        // A permit is withdrawn before the pool learns that it may start the VM elsewhere.
+        hook.grantOnly(
+                StartHook.Kind.RUNNING,
+                sights.values().stream()
+                        .filter(sight -> sight.state().isHere() && sight.state() != VmState.ARRIVING)
+                        .map(VmSight::vm)
+                        .collect(Collectors.toSet()));
         definitions.onLook();
         return sights.values();
     }
@@ -231,28 +283,48 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
         definitions.requireOurs(vm, false);
         definitions.catchUp(vm);
         stop.atOnce(vm);
+        withdrawPermit(vm);
+    }
+
+    private void withdrawPermit(VmId vm) {
+        hook.withdraw(StartHook.Kind.RUNNING, vm);
     }
 
     /**
-     * Stops the VM. For a shutdown or a move, the guest is first asked to shut down. The VM is powered off immediately
+     * Stops the VM. For a shutdown or a move, the guest gets three quarters of the time to shut down.
+     * The VM is powered off immediately
      * if it is a second copy of a VM that runs elsewhere, or if its start must be undone. If the VM is being moved and
      * changes to its disk configuration cannot be saved in its definition, the stop fails and the VM keeps running.
      */
     @Override
     public void stop(VmStop order) throws IOException, InterruptedException {
         VmId vm = order.vm();
-        definitions.requireOurs(vm, order.reason() == VmStop.Reason.SECOND_COPY);
         switch (order.reason()) {
             case SHUTDOWN, MOVE -> {
-                long begun = System.nanoTime();
-                if (!definitions.catchUp(vm) && order.reason() == VmStop.Reason.MOVE) {
-                    throw new IOException("the VM's disks have changed and its definition cannot be written, so a start"
-                            + " on another host would lose writes");
+                if (!shutDown(order, order.within().dividedBy(4).multipliedBy(3))) {
+                    warnings.accept("The VM " + vm + " did not shut down, so its power was cut.");
                 }
-                stop.gracefully(vm, order.within().minusNanos(System.nanoTime() - begun));
             }
-            case SECOND_COPY, UNDO -> stop.atOnce(vm);
+            case SECOND_COPY, UNDO -> {
+                definitions.requireOurs(vm, order.reason() == VmStop.Reason.SECOND_COPY);
+                stop.atOnce(vm);
+                withdrawPermit(vm);
+            }
         }
+    }
+
+    /** A guest that is paused or has crashed cannot shut down, and is powered off at once. */
+    @Override
+    public boolean shutDown(VmStop order, Duration timeout) throws IOException, InterruptedException {
+        VmId vm = order.vm();
+        definitions.requireOurs(vm, false);
+        if (!definitions.catchUp(vm) && order.reason() == VmStop.Reason.MOVE) {
+            throw new IOException("the VM's disks have changed and its definition cannot be written, so a start"
+                    + " on another host would lose writes");
+        }
+        boolean isClean = stop.gracefully(vm, timeout);
+        withdrawPermit(vm);
+        return isClean;
     }
 
     /** Returns false, because the VMs are children of libvirtd. */
@@ -268,9 +340,15 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
 
     @Override
     public void move(VmMove order) throws IOException, InterruptedException {
-        definitions.requireOurs(order.vm().vm(), false);
-        definitions.catchUp(order.vm().vm());
-        move.move(order.vm().vm(), routes.apply(order.to()), order.within());
+        VmId vm = order.vm().vm();
+        definitions.requireOurs(vm, false);
+        definitions.catchUp(vm);
+        try {
+            definitions.home(vm).holdForMigration();
+            move.move(vm, routes.apply(order.to()), order.within());
+        } finally {
+            definitions.home(vm).resume();
+        }
     }
 
     /** Closes the connections to libvirtd. Call it after the Liveset host has stopped. The VMs keep running. */

@@ -1,6 +1,10 @@
 package dev.liveset.io.libvirt;
 
+import com.sun.jna.Callback;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -21,10 +25,10 @@ final class LibvirtLink {
 
     private final String uri;
     private final Duration patience;
-    private final Libvirt.Lifecycle listener;
+    private final Map<Integer, Callback> listeners;
 
     private long connection;
-    private int listening = -1;
+    private List<Integer> listening = List.of();
     private boolean opening;
     private boolean closed;
     private String refusal = "";
@@ -33,12 +37,12 @@ final class LibvirtLink {
      * Creates the link without connecting.
      *
      * @param patience how long a call waits for an unresponsive libvirtd
-     * @param listener receives domain events; may be null
+     * @param listeners the receiver for each kind of domain event
      */
-    LibvirtLink(String uri, Duration patience, Libvirt.Lifecycle listener) {
+    LibvirtLink(String uri, Duration patience, Map<Integer, Callback> listeners) {
         this.uri = uri;
         this.patience = patience;
-        this.listener = listener;
+        this.listeners = listeners;
     }
 
     /** Runs the operation on an open connection. Only one thread at a time may call this. */
@@ -76,13 +80,12 @@ final class LibvirtLink {
     private void open() {
         long opened = Libvirt.virConnectOpen(uri);
         String why = opened == 0 ? "libvirtd cannot be reached: " + Libvirt.virGetLastErrorMessage() : "";
-        int listens = -1;
+        List<Integer> listens = new ArrayList<>();
         if (opened != 0) {
             // A driver without a daemon needs no keep-alive, and returns an error.
             Libvirt.virConnectSetKeepAlive(opened, KEEP_ALIVE_SECONDS, KEEP_ALIVES_LOST);
-            if (listener != null) {
-                listens = Libvirt.virConnectDomainEventRegisterAny(opened, 0, Libvirt.LIFECYCLE, listener, 0, 0);
-            }
+            listeners.forEach((kind, listener) ->
+                    listens.add(Libvirt.virConnectDomainEventRegisterAny(opened, 0, kind, listener, 0, 0)));
         }
         synchronized (this) {
             connection = opened;
@@ -96,12 +99,10 @@ final class LibvirtLink {
         }
     }
 
-    /** The listener holds a reference to the connection, so it is removed first. */
+    /** A listener holds a reference to the connection, so it is removed first. */
     private void drop() {
         if (connection != 0) {
-            if (listening >= 0) {
-                Libvirt.virConnectDomainEventDeregisterAny(connection, listening);
-            }
+            listening.forEach(id -> Libvirt.virConnectDomainEventDeregisterAny(connection, id));
             Libvirt.virConnectClose(connection);
             connection = 0;
         }

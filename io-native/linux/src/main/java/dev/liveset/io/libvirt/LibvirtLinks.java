@@ -1,7 +1,9 @@
 package dev.liveset.io.libvirt;
 
+import com.sun.jna.Callback;
 import dev.liveset.io.libvirt.LibvirtException.Outcome;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class LibvirtLinks implements AutoCloseable {
     private static final int QUERY_CONNECTIONS = 4;
-    private static final int GUEST_CONNECTIONS = 2;
+    private static final int GUEST_CONNECTIONS = 4;
     private static final int COMMAND_CONNECTIONS = 4;
     private static final int MIGRATION_CONNECTIONS = 2;
     private static final Duration COMMAND_WAIT = Duration.ofSeconds(30);
@@ -30,21 +32,21 @@ final class LibvirtLinks implements AutoCloseable {
     private final BlockingQueue<LibvirtLink> moves;
     private volatile boolean closed;
 
-    LibvirtLinks(String uri, Duration patience, Libvirt.Lifecycle listener) {
+    LibvirtLinks(String uri, Duration patience, Map<Integer, Callback> listeners) {
         this.uri = uri;
         this.patience = patience;
-        listings = links(1, listener);
-        queries = links(QUERY_CONNECTIONS, null);
-        guests = links(GUEST_CONNECTIONS, null);
-        inspections = links(1, null);
-        commands = links(COMMAND_CONNECTIONS, null);
-        moves = links(MIGRATION_CONNECTIONS, null);
+        listings = links(1, listeners);
+        queries = links(QUERY_CONNECTIONS, Map.of());
+        guests = links(GUEST_CONNECTIONS, Map.of());
+        inspections = links(1, Map.of());
+        commands = links(COMMAND_CONNECTIONS, Map.of());
+        moves = links(MIGRATION_CONNECTIONS, Map.of());
     }
 
-    private BlockingQueue<LibvirtLink> links(int count, Libvirt.Lifecycle listener) {
+    private BlockingQueue<LibvirtLink> links(int count, Map<Integer, Callback> listeners) {
         BlockingQueue<LibvirtLink> links = new ArrayBlockingQueue<>(count, true);
         for (int i = 0; i < count; i++) {
-            links.add(new LibvirtLink(uri, patience, listener));
+            links.add(new LibvirtLink(uri, patience, listeners));
         }
         return links;
     }
@@ -54,7 +56,7 @@ final class LibvirtLinks implements AutoCloseable {
         return run(listings, patience, listing);
     }
 
-    /** Asks a guest's agent, which takes five seconds if the guest hangs. */
+    /** Asks a guest's agent, which takes up to five seconds if the guest hangs. */
     <T> T askGuest(LibvirtLink.Work<T> question) throws LibvirtException, InterruptedException {
         return run(guests, patience, question);
     }

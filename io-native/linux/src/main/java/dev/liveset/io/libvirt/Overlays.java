@@ -83,26 +83,47 @@ final class Overlays {
         return found;
     }
 
+    /** Returns the file that an image's header names as its backing file, whether that exists or not. */
+    static Optional<Path> backingOf(Path image) {
+        if (!mayBeImage(image)) {
+            return Optional.empty();
+        }
+        try (FileChannel channel = FileChannel.open(image)) {
+            // A colon before the first slash marks a protocol.
+            return backingName(channel, read(channel, 0, HEADER_BYTES))
+                    .filter(name -> !name.matches("(?s)[^/]*:.*"))
+                    .map(image::resolveSibling);
+        } catch (IOException | InvalidPathException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<String> backingName(FileChannel channel, ByteBuffer header) throws IOException {
+        if (header.limit() < HEADER_BYTES || header.getInt(0) != MAGIC) {
+            return Optional.empty();
+        }
+        long offset = header.getLong(BACKING_NAME_OFFSET);
+        int bytes = header.getInt(BACKING_NAME_SIZE);
+        return offset <= 0 || bytes <= 0 || bytes > LONGEST_NAME_BYTES
+                ? Optional.empty()
+                : Optional.of(StandardCharsets.UTF_8
+                        .decode(read(channel, offset, bytes))
+                        .toString());
+    }
+
     private static Optional<Overlay> read(Path file) {
         try (FileChannel channel = FileChannel.open(file)) {
             ByteBuffer header = read(channel, 0, HEADER_BYTES);
-            if (header.limit() < HEADER_BYTES || header.getInt(0) != MAGIC) {
+            Optional<String> name = backingName(channel, header);
+            long tableOffset = name.isPresent() ? header.getLong(L1_OFFSET) : -1;
+            if (tableOffset < 0) {
                 return Optional.empty();
             }
-            long nameOffset = header.getLong(BACKING_NAME_OFFSET);
-            int nameBytes = header.getInt(BACKING_NAME_SIZE);
-            long tableOffset = header.getLong(L1_OFFSET);
-            if (nameOffset <= 0 || nameBytes <= 0 || nameBytes > LONGEST_NAME_BYTES || tableOffset < 0) {
-                return Optional.empty();
-            }
-            String name = StandardCharsets.UTF_8
-                    .decode(read(channel, nameOffset, nameBytes))
-                    .toString();
             long tableBytes = Integer.toUnsignedLong(header.getInt(L1_ENTRIES)) * Long.BYTES;
             boolean hasWrites = tableBytes > MOST_L1_BYTES || !isZero(read(channel, tableOffset, (int) tableBytes));
             return Optional.of(new Overlay(
                     file.toRealPath(),
-                    file.resolveSibling(name).toRealPath(),
+                    file.resolveSibling(name.get()).toRealPath(),
                     Files.getLastModifiedTime(file),
                     hasWrites));
         } catch (IOException | InvalidPathException e) {

@@ -1,36 +1,37 @@
 package dev.liveset.io.libvirt;
 
-import com.sun.jna.Library;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
-import java.util.Map;
 
-/** Direct JNA mappings, like {@link Libvirt}, of the functions that only {@link LibvirtSetup} needs. */
+/** Direct JNA mappings, like {@link Libvirt}, of the functions that examine a host's setup. */
 final class SetupCalls {
-    /** For {@link Libvirt#virDomainGetXMLDesc}: describe the next start instead of the running domain. */
-    static final int XML_INACTIVE = 2;
-
-    static final int UNDEFINE_KEEP_NVRAM = 1 << 3;
-    /** Needs libvirt 8.9. */
-    static final int UNDEFINE_KEEP_TPM = 1 << 6;
+    static final NativeLibrary LIBRARY = Libvirt.library("libvirt.so.0");
 
     static {
-        Native.register(
-                SetupCalls.class,
-                NativeLibrary.getInstance("libvirt.so.0", Map.of(Library.OPTION_STRING_ENCODING, "UTF-8")));
+        Native.register(SetupCalls.class, LIBRARY);
     }
 
     private SetupCalls() {}
 
-    static native long virDomainLookupByName(long connection, String name);
+    static native long virConnectGetDomainCapabilities(
+            long connection, String emulator, String arch, String machine, String type, int flags);
 
-    static native int virDomainIsActive(long domain);
+    static native int virConnectCompareHypervisorCPU(
+            long connection, String emulator, String arch, String machine, String type, String cpu, int flags);
 
-    static native int virDomainIsPersistent(long domain);
+    static native long virSecretLookupByUUIDString(long connection, String uuid);
 
-    static native int virDomainHasManagedSaveImage(long domain, int flags);
+    static native long virSecretLookupByUsage(long connection, int type, String usage);
 
-    static native int virDomainUndefineFlags(long domain, int flags);
+    static native long virSecretGetValue(long secret, long[] size, int flags);
+
+    static native int virSecretFree(long secret);
+
+    static native long virNWFilterLookupByName(long connection, String name);
+
+    static native long virNWFilterGetXMLDesc(long filter, int flags);
+
+    static native int virNWFilterFree(long filter);
 
     static native long virNetworkLookupByName(long connection, String name);
 
@@ -45,6 +46,8 @@ final class SetupCalls {
     static native int virStoragePoolFree(long pool);
 
     static native long virStorageVolLookupByName(long pool, String name);
+
+    static native long virStorageVolGetPath(long volume);
 
     static native int virStorageVolFree(long volume);
 }

@@ -21,7 +21,7 @@ class DomainEndsTest {
     private static final int SHUTDOWN = 6;
 
     private long nowNanos;
-    private final DomainEnds ends = new DomainEnds(() -> nowNanos);
+    private final DomainEnds ends = new DomainEnds(() -> nowNanos, vm -> {});
 
     /** What libvirt 9 with QEMU 7.2 tells for each cause: the detail of SHUTDOWN, or -1 for none, and of STOPPED. */
     @ParameterizedTest

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 class LibvirtHypervisorTest extends HypervisorContract {
     private static final Permit PERMIT = new Permit(64, 1, 0, 1);
 
+    private static final int LIST_AUTOSTART = 1 << 10;
+
     @TempDir
     Path definitions;
 
@@ -45,7 +47,10 @@ class LibvirtHypervisorTest extends HypervisorContract {
     @BeforeEach
     void connect() {
         driver = new TestDriver(definitions);
-        hypervisor = LibvirtHypervisor.builder(definitions).uri(TestDriver.URI).build();
+        hypervisor = LibvirtHypervisor.builder(definitions)
+                .uri(TestDriver.URI)
+                .warnings(warning -> {})
+                .build();
     }
 
     @AfterEach
@@ -170,7 +175,7 @@ class LibvirtHypervisorTest extends HypervisorContract {
 
     private int autostarts() throws LibvirtException {
         AtomicInteger found = new AtomicInteger();
-        Domains.forEach(driver.connection(), Libvirt.LIST_AUTOSTART, domain -> found.incrementAndGet());
+        Domains.forEach(driver.connection(), LIST_AUTOSTART, domain -> found.incrementAndGet());
         return found.get();
     }
 }

@@ -11,6 +11,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,7 +29,7 @@ class LibvirtLinksTest {
 
     private LibvirtLinks link() {
         String uri = "qemu+unix:///system?socket=" + directory.resolve("libvirtd");
-        return new LibvirtLinks(uri, Duration.ofMillis(50), null);
+        return new LibvirtLinks(uri, Duration.ofMillis(50), Map.of());
     }
 
     private static LibvirtException refusal(LibvirtLinks link) {
@@ -46,7 +47,7 @@ class LibvirtLinksTest {
     @Test
     void shouldSayWhatLibvirtSaysWhenNoLibvirtdIsThere() {
         try (LibvirtLinks link = new LibvirtLinks(
-                "qemu+unix:///system?socket=" + directory.resolve("nobody"), Duration.ofSeconds(30), null)) {
+                "qemu+unix:///system?socket=" + directory.resolve("nobody"), Duration.ofSeconds(30), Map.of())) {
             String why = refusal(link).getMessage();
             assertTrue(why.startsWith("libvirtd cannot be reached: ") && why.contains("nobody"), why);
         }

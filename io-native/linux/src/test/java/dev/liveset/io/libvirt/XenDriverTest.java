@@ -41,7 +41,7 @@ class XenDriverTest {
         try (LibvirtHypervisor hypervisor = LibvirtHypervisor.builder(directory)
                         .uri("test://" + host)
                         .build();
-                LibvirtSetup setup = new LibvirtSetup(directory, "test://" + host, Duration.ofMinutes(1))) {
+                LibvirtDomains setup = new LibvirtDomains(directory, "test://" + host, Duration.ofMinutes(1))) {
             assertEquals(Set.of(guest), hypervisor.running());
             assertTrue(setup.runs(guest));
             assertFalse(setup.runs(new VmId(3, 4)));

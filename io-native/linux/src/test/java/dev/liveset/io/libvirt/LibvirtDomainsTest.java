@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import com.sun.jna.NativeLibrary;
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
 import java.io.IOException;
@@ -14,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LibvirtSetupTest {
+class LibvirtDomainsTest {
     private static final VmId VM = new VmId(0x11111111_2222_4333L, 0x8444_000000000077L);
 
     @TempDir
@@ -42,33 +40,48 @@ class LibvirtSetupTest {
     }
 
     private static void define(TestDriver driver, String xml) {
-        Libvirt.virDomainFree(NativeLibrary.getInstance("libvirt.so.0")
-                .getFunction("virDomainDefineXML")
-                .invokeLong(new Object[] {driver.connection(), xml}));
+        Libvirt.virDomainFree(Libvirt.virDomainDefineXML(driver.connection(), xml));
     }
 
     @Test
-    void shouldMoveTheDefinitionOfAStoppedDomainToTheSharedDirectory() throws Exception {
+    void shouldShareAStoppedDomainInPlaceOfAStaleFileAndGiveItBack() throws Exception {
         try (TestDriver driver = new TestDriver(directory);
-                LibvirtSetup setup = new LibvirtSetup(directory, TestDriver.URI, Duration.ofMinutes(1))) {
+                LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
             define(driver, xml("<tpm model='tpm-tis'><backend type='emulator' version='2.0'/></tpm>"));
             assertTrue(assertThrows(IOException.class, () -> setup.local("db"))
                     .getMessage()
                     .contains("persistent_state"));
             define(driver, xml("<graphics type='vnc' passwd='secret'/>"));
 
-            LibvirtSetup.Domain domain = setup.local("db").orElseThrow();
-            assertTrue(setup.share(domain));
-            setup.undefine(domain);
+            LibvirtDomains.Domain domain = setup.local("db").orElseThrow();
+            driver.define(VM, xml(""));
+            setup.share(domain);
 
             Path file = directory.resolve(VM + ".xml");
             assertFalse(domain.runsHere());
-            assertFalse(setup.share(domain));
+
             assertEquals(64, setup.shared(VM).memoryMib());
             assertEquals(Map.of("db", VM), setup.shared());
             assertTrue(Files.readString(file).contains("passwd='secret'"));
             assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
-            assertEquals(Optional.empty(), setup.local("db"));
+            setup.unshare(VM);
+            assertEquals(Map.of(), setup.shared());
+            assertEquals(Optional.of(domain), setup.local("db"));
+        }
+    }
+
+    @Test
+    void shouldStillServeProgramsOfTheLastRelease() throws Exception {
+        try (TestDriver driver = new TestDriver(directory);
+                LibvirtSetup setup = new LibvirtSetup(directory, TestDriver.URI, Duration.ofMinutes(1))) {
+            define(driver, xml(""));
+            LibvirtSetup.Domain domain = setup.local("db").orElseThrow();
+
+            assertTrue(setup.share(domain));
+            assertFalse(setup.share(domain));
+            assertEquals(domain, setup.shared(VM));
+            setup.unshare(VM);
+            assertEquals(Map.of(), setup.shared());
         }
     }
 
@@ -76,7 +89,7 @@ class LibvirtSetupTest {
     void shouldNameWhatThisHostLacks() throws Exception {
         Path disk = Files.createFile(directory.resolve("disk"));
         try (TestDriver driver = new TestDriver(directory);
-                LibvirtSetup setup = new LibvirtSetup(directory, TestDriver.URI, Duration.ofMinutes(1))) {
+                LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
             driver.define(VM, xml("""
                     <disk device='disk'><driver cache='none'/><source file='%1$s'/><target dev='vda'/></disk>
                     <disk device='disk'><source file='%1$s.2'/><target dev='vdb'/></disk>
@@ -87,9 +100,8 @@ class LibvirtSetupTest {
                     <interface type='bridge'><source bridge='no-such-br'/></interface>
                     <interface type='network'><source network='lab'/></interface>
                     """.formatted(disk)));
-            List<String> problems = new ArrayList<>();
-
-            setup.check(VM, (what, fix) -> problems.add(what));
+            List<String> problems =
+                    setup.shared(VM).problems().stream().map(StartProblem::what).toList();
 
             assertEquals(
                     List.of(

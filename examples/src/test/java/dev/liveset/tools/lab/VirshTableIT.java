@@ -1,0 +1,504 @@
+package dev.liveset.tools.lab;
+
+import static dev.liveset.tools.lab.LibvirtPair.await;
+import static dev.liveset.tools.lab.LibvirtPair.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.liveset.HostConfig;
+import dev.liveset.HostId;
+import dev.liveset.VmId;
+import dev.liveset.io.libvirt.LibvirtDomains;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmDefinition;
+import dev.liveset.recovery.VmMove;
+import dev.liveset.recovery.VmNotStartedException;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmState;
+import dev.liveset.recovery.VmStop;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The table of virsh commands in LIBVIRT.md, on real guests. Each change is followed by a start on the other host. */
+@Tag("slow")
+@Timeout(90)
+class VirshTableIT {
+    private static final Permit PERMIT = new Permit(64, 1, 0, 1);
+    private static final AtomicInteger NUMBERS = new AtomicInteger();
+
+    @TempDir
+    static Path directory;
+
+    private static LibvirtPair pair;
+
+    private final VmId id = new VmId(0x4000L, 0x8000_0000_0000_0000L + NUMBERS.incrementAndGet());
+    private final VmRecord vm = VmRecord.agile(id, "vm" + NUMBERS.get(), 16, VmRecord.Protection.RESTART);
+    private String here = "h1";
+    private String there = "h2";
+
+    @BeforeAll
+    static void powerOn() throws Exception {
+        assumeTrue(LibvirtMachines.missing() == null, LibvirtMachines::missing);
+        pair = new LibvirtPair(directory);
+    }
+
+    @AfterAll
+    static void powerOff() {
+        if (pair != null) {
+            pair.close();
+        }
+    }
+
+    @AfterEach
+    void endTheVm() throws Exception {
+        pair.pool.clear();
+        List<String> warnings = List.copyOf(pair.warnings);
+        for (String host : LibvirtPair.NAMES) {
+            if (pair.host(host).running().contains(id)) {
+                at(host, "destroy VM");
+            }
+        }
+        pair.warnings.clear();
+        assertEquals(List.of(), warnings);
+    }
+
+    /** In commands and XML, VM stands for the domain, and @ starts the path of one of its files. */
+    private String fill(String text) {
+        return text.replaceAll("\\bVM\\b", id.toString()).replace("@", directory.resolve(vm.name()) + "-");
+    }
+
+    private String at(String host, String commands) throws Exception {
+        return pair.machines.virsh(host, "-q", fill(commands));
+    }
+
+    private String virsh(String... commands) throws Exception {
+        String said = at(here, String.join("; ", commands));
+        assertFalse(said.contains("error:"), said); // The exit code is that of the last command.
+        return said;
+    }
+
+    private String file(String name, String text) throws IOException {
+        return Files.writeString(Path.of(fill("@" + name)), fill(text)).toString();
+    }
+
+    private String disk() throws Exception {
+        Files.write(Path.of(fill("@raw")), Arrays.copyOf(CountingGuest.bootSector(), 1 << 20));
+        run("qemu-img", "convert", "-O", "qcow2", fill("@raw"), fill("@disk"));
+        return "<disk type='file'><driver type='qcow2' cache='none'/><source file='@disk'/><target dev='vda'/></disk>";
+    }
+
+    private String xml(String os, String devices) throws IOException {
+        return file(
+                "xml",
+                "<domain type='qemu'><name>" + vm.name() + "</name><uuid>VM</uuid><memory unit='MiB'>16</memory>"
+                        + "<os><type arch='x86_64' machine='pc'>hvm</type>" + os
+                        + "</os><features><acpi/></features><devices>" + devices
+                        + "<controller type='usb' model='none'/></devices></domain>");
+    }
+
+    private void protect() throws Exception {
+        try (LibvirtDomains setup = pair.setup(here)) {
+            setup.share(setup.local(vm.name()).orElseThrow());
+        }
+        join();
+    }
+
+    private void join() throws Exception {
+        pair.pool.add(id);
+        for (String host : LibvirtPair.NAMES) {
+            await(() -> Files.readString(pair.root(host).resolve("var/lib/libvirt/liveset-vms"))
+                    .contains(id.toString()));
+        }
+        pair.host(here).look();
+    }
+
+    private void startProtected(String devices) throws Exception {
+        virsh("define " + xml("", devices));
+        protect();
+        pair.host(here).start(vm, PERMIT);
+    }
+
+    private Path shared(String ending) {
+        return pair.machines.definitions().resolve(id + ending);
+    }
+
+    private void awaitMirrored(String text) throws Exception {
+        await(() -> Files.readString(shared(".home")).contains(fill(text)));
+    }
+
+    private void awaitWarning(String text) throws Exception {
+        await(() -> pair.warnings.removeIf(warning -> warning.contains(text)));
+    }
+
+    private void awaitState(VmState state) throws Exception {
+        await(() -> pair.host(here).look().stream().anyMatch(sight -> sight.vm().equals(id) && sight.state() == state));
+    }
+
+    private void changeHosts() {
+        String former = here;
+        here = there;
+        there = former;
+    }
+
+    private void startThere() throws Exception {
+        changeHosts();
+        pair.host(here).start(vm, PERMIT);
+    }
+
+    /** Ends the VM without its adapter, once that has mirrored the last change by itself. */
+    private void failOver(String lastChange) throws Exception {
+        awaitMirrored(lastChange);
+        virsh("destroy VM");
+        awaitState(VmState.STOPPED);
+        startThere();
+    }
+
+    private void assertHas(String text, String... parts) {
+        for (String part : parts) {
+            assertTrue(text.contains(fill(part)), part + " in " + text);
+        }
+    }
+
+    private void assertRefused(String host, String command, String reason) {
+        assertHas(assertThrows(IOException.class, () -> at(host, command)).getMessage(), reason);
+    }
+
+    private void assertHookRefuses(String host, String command) {
+        assertRefused(host, command, "liveset vm start " + vm.name());
+    }
+
+    private String migrate() {
+        return "migrate VM --live --p2p " + pair.machines.uri(there) + " --migrateuri "
+                + pair.machines.memoryUri(there);
+    }
+
+    @Test
+    void editsForTheNextStartAreKeptAndLiveOnesEndWithTheRun() throws Exception {
+        startProtected(disk());
+        virsh(
+                "define " + file("edit", virsh("dumpxml --inactive VM").replace("<acpi/>", "<acpi/><pae/>")),
+                "setmaxmem VM 32M --config",
+                "setmem VM 24M --config",
+                "setvcpus VM 2 --maximum --config",
+                "attach-device VM --config " + file("rng", "<rng model='virtio'><backend model='builtin'/></rng>"),
+                "attach-device VM --config "
+                        + file(
+                                "card",
+                                "<interface type='user'><mac address='52:54:00:00:00:01'/><rom enabled='no'/></interface>"),
+                "attach-interface VM bridge absent --model virtio --mac 52:54:00:00:00:02 --config");
+        awaitMirrored("00:00:02");
+        assertHas(pair.host(there).inspect(vm).orElseThrow().obstacle(), "absent");
+        virsh(
+                "detach-interface VM bridge --config",
+                "blkdeviotune VM vda --total-iops-sec 777 --config",
+                "metadata VM urn:test --key t --set '<owner/>' --config",
+                "desc VM --live --title passing",
+                "desc VM --config lasting");
+
+        failOver("lasting");
+
+        String xml = virsh("dumpxml VM");
+        assertHas(xml, "<pae/>", ">32768<", ">2</vcpu>", "<rng", "00:00:01", ">777<", "t:owner", "lasting");
+        assertHas(virsh("dumpxml --inactive VM"), ">24576<");
+        assertFalse(xml.contains("passing") || xml.contains("00:00:02"), xml);
+        assertEquals(
+                Optional.of(new VmDefinition(vm.name(), 32, "")),
+                pair.host(there).inspect(vm));
+        await(() -> !at(there, "list --all --uuid").contains(id.toString()));
+    }
+
+    @Test
+    void aStoppedVmCanBeRenamedInLibvirtOrInItsFile() throws Exception {
+        virsh("define " + xml("", disk()));
+        protect();
+        virsh("domrename VM renamed", "snapshot-create-as VM offline");
+        awaitMirrored("offline");
+        assertEquals("renamed", pair.host(there).inspect(vm).orElseThrow().name());
+        Files.move(
+                Path.of(file("edit", Files.readString(shared(".xml")).replace("renamed", "again"))),
+                shared(".xml"),
+                StandardCopyOption.ATOMIC_MOVE);
+        awaitMirrored("<name>again");
+
+        startThere();
+
+        assertHas(virsh("snapshot-list again"), "offline");
+    }
+
+    @Test
+    void changesOfDisksAndMediaAreKept() throws Exception {
+        startProtected(disk() + "<disk type='file' device='cdrom'><target dev='hdc'/></disk>");
+        virsh(
+                "snapshot-create-as VM external --disk-only --diskspec vda,file=@top",
+                "blockpull VM vda --wait",
+                "blockresize VM vda 2M",
+                "change-media VM hdc --insert --live " + file("iso", " ".repeat(2048)),
+                "attach-disk VM @raw vdb --live");
+
+        failOver("@raw");
+
+        assertHas(
+                virsh("domblklist VM", "domblkinfo VM vda", "snapshot-list VM"),
+                "@top",
+                "@iso",
+                "@raw",
+                "2097152",
+                "external");
+    }
+
+    @Test
+    void snapshotsAreKeptAndCanBeRevertedTo() throws Exception {
+        virsh("define " + xml("", disk()), "start VM", "snapshot-create-as VM first", "snapshot-create-as VM dropped");
+        protect();
+        await(() -> Files.exists(shared(".run")));
+        virsh("snapshot-delete VM dropped", "snapshot-create-as VM second");
+
+        failOver("second");
+
+        assertEquals(
+                List.of("first", "second", "second", "first"),
+                List.of(virsh(
+                                "snapshot-list VM --name",
+                                "snapshot-current VM --name",
+                                "echo ' '",
+                                "snapshot-parent VM second")
+                        .strip()
+                        .split("\\s+", -1)));
+        virsh("snapshot-revert VM first --force");
+        awaitState(VmState.RUNNING);
+        pair.host(here).stop(id, PERMIT);
+        assertHookRefuses(here, "snapshot-revert VM first --force");
+        await(() -> Files.exists(pair.root(here).resolve("run/libvirt/liveset/" + id + ".home")));
+        virsh("snapshot-revert VM second --force");
+        failOver("second");
+        assertHas(virsh("snapshot-list VM"), "first", "second");
+    }
+
+    @Test
+    void anIncrementalBackupContinuesOnAnotherHost() throws Exception {
+        startProtected(disk());
+        virsh(
+                "checkpoint-create-as VM sunday",
+                "checkpoint-create-as VM monday",
+                "checkpoint-delete VM sunday",
+                "checkpoint-create-as VM tuesday");
+
+        failOver("tuesday");
+
+        assertEquals("monday\ntuesday", virsh("checkpoint-list VM --name").strip());
+        virsh("backup-begin VM " + file("backup", "<domainbackup><incremental>monday</incremental></domainbackup>"));
+        await(() -> virsh("domjobinfo VM --completed").contains("Completed"));
+    }
+
+    @Test
+    void thePoolMigratesAVmWithSnapshotsWhichVirshCannot() throws Exception {
+        startProtected("");
+        virsh("desc VM --config planned");
+        awaitMirrored("planned");
+        virsh(migrate());
+        assertHookRefuses(here, "create @xml");
+        changeHosts();
+        awaitMirrored("host='" + here);
+        virsh("snapshot-create-as VM memory --memspec @memory");
+        assertRefused(here, migrate(), "snapshots");
+
+        assertThrows(IOException.class, () -> moveTo("h3"));
+        await(() -> virsh("snapshot-list VM").contains("memory"));
+        moveTo(there);
+
+        changeHosts();
+        failOver("host='" + here);
+        assertHas(virsh("snapshot-list VM", "desc VM"), "memory", "planned");
+    }
+
+    private void moveTo(String host) throws Exception {
+        pair.host(here)
+                .move(new VmMove(
+                        vm,
+                        PERMIT,
+                        new HostConfig(HostId.parse(LibvirtPair.id(host)), host, List.of()),
+                        Duration.ofMinutes(1)));
+    }
+
+    @Test
+    void savedMemoryIsResumedOnceOnAnyHost() throws Exception {
+        startProtected(disk());
+        await(() -> Files.exists(pair.root(here).resolve("run/libvirt/liveset/" + id + ".home")));
+        virsh("desc VM --live remembered", "save VM @image");
+        awaitState(VmState.SAVED);
+        assertHookRefuses(there, "restore @image");
+        virsh("restore @image", "managedsave VM");
+        await(() -> Files.size(shared(".save")) > 0);
+        Path disk = Path.of(fill("@disk"));
+        FileTime written = Files.getLastModifiedTime(disk);
+        Files.setLastModifiedTime(disk, FileTime.fromMillis(written.toMillis() + 3_600_000));
+        assertHas(
+                assertThrows(VmNotStartedException.class, () -> pair.host(there).start(vm, PERMIT))
+                        .getMessage(),
+                "newer than its saved memory");
+        Files.setLastModifiedTime(disk, written);
+
+        startThere();
+
+        assertHas(virsh("desc VM", "domstate VM"), "remembered", "running");
+        failOver("host='" + here);
+        assertFalse(virsh("desc VM").contains("remembered"));
+    }
+
+    @Test
+    void tpmAndUefiStateOutliveTheRemovalFromTheFormerHost() throws Exception {
+        Path firmware = Path.of("/usr/share/OVMF/OVMF_CODE_4M.fd");
+        assumeTrue(
+                Files.exists(firmware) && Files.exists(Path.of("/usr/bin/swtpm_setup")), "needs ovmf and swtpm-tools");
+        Path variables = Files.copy(firmware.resolveSibling("OVMF_VARS_4M.fd"), Path.of(fill("@vars")));
+        String os = "<loader readonly='yes' type='pflash'>" + firmware + "</loader><nvram>@vars</nvram>";
+        String tpm = "<tpm model='tpm-crb'><backend type='emulator' version='2.0'/></tpm>";
+        // With existing state, libvirt skips the slow generation of keys.
+        Path key = Files.createFile(Files.createDirectories(directory.resolve("tpms/" + id + "/tpm2"))
+                .resolve("key"));
+        virsh("define " + xml(os, tpm), "start VM --paused");
+        virsh("define " + xml(os, tpm.replace("version", "persistent_state='yes' version")));
+        assertHas(assertThrows(IOException.class, this::protect).getMessage(), "shut it down and start it once");
+        virsh("destroy VM");
+        protect();
+
+        startThere();
+        pair.host(here).stop(id, PERMIT);
+
+        await(() -> !at(there, "list --all --uuid").contains(id.toString()));
+        assertTrue(Files.exists(key) && Files.exists(variables));
+    }
+
+    @Test
+    void theHookRefusesAStartByHandEvenWithoutAnAgent() throws Exception {
+        startProtected("");
+        pair.host(here).stop(id, PERMIT);
+        assertHookRefuses(here, "start VM");
+        pair.host(there).close();
+        try {
+            assertHookRefuses(there, "create @xml");
+            assertHookRefuses(there, "define @xml; desc VM --config stray; start VM");
+            Files.createFile(pair.root(there).resolve("run/libvirt/liveset-allow-" + vm.name()));
+            at(there, "start VM --paused; destroy VM");
+            assertHookRefuses(there, "start VM");
+        } finally {
+            pair.startAgent(there);
+        }
+        awaitWarning("differs from the pool's");
+        assertHas(Files.readString(shared(".replaced")), "stray");
+        startThere();
+        assertFalse(virsh("desc VM").contains("stray"));
+    }
+
+    @Test
+    void autostartAndUndefineAreUndoneUntilTheVmIsGivenBack() throws Exception {
+        startProtected(disk());
+        virsh("autostart VM", "snapshot-create-as VM kept");
+        awaitWarning("autostart was turned off");
+        awaitMirrored("kept");
+        virsh("undefine VM");
+        awaitWarning("defined again");
+        failOver("kept");
+        String run = virsh("domid VM");
+
+        pair.pool.remove(id);
+        try (LibvirtDomains setup = pair.setup(here)) {
+            setup.unshare(id);
+        }
+
+        assertEquals(run, virsh("domid VM"));
+        assertFalse(virsh("dumpxml VM").contains("liveset:run") || Files.exists(shared(".xml")));
+        virsh("destroy VM");
+        awaitState(VmState.STOPPED);
+        assertHas(virsh("start VM", "list --autostart --persistent --uuid", "snapshot-list VM"), "VM", "kept");
+    }
+
+    @Test
+    void aTransientDomainOfAnEarlierReleaseIsTakenOverWithoutAStop() throws Exception {
+        virsh("create " + xml("", disk()), "snapshot-create-as VM earlier");
+        Files.copy(Path.of(fill("@xml")), shared(".xml"));
+        String run = virsh("domid VM");
+
+        join();
+
+        awaitMirrored("earlier");
+        assertEquals(run, virsh("domid VM"));
+        failOver("earlier");
+        assertHas(virsh("snapshot-list VM"), "earlier");
+    }
+
+    @Test
+    void aRebootIsNoticedAndAForcedStopIsReported() throws Exception {
+        VmStop order = new VmStop(id, PERMIT, VmStop.Reason.SHUTDOWN, null, Duration.ofMinutes(2));
+        startProtected(disk());
+        await(() -> pair.host(here).sinceBoot(id).isPresent());
+        for (String command : List.of("reset VM", "reboot VM")) {
+            long before = System.nanoTime();
+            await(() -> {
+                if (pair.host(here).sinceBoot(id).orElseThrow().toNanos() < System.nanoTime() - before) {
+                    return true;
+                }
+                virsh(command); // A guest ignores the power button while it boots.
+                return false;
+            });
+        }
+        virsh("suspend VM");
+        awaitState(VmState.PAUSED);
+        virsh("resume VM");
+        assertTrue(pair.host(here).shutDown(order, Duration.ofMinutes(1)));
+
+        startThere();
+        assertFalse(pair.host(here).shutDown(order, Duration.ZERO));
+    }
+
+    @Test
+    void theStartCheckNamesWhatAHostLacks() throws Exception {
+        run("qemu-img", "create", "-f", "qcow2", "-u", "-b", fill("@base"), "-F", "raw", fill("@top"), "1M");
+        String xml = Files.readString(Path.of(xml("<kernel>@kernel</kernel>", """
+                <disk type='file'><driver type='qcow2'/><source file='@top'/><target dev='vda'/>
+                  <encryption format='luks'><secret type='passphrase' uuid='VM'/></encryption></disk>
+                <interface type='user'><filterref filter='strict'/></interface>
+                <hostdev type='pci'><source><address domain='0x7fff' slot='0x1f'/></source></hostdev>
+                <hostdev type='usb'><source><vendor id='0xfffe'/><product id='0x1'/></source></hostdev>
+                """)));
+        virsh("secret-define " + file("secret", "<secret><uuid>VM</uuid></secret>"));
+        assertHas(
+                obstacle(xml.replace("'pc'", "'pc-i440fx-99.0'")),
+                "@base",
+                "@kernel",
+                "secret VM",
+                "filter strict",
+                "7fff:00:1f.0",
+                "fffe:0001",
+                "99.0");
+
+        at(here, "secret-set-value VM --plain --file @secret");
+        String cpu = "<cpu check='partial'><model>Icelake-Server</model></cpu><os>";
+        assertHas(obstacle(xml.replace("<os>", cpu)), "CPU model Icelake-Server");
+        String rest = obstacle(xml.replace("<os>", cpu.replace("Icelake-Server", "qemu64")));
+        assertFalse(rest.contains("secret") || rest.contains("CPU"), rest);
+    }
+
+    private String obstacle(String definition) throws Exception {
+        Files.writeString(shared(".xml"), definition);
+        return pair.host(here).inspect(vm).orElseThrow().obstacle();
+    }
+}

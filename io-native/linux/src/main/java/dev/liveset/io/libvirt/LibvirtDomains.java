@@ -1,0 +1,169 @@
+package dev.liveset.io.libvirt;
+
+import dev.liveset.VmId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Hands libvirt domains over to the pool and back, checks whether this host could start them, and installs the libvirt
+ * hook. It works in any process on the host.
+ *
+ * <pre>{@code
+ * LibvirtDomains.Domain db = domains.local("db").orElseThrow();
+ * domains.share(db);        // then add the VM to the pool, and start it
+ * domains.unshare(db.id()); // after the pool has released the VM
+ * }</pre>
+ */
+@NullMarked
+public final class LibvirtDomains implements AutoCloseable {
+    private final LibvirtHost host;
+    private final StartHook hook;
+
+    /**
+     * A domain that this host's libvirtd knows, or that has a definition in the shared directory.
+     *
+     * @param images the files and devices that hold the guest's data, without removable media
+     * @param problems what the domain lacks on this host
+     */
+    public record Domain(
+            VmId id, String name, long memoryMib, boolean runsHere, List<Path> images, List<StartProblem> problems) {}
+
+    /**
+     * Throws {@link dev.liveset.LivesetException} if the libvirt library is not installed.
+     *
+     * @param definitions the directory of definitions that all hosts share
+     * @param patience how long to wait for a connection to libvirtd
+     */
+    public LibvirtDomains(Path definitions, String uri, Duration patience) {
+        this(definitions, new LibvirtPaths(Path.of("/"), uri), patience);
+    }
+
+    LibvirtDomains(Path definitions, LibvirtPaths paths, Duration patience) {
+        Libvirt.require();
+        host = new LibvirtHost(new LibvirtLinks(paths.uri(), patience, Map.of()), definitions, paths);
+        hook = new StartHook(paths);
+    }
+
+    /** Throws with libvirt's reason unless its daemon accepts a connection. */
+    public void connect() throws IOException, InterruptedException {
+        host.libvirtd.ask(connection -> true);
+    }
+
+    /** Whether this host's libvirtd is running or starting the domain. */
+    public boolean runs(VmId vm) throws IOException, InterruptedException {
+        return host.libvirtd.ask(connection -> Domains.find(connection, vm)) != null;
+    }
+
+    /** Returns the VMs that have a definition in the shared directory, by name. */
+    public Map<String, VmId> shared() throws IOException {
+        return host.files.names();
+    }
+
+    /** Checks and returns the VM as the shared directory defines it. */
+    public Domain shared(VmId vm) throws IOException, InterruptedException {
+        StartCheck check = StartCheck.ofShared(host, vm);
+        return new Domain(
+                vm,
+                host.files.parse(vm).child("name").content(),
+                host.files.memoryMib(vm),
+                runs(vm),
+                check.images(),
+                check.problems());
+    }
+
+    /**
+     * Checks and returns the domain with this name from this host's libvirtd.
+     *
+     * @throws IOException if the pool could not run the domain without losing some of its state
+     */
+    public Optional<Domain> local(String name) throws IOException, InterruptedException {
+        Optional<VmId> found = host.libvirtd.ask(connection -> Domains.named(connection, name));
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        VmId vm = found.get();
+        if (vm.equals(Domains.CONTROL_DOMAIN)) {
+            throw new IOException("it is Xen's control domain, not a guest");
+        }
+        LocalDomain.View view = view(vm);
+        Xml next = view.xml();
+        host.firmware.check(next);
+        Optional<String> running = host.libvirtd.ask(connection -> Domains.xml(connection, vm));
+        try {
+            if (running.isPresent()) {
+                host.firmware.check(Xml.parse("its state", running.get()));
+            }
+        } catch (IOException e) {
+            throw new IOException(
+                    "it still runs with its former TPM or UEFI settings, under which their state could be"
+                            + " lost; shut it down and start it once",
+                    e);
+        }
+        StartCheck check = StartCheck.of(host, next);
+        return Optional.of(new Domain(
+                vm,
+                name,
+                Math.max(view.runningMib(), host.files.memoryMib(vm, next)),
+                view.isActive(),
+                check.images(),
+                check.problems()));
+    }
+
+    /**
+     * Copies a {@link #local} domain to the shared directory, in place of any files of that VM. The VM must not be in the
+     * pool yet. The domain stays defined on this host.
+     */
+    public void share(Domain domain) throws IOException, InterruptedException {
+        home(domain.id()).share();
+    }
+
+    /** Returns the name of the machine whose libvirt holds the VM, if that is another one. */
+    public Optional<String> otherHome(VmId vm) throws IOException, InterruptedException {
+        HomeRecord home = host.files.home(vm);
+        return home.host().isEmpty() || home.host().equals(host.id()) || runs(vm)
+                ? Optional.empty()
+                : Optional.of(home.hostName());
+    }
+
+    /**
+     * Returns a VM to this host's libvirt, with its snapshots, checkpoints and autostart, and retires its shared files.
+     * A running VM keeps running. The VM must have left the pool, and must not run on another host.
+     */
+    public void unshare(VmId vm) throws IOException, InterruptedException {
+        home(vm).unshare();
+        hook.letGo(vm);
+    }
+
+    LocalDomain.View view(VmId vm) throws IOException, InterruptedException {
+        return new LocalDomain(host.libvirtd, vm).view().orElseThrow(() -> new IOException("it has just disappeared"));
+    }
+
+    private DomainHome home(VmId vm) {
+        return new DomainHome(vm, host, LibvirtHypervisor::log);
+    }
+
+    /** Whether this libvirtd could have the hook that refuses starts by hand, and does not have it. */
+    public boolean lacksHook() {
+        return hook.isSupported() && !hook.isInstalled();
+    }
+
+    /**
+     * Installs or updates that hook, if libvirt's driver has hooks, and makes libvirtd load it. Other hooks stay. This
+     * needs root, and so does the {@link LibvirtHypervisor} afterwards.
+     */
+    public void installHook() throws IOException, InterruptedException {
+        if (hook.isSupported()) {
+            hook.install();
+        }
+    }
+
+    @Override
+    public void close() {
+        host.libvirtd.close();
+    }
+}

@@ -1,0 +1,35 @@
+package dev.liveset.io.libvirt;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** This host's libvirtd, and the files that it shares with the pool. */
+final class LibvirtHost {
+    final LibvirtLinks libvirtd;
+    final LibvirtPaths paths;
+    final DomainFile files;
+    final FirmwareState firmware;
+
+    private volatile String id;
+
+    LibvirtHost(LibvirtLinks libvirtd, Path definitions, LibvirtPaths paths) {
+        this.libvirtd = libvirtd;
+        this.paths = paths;
+        files = new DomainFile(definitions);
+        firmware = FirmwareState.of(definitions, paths);
+    }
+
+    /** Identifies this host in a {@link HomeRecord}. Cloned hosts may share a name or a machine ID, but rarely both. */
+    String id() throws IOException, InterruptedException {
+        if (id == null) {
+            String name = libvirtd.ask(connection ->
+                    Libvirt.text(Libvirt.virConnectGetHostname(connection), "libvirt does not name its host"));
+            Path machine = paths.root().resolve("etc/machine-id");
+            // libvirt adds a domain to the name only while DNS answers.
+            id = name.split("\\.", 2)[0] + " "
+                    + HomeRecord.digest(Files.exists(machine) ? Files.readString(machine) : "");
+        }
+        return id;
+    }
+}
