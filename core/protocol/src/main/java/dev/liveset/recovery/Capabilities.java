@@ -37,4 +37,9 @@ public enum Capabilities {
     public boolean editsSettings() {
         return this != RELEASE_0_1;
     }
+
+    /** Whether the host checks a VM's disks before it accepts the VM. */
+    public boolean checksDisks() {
+        return this != RELEASE_0_1;
+    }
 }

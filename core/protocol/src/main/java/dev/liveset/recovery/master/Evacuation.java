@@ -7,6 +7,7 @@ import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.FailoverPromise;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;
@@ -198,7 +199,7 @@ final class Evacuation {
         long hosts = HostSet.EMPTY;
         for (long rest = view.liveset; rest != 0; rest &= rest - 1) {
             KnownManifest known = assignmentFacts.current(HostSet.lowest(rest), view);
-            if (known != null && known.manifest().knowsAttributes()) {
+            if (known != null && Capabilities.of(known.manifest()).checksDisks()) {
                 hosts = HostSet.with(hosts, HostSet.lowest(rest));
             }
         }
