@@ -1,5 +1,7 @@
 package dev.liveset.daemon.process;
 
+import dev.liveset.daemon.watchdog.WatchdogSetup;
+import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
@@ -317,7 +319,12 @@ public final class HostCommand implements Callable<Integer> {
         Function<PoolConfig, HostOutput> outputs =
                 current -> plain ? new PlainOutput(current, outbox, startNanos) : new MessageOutput(outbox);
         return new HostProcess(given, keys, inLab, faults(), outbox, outputs)
-                .run(stateDirectory, file -> takeOver(options(file, self(file.pool(), given.pool()), keys)));
+                .run(WatchdogSetup.member(stateDirectory, hardware()), file -> takeOver(options(file, self(file.pool(), given.pool()), keys)));
+    }
+
+    /** Returns null for the keeper. */
+    private HardwareWatchdogConfig hardware() {
+        return watchdog == null ? null : watchdogOptions.config(watchdog);
     }
 
     private VmBackend.Mode vmMode() {
@@ -334,7 +341,7 @@ public final class HostCommand implements Callable<Integer> {
                 self,
                 stateDirectory,
                 keys,
-                watchdog == null ? null : watchdogOptions.config(watchdog),
+                hardware(),
                 new VmBackend(
                         libvirt.given() ? libvirt : null,
                         vmProgram,

@@ -66,13 +66,13 @@ final class HostProcess implements MemberHooks {
     }
 
     /** Returns the exit code when the host has left the pool or has given up. */
-    int run(Path stateDirectory, Preparation first) throws Exception {
+    int run(Member.Builder builder, Preparation first) throws Exception {
         preparation = first;
-        member.complete(Member.builder()
+        member.complete(builder
                 .pool(given.pool())
                 .statefile(StatefileDisk.words(given.statefile()))
                 .statefiles(name -> StatefileDisk.open(Path.of(name)))
-                .directory(stateDirectory)
+                .watchdog(() -> run.openWatchdog())
                 .keys(keys)
                 .heartbeat(pool -> run.openChannel())
                 .customize(this::configure)

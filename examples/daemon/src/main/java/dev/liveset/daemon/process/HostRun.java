@@ -1,5 +1,6 @@
 package dev.liveset.daemon.process;
 
+import dev.liveset.fencing.Watchdog;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolAddresses;
@@ -182,7 +183,7 @@ final class HostRun {
         this.output = output;
         PoolFile file = options.file();
         // In the lab, even libvirt's VMs end with this process.
-        watchdog = new WatchdogSetup(
+        watchdog = previous != null ? previous.watchdog : new WatchdogSetup(
                 options.hardware(), options.vms().endWithProcessGroup() || options.inLab(), resumeDirectory(), output);
         self = file.pool().indexOf(options.self());
         String name = file.pool().host(self).name();
@@ -433,6 +434,10 @@ final class HostRun {
             }
         }
     }
+
+    Watchdog openWatchdog() {
+return watchdog.open();
+}
 
     HeartbeatChannel openChannel() {
         return faults.wrap(UdpHeartbeatChannel.open(options.file().pool(), self, output::warning));

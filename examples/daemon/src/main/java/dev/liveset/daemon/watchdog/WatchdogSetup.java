@@ -1,5 +1,8 @@
 package dev.liveset.daemon.watchdog;
 
+import dev.liveset.fencing.Watchdog;
+import dev.liveset.io.LinuxHost;
+import dev.liveset.member.Member;
 import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.daemon.status.Trouble;
 import dev.liveset.io.BootClock;
@@ -25,11 +28,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Sets up the watchdog: either the machine's hardware watchdog, or a keeper process that kills the daemon and its VMs.
- * With a hardware watchdog, it also asks the kernel to protect the daemon from pauses. If the kernel refuses, the host
- * prints one warning and continues.
+ * There is one for each process.
  */
 public final class WatchdogSetup {
-    private static final int OUTLIVES_OTHERS = -900;
     /** Name of the file by which a later process finds the keeper. */
     private static final String NOTE = "keeper";
 
@@ -39,10 +40,8 @@ public final class WatchdogSetup {
     private final Path resumeDirectory;
 
     private final HostOutput output;
-    private final Set<String> warned = new HashSet<>();
     private KeeperWatchdog keeper;
     private volatile HardwareWatchdog device;
-    private LongSupplier clock;
     private UUID bootId;
     /** Whether this process has begun a new boot, or may be running VMs under the old one. */
     private volatile boolean isBootSettled;
@@ -59,7 +58,17 @@ public final class WatchdogSetup {
         this.output = output;
     }
 
-    /** Sets the watchdog and the matching clock on the builder. */
+    /**
+     * Returns a builder with the library's production settings, or a plain one for a trial with the keeper.
+     *
+     * @param hardware the machine's watchdog, null for a keeper
+     */
+    public static Member.Builder member(Path stateDirectory, HardwareWatchdogConfig hardware) {
+        return hardware == null ? Member.builder().directory(stateDirectory)
+            : LinuxHost.in(stateDirectory).withWatchdog(hardware).withWarnings(System.err::println).member();
+    }
+
+    /** Prepares the watchdog for the next agent. */
     public LivesetHost.Builder apply(LivesetHost.Builder host) throws IOException {
         if (resumeDirectory != null) {
             host.goesOn(resumeDirectory);
@@ -70,19 +79,18 @@ public final class WatchdogSetup {
             } else if (bootId != null && !isBootSettled && keeper.arePredecessorsOver()) {
                 bootId = boot(true);
             }
-            return host.acceptsUnarmed(!reachesVms)
-                    .bootId(bootId)
-                    .watchdog(new ReportingWatchdog(keeper, output::fencing, true));
+host.acceptsUnarmed(!reachesVms).bootId(bootId);
         }
-        if (clock == null) {
-            clock = new BootClock();
+        return host;
+    }
+
+    /** Returns a handle that prints the reason of a reset. Call {@link #apply} first. */
+    public Watchdog open() {
+        if (hardware == null) {
+            return new ReportingWatchdog(keeper, output::fencing, true);
         }
-        warnOnce(ProcessCare.keepMemory());
-        warnOnce(ProcessCare.outliveOthers(OUTLIVES_OTHERS));
         device = HardwareWatchdog.of(hardware);
-        return host.watchdog(new ReportingWatchdog(device, output::fencing, false))
-                .clock(clock)
-                .onAgentThread(() -> warnOnce(ProcessCare.runFirst(1)));
+        return new ReportingWatchdog(device, output::fencing, false);
     }
 
     /** Troubles of the process that holds the hardware watchdog. Without that process every failover takes longer. */
@@ -127,11 +135,5 @@ public final class WatchdogSetup {
             isBootSettled = true;
         }
         return UUID.fromString(Files.readString(file).strip());
-    }
-
-    private synchronized void warnOnce(Optional<String> refusal) {
-        if (refusal.isPresent() && warned.add(refusal.get())) {
-            System.err.println(refusal.get());
-        }
     }
 }
