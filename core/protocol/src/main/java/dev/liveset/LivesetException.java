@@ -103,4 +103,20 @@ public final class LivesetException extends RuntimeException {
     public boolean isOutcomeUnknown() {
         return isOutcomeUnknown;
     }
+
+    /**
+     * Describes an exception, followed by each of its first causes whose message it does not already quote.
+     *
+     * @hidden
+     */
+    @Internal
+    public static String withCauses(Throwable thrown) {
+        String text = thrown instanceof LivesetException ? thrown.getMessage() : thrown.toString();
+        Throwable cause = thrown.getCause();
+        for (int depth = 0; cause != null && depth < 8; depth++, cause = cause.getCause()) {
+            boolean isQuoted = cause.getMessage() != null && text.contains(cause.getMessage());
+            text += isQuoted ? "" : ", caused by " + cause;
+        }
+        return text;
+    }
 }

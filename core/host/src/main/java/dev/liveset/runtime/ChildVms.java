@@ -56,17 +56,22 @@ final class ChildVms {
     /** Call this before the watchdog is armed. */
     void guardedBy(Watchdog watchdog) {
         if (needsStatement(watchdog, hypervisor)) {
-            basis = wasDisproved() ? Basis.DISPROVED : Basis.ASSUMED;
+            basis = wasDisproved(files) ? Basis.DISPROVED : Basis.ASSUMED;
             warnings.accept(basis == Basis.DISPROVED ? ESCAPED : UNSTATED);
         }
     }
 
-    private boolean wasDisproved() {
+    private static boolean wasDisproved(HostFiles files) {
         try {
             return files.read(FILE) != null;
         } catch (IOException e) {
             return true;
         }
+    }
+
+    /** Like {@link #areChildren()}, for an agent that has not started yet. */
+    static boolean areChildren(Hypervisor hypervisor, HostFiles files) {
+        return hypervisor.runsVmsAsChildren() && (hypervisor.statesWhereVmsRun() || !wasDisproved(files));
     }
 
     boolean areChildren() {

@@ -108,7 +108,7 @@ public final class Member implements AutoCloseable {
      * has thrown within the last minute, with their causes.
      */
     public Optional<String> problem() {
-        Optional<String> start = Optional.ofNullable(supervisor.failure()).map(LivesetException::getMessage);
+        Optional<String> start = Optional.ofNullable(supervisor.failure()).map(LivesetException::withCauses);
         Optional<String> thrown = Optional.ofNullable(supervisor.agent())
                 .flatMap(agent -> agent.host().problem());
         return Stream.concat(start.stream(), thrown.stream()).reduce((first, second) -> first + " " + second);
@@ -379,6 +379,9 @@ public final class Member implements AutoCloseable {
             done.getNow(null);
         } catch (CompletionException e) {
             throw Tasks.cause(e) instanceof RuntimeException cause ? cause : e;
+        }
+        if (state() != MemberState.HANDED_OVER) { // The next process has no time to lose.
+            world.cleanUp();
         }
     }
 

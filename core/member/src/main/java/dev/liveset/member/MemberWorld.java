@@ -66,8 +66,14 @@ public interface MemberWorld {
     /** Starts the agent that {@link #build} has returned. */
     CompletableFuture<StartResult> start(LivesetHost host);
 
-    /** Called when the member has ended. Tasks must still run afterwards, because they complete its futures. */
+    /**
+     * Called when the member has ended. Tasks must still run afterwards, because they complete its futures. Those that
+     * are already waiting may run early.
+     */
     void close();
+
+    /** Waits briefly for the threads of a member that has ended, so that its classes can be unloaded. */
+    default void cleanUp() {}
 
     /**
      * Writes a new pool to a disk.

@@ -43,7 +43,7 @@ final class PoolDiscovery {
         return tasks.call(this::createOrClaim)
                 .thenCompose(claimed -> claimed == null
                         ? CompletableFuture.completedFuture(null)
-                        : tasks.after(claimed.timings().statefileTimeoutNanos())
+                        : tasks.atLeast(claimed.timings().statefileTimeoutNanos())
                                 .thenCompose(any -> tasks.call(() -> formatIfWon(claimed))));
     }
 

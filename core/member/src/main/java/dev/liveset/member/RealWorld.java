@@ -18,27 +18,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 
 /** The machine that this JVM runs on. */
 final class RealWorld implements MemberWorld {
-    /** Each of the member's few activities has one task at a time, which bounds the number of threads. */
-    private final Executor threads = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "liveset-member-task");
-        thread.setDaemon(true);
-        return thread;
-    });
-
-    private final CompletableFuture<Void> closed = new CompletableFuture<>();
-
-    RealWorld() {
-        // Keeps the JVM alive between two agents. If it exited then, the watchdog would reset the machine.
-        Thread keepAlive = new Thread(closed::join, "liveset-member");
-        keepAlive.setDaemon(false);
-        keepAlive.start();
-    }
+    private final MemberThreads threads = new MemberThreads();
 
     @Override
     public long nanoTime() {
@@ -47,8 +30,7 @@ final class RealWorld implements MemberWorld {
 
     @Override
     public void schedule(long delayNanos, Runnable task) {
-        CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, threads)
-                .execute(task);
+        threads.schedule(delayNanos, task);
     }
 
     @Override
@@ -127,6 +109,12 @@ final class RealWorld implements MemberWorld {
 
     @Override
     public void close() {
-        closed.complete(null);
+        threads.close();
+    }
+
+    @Override
+    public void cleanUp() {
+        threads.awaitEnd();
+        RecordCaches.clear();
     }
 }

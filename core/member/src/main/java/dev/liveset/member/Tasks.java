@@ -26,6 +26,11 @@ final class Tasks {
         return due;
     }
 
+    /** Like {@link #after}, but the delay passes in full even if the member ends meanwhile. */
+    CompletableFuture<?> atLeast(long nanos) {
+        return until(() -> false, nanos);
+    }
+
     /** Runs work that may block as a task of its own. */
     <T> CompletableFuture<T> call(Callable<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();

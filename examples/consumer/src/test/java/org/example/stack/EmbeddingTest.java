@@ -2,6 +2,7 @@ package org.example.stack;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -21,10 +22,14 @@ import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An embedder needs no JVM flags, sees no warnings, and gets no duplicate classes. */
 class EmbeddingTest {
@@ -41,11 +46,26 @@ class EmbeddingTest {
                 .toList();
     }
 
-    private static String runsQuietly(String... arguments) throws IOException, InterruptedException {
+    private static String withoutChronicle() {
+        return places().stream()
+                .filter(place -> !place.contains("chronicle-"))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private String runsQuietly(String... arguments) throws IOException, InterruptedException {
+        return runsQuietly(Path.of(System.getProperty("java.home")), arguments);
+    }
+
+    private String runsQuietly(Path javaHome, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(javaHome.resolve("bin/java").toString());
+        command.add("-XX:TieredStopAtLevel=1");
+        command.add("-Djava.io.tmpdir=" + directory);
         command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), output);
         List<String> remarkable = output.lines()
@@ -89,10 +109,46 @@ class EmbeddingTest {
         try (Stream<Path> oldest = Files.list(Path.of("target", "oldest").toAbsolutePath())) {
             oldest.forEach(jar -> places.add(jar.toString()));
         }
-        // As EMBEDDING.md advises for a backend other than Logback.
-        String output =
-                runsQuietly("-Dorg.slf4j.simpleLogger.log.net.openhft=off", "-jar", jar(places), port(), "native");
+        String output = runsQuietly("-jar", jar(places), port(), "native");
         assertTrue(output.contains("INFO dev.liveset - The agent has stopped"), output);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"system.properties", "other.properties"})
+    @Tag("slow")
+    void shouldChangeNoSystemProperty(String file) throws Exception {
+        Files.writeString(directory.resolve(file), "stack.mode=test\n");
+        deploy(String.join(File.pathSeparator, places()), false);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldLeaveNoThreadOrClassLoaderBehindWithoutChronicle() throws Exception {
+        deploy(withoutChronicle(), true);
+    }
+
+    private void deploy(String classPath, boolean unloads) throws Exception {
+        String server = Path.of("target", "test-classes").toAbsolutePath().toString();
+        runsQuietly(
+                "-XX:SoftRefLRUPolicyMSPerMB=0",
+                "-cp",
+                server,
+                Redeployment.class.getName(),
+                classPath,
+                port(),
+                String.valueOf(unloads));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldLinkIntoARuntimeImageWithoutChronicle() throws Exception {
+        assumeTrue(Files.exists(Path.of(System.getProperty("java.home"), "jmods")), "this JDK has no modules to link");
+        Path image = directory.resolve("image");
+        String modules = "org.example.stack,ch.qos.logback.classic";
+        String[] arguments = {"-p", withoutChronicle(), "--add-modules", modules, "--output", image.toString()};
+
+        assertEquals(0, ToolProvider.findFirst("jlink").orElseThrow().run(System.out, System.err, arguments));
+        runsQuietly(image, "-m", "org.example.stack/" + OneHost.class.getName(), port());
     }
 
     private String jar(List<String> places) throws IOException {

@@ -37,7 +37,7 @@ public final class ApplicationErrors {
 
     /** @param call the subject of a sentence, one of a fixed few */
     public synchronized void threw(String call, Throwable thrown) {
-        String sentence = call + " failed: " + Failures.withCauses(thrown);
+        String sentence = call + " failed: " + LivesetException.withCauses(thrown);
         long nowNanos = clock.getAsLong();
         Entry last = byCall.get(call);
         boolean repeats = last != null && last.sentence.equals(sentence) && nowNanos - last.loggedNanos < RECENT_NANOS;
@@ -55,7 +55,7 @@ public final class ApplicationErrors {
     /** Remembers an exception that the caller has logged as an error. */
     public synchronized void logged(String text, Throwable thrown) {
         long nowNanos = clock.getAsLong();
-        byCall.put("", new Entry(text + " " + Failures.withCauses(thrown), nowNanos, nowNanos));
+        byCall.put("", new Entry(text + " " + LivesetException.withCauses(thrown), nowNanos, nowNanos));
     }
 
     /** Forgets the exception of a call that works again. */

@@ -70,8 +70,9 @@ public final class DaemonThreads {
 
     private static ThreadFactory named(String prefix) {
         AtomicInteger count = new AtomicInteger();
+        ThreadGroup group = Thread.currentThread().getThreadGroup(); // The owner's, whichever thread submits a task.
         return body -> {
-            Thread thread = new Thread(body, prefix + "-" + count.incrementAndGet());
+            Thread thread = new Thread(group, body, prefix + "-" + count.incrementAndGet());
             thread.setDaemon(true);
             return thread;
         };

@@ -1,7 +1,5 @@
 package dev.liveset.daemon.process;
 
-import dev.liveset.daemon.watchdog.WatchdogSetup;
-import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
@@ -38,6 +36,8 @@ import dev.liveset.daemon.vms.MonitoringOptions;
 import dev.liveset.daemon.vms.ReadyProgram;
 import dev.liveset.daemon.vms.VmBackend;
 import dev.liveset.daemon.watchdog.WatchdogOptions;
+import dev.liveset.daemon.watchdog.WatchdogSetup;
+import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.replay.HostRecorder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -319,7 +319,9 @@ public final class HostCommand implements Callable<Integer> {
         Function<PoolConfig, HostOutput> outputs =
                 current -> plain ? new PlainOutput(current, outbox, startNanos) : new MessageOutput(outbox);
         return new HostProcess(given, keys, inLab, faults(), outbox, outputs)
-                .run(WatchdogSetup.member(stateDirectory, hardware()), file -> takeOver(options(file, self(file.pool(), given.pool()), keys)));
+                .run(
+                        WatchdogSetup.member(stateDirectory, hardware()),
+                        file -> takeOver(options(file, self(file.pool(), given.pool()), keys)));
     }
 
     /** Returns null for the keeper. */

@@ -68,8 +68,7 @@ final class HostProcess implements MemberHooks {
     /** Returns the exit code when the host has left the pool or has given up. */
     int run(Member.Builder builder, Preparation first) throws Exception {
         preparation = first;
-        member.complete(builder
-                .pool(given.pool())
+        member.complete(builder.pool(given.pool())
                 .statefile(StatefileDisk.words(given.statefile()))
                 .statefiles(name -> StatefileDisk.open(Path.of(name)))
                 .watchdog(() -> run.openWatchdog())

@@ -1,6 +1,5 @@
 package dev.liveset.daemon.process;
 
-import dev.liveset.fencing.Watchdog;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolAddresses;
@@ -34,6 +33,7 @@ import dev.liveset.daemon.support.Signals;
 import dev.liveset.daemon.vms.ReportingHypervisor;
 import dev.liveset.daemon.vms.VmBackend;
 import dev.liveset.daemon.watchdog.WatchdogSetup;
+import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.io.FireDrill;
 import dev.liveset.io.HardwareWatchdogConfig;
@@ -183,8 +183,13 @@ final class HostRun {
         this.output = output;
         PoolFile file = options.file();
         // In the lab, even libvirt's VMs end with this process.
-        watchdog = previous != null ? previous.watchdog : new WatchdogSetup(
-                options.hardware(), options.vms().endWithProcessGroup() || options.inLab(), resumeDirectory(), output);
+        watchdog = previous != null
+                ? previous.watchdog
+                : new WatchdogSetup(
+                        options.hardware(),
+                        options.vms().endWithProcessGroup() || options.inLab(),
+                        resumeDirectory(),
+                        output);
         self = file.pool().indexOf(options.self());
         String name = file.pool().host(self).name();
         hypervisor = previous == null
@@ -436,8 +441,8 @@ final class HostRun {
     }
 
     Watchdog openWatchdog() {
-return watchdog.open();
-}
+        return watchdog.open();
+    }
 
     HeartbeatChannel openChannel() {
         return faults.wrap(UdpHeartbeatChannel.open(options.file().pool(), self, output::warning));

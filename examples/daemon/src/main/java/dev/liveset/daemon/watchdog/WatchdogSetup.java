@@ -1,30 +1,25 @@
 package dev.liveset.daemon.watchdog;
 
-import dev.liveset.fencing.Watchdog;
-import dev.liveset.io.LinuxHost;
-import dev.liveset.member.Member;
 import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.daemon.status.Trouble;
-import dev.liveset.io.BootClock;
+import dev.liveset.fencing.Watchdog;
 import dev.liveset.io.HardwareWatchdog;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.KeeperConfig;
 import dev.liveset.io.KeeperWatchdog;
-import dev.liveset.io.ProcessCare;
+import dev.liveset.io.LinuxHost;
 import dev.liveset.io.ProcessGroup;
 import dev.liveset.io.WatchdogDoubt;
 import dev.liveset.io.WatchdogFinding;
+import dev.liveset.member.Member;
 import dev.liveset.runtime.LivesetHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
-import java.util.function.LongSupplier;
 
 /**
  * Sets up the watchdog: either the machine's hardware watchdog, or a keeper process that kills the daemon and its VMs.
@@ -64,8 +59,12 @@ public final class WatchdogSetup {
      * @param hardware the machine's watchdog, null for a keeper
      */
     public static Member.Builder member(Path stateDirectory, HardwareWatchdogConfig hardware) {
-        return hardware == null ? Member.builder().directory(stateDirectory)
-            : LinuxHost.in(stateDirectory).withWatchdog(hardware).withWarnings(System.err::println).member();
+        return hardware == null
+                ? Member.builder().directory(stateDirectory)
+                : LinuxHost.in(stateDirectory)
+                        .withWatchdog(hardware)
+                        .withWarnings(System.err::println)
+                        .member();
     }
 
     /** Prepares the watchdog for the next agent. */
@@ -79,7 +78,7 @@ public final class WatchdogSetup {
             } else if (bootId != null && !isBootSettled && keeper.arePredecessorsOver()) {
                 bootId = boot(true);
             }
-host.acceptsUnarmed(!reachesVms).bootId(bootId);
+            host.acceptsUnarmed(!reachesVms).bootId(bootId);
         }
         return host;
     }
