@@ -1,18 +1,19 @@
 package dev.liveset.daemon.admin;
 
 import dev.liveset.daemon.support.OwnProcess;
+import dev.liveset.daemon.support.Programs;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
@@ -78,16 +79,14 @@ final class ClassArchive {
     private static void java(Path jar, Path scratch, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(OwnProcess.java(), "-XX:+UseSerialGC", "-cp", jar.toString()));
         command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command)
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(scratch.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        if (!process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)) {
-            process.destroyForcibly().waitFor();
-        }
-        if (process.exitValue() != 0) {
-            throw new IOException("java ended with exit code " + process.exitValue());
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        int code = Programs.run(builder, Duration.ofMinutes(LIMIT_MINUTES), output -> {})
+                .orElseThrow(() -> new IOException("java took longer than " + LIMIT_MINUTES + " min"));
+        if (code != 0) {
+            throw new IOException("java ended with exit code " + code);
         }
     }
 }

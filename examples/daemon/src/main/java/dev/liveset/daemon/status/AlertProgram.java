@@ -8,7 +8,6 @@ import dev.liveset.daemon.support.TextTable;
 import dev.liveset.daemon.support.TimeText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -37,7 +37,6 @@ public final class AlertProgram {
     private static final long GIVE_UP_MILLIS = TimeUnit.DAYS.toMillis(1);
     private static final int MOST_WAITING = 1_000;
     private static final int MOST_ERROR_BYTES = 300;
-    private static final long DRAIN_MILLIS = 100;
 
     private record Waiting(String about, String code, boolean isOver, String message, long sinceMillis) {}
 
@@ -216,41 +215,24 @@ public final class AlertProgram {
             return new Failure(missing, true);
         }
         try {
-            Process process = Programs.builder(
+            return await(Programs.builder(
                             List.of(program.toString(), code, isOver ? "over" : "raised", PlainText.of(message)))
-                    .redirectInput(Path.of("/dev/null").toFile())
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            try (InputStream errors = process.getErrorStream()) {
-                return await(process, errors);
-            } finally {
-                if (process.isAlive()) {
-                    process.descendants().forEach(ProcessHandle::destroyForcibly);
-                    process.destroyForcibly();
-                }
-            }
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD));
         } catch (IOException e) {
             return new Failure("cannot be run: " + IoReason.of(e), true);
         }
     }
 
-    /** Never blocks on the pipe, because a child of the program may keep it open. */
-    private Failure await(Process process, InputStream errors) throws IOException, InterruptedException {
+    private Failure await(ProcessBuilder builder) throws IOException, InterruptedException {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
-        long begun = System.nanoTime();
-        boolean hasEnded = false;
-        while (!hasEnded) {
-            if (System.nanoTime() - begun > runLimit.toNanos()) {
-                return new Failure("did not finish within " + TimeText.duration(runLimit.toMillis()), true);
-            }
-            hasEnded = process.waitFor(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
-            byte[] more = errors.readNBytes(errors.available());
-            said.write(more, 0, Math.min(more.length, MOST_ERROR_BYTES - said.size()));
+        OptionalInt code = Programs.run(
+                builder, runLimit, more -> said.write(more, 0, Math.min(more.length, MOST_ERROR_BYTES - said.size())));
+        if (code.isEmpty()) {
+            return new Failure("did not finish within " + TimeText.duration(runLimit.toMillis()), true);
         }
         String text = PlainText.of(said.toString(StandardCharsets.UTF_8).strip().replace('\n', ' '));
-        return process.exitValue() == 0
+        return code.getAsInt() == 0
                 ? null
-                : new Failure(
-                        "failed with exit code " + process.exitValue() + (text.isEmpty() ? "" : ": " + text), false);
+                : new Failure("failed with exit code " + code.getAsInt() + (text.isEmpty() ? "" : ": " + text), false);
     }
 }

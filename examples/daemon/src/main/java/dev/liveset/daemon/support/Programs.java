@@ -1,16 +1,24 @@
 package dev.liveset.daemon.support;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Starts programs with their arguments intact in any locale. */
+/** Starts programs with their arguments intact in any locale, and runs them with a deadline. */
 public final class Programs {
     private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7f]+");
+
+    private static final long DRAIN_MILLIS = 50;
 
     private Programs() {}
 
@@ -32,6 +40,35 @@ public final class Programs {
      */
     public static ProcessBuilder builder(List<String> command) {
         return new ProcessBuilder(command(command, Charset.forName(System.getProperty("native.encoding", "UTF-8"))));
+    }
+
+    /**
+     * Runs a program without input. Returns its exit code, or nothing if the time limit has killed it and its children.
+     *
+     * @param output receives, piece by piece, whatever the builder does not redirect
+     */
+    public static OptionalInt run(ProcessBuilder builder, Duration limit, Consumer<byte[]> output)
+            throws IOException, InterruptedException {
+        Process process = builder.start();
+        try (InputStream out = process.getInputStream();
+                InputStream errors = process.getErrorStream()) {
+            process.getOutputStream().close();
+            for (long begun = System.nanoTime(); System.nanoTime() - begun < limit.toNanos(); ) {
+                boolean hasEnded = process.waitFor(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+                // A full pipe would block the program. A blocking read would wait for a child that keeps the pipe open.
+                output.accept(out.readNBytes(out.available()));
+                output.accept(errors.readNBytes(errors.available()));
+                if (hasEnded) {
+                    return OptionalInt.of(process.exitValue());
+                }
+            }
+            return OptionalInt.empty();
+        } finally {
+            if (process.isAlive()) {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
+                process.destroyForcibly();
+            }
+        }
     }
 
     static List<String> command(List<String> words, Charset locale) {

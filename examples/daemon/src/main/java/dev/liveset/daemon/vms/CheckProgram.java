@@ -5,13 +5,13 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.Programs;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.OptionalInt;
 
 /** An operator's program that checks something, and answers with its exit code within ten seconds. */
 final class CheckProgram {
@@ -40,31 +40,24 @@ final class CheckProgram {
     Result run(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(List.of(arguments));
-        Process process = Programs.builder(command).redirectErrorStream(true).start();
-        try (InputStream output = process.getInputStream()) {
-            process.getOutputStream().close();
-            String line = "";
-            long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-            while (System.nanoTime() - untilNanos < 0) {
-                boolean ended = process.waitFor(50, TimeUnit.MILLISECONDS);
-                line = lastLine(output, line); // A full pipe would block the program.
-                if (ended) {
-                    int code = process.exitValue();
-                    return new Result(code, line.isEmpty() ? program.getFileName() + " exited with " + code : line);
-                }
-            }
+        StringBuilder line = new StringBuilder();
+        OptionalInt code = Programs.run(
+                Programs.builder(command).redirectErrorStream(true),
+                Duration.ofSeconds(TIMEOUT_SECONDS),
+                output -> keepLastLine(output, line));
+        if (code.isEmpty()) {
             return new Result(TIMED_OUT, program.getFileName() + " took longer than " + TIMEOUT_SECONDS + " s");
-        } finally {
-            if (process.isAlive()) {
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly();
-            }
         }
+        return new Result(
+                code.getAsInt(),
+                line.isEmpty() ? program.getFileName() + " exited with " + code.getAsInt() : line.toString());
     }
 
-    private static String lastLine(InputStream output, String former) throws IOException {
-        String text = new String(output.readNBytes(output.available()), StandardCharsets.UTF_8).strip();
+    private static void keepLastLine(byte[] output, StringBuilder kept) {
+        String text = new String(output, StandardCharsets.UTF_8).strip();
         String line = text.substring(text.lastIndexOf('\n') + 1);
-        return line.isEmpty() ? former : PlainText.of(line.substring(0, Math.min(line.length(), LONGEST_LINE)));
+        if (!line.isEmpty()) {
+            kept.replace(0, kept.length(), PlainText.of(line.substring(0, Math.min(line.length(), LONGEST_LINE))));
+        }
     }
 }

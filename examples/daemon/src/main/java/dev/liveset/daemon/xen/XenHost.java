@@ -4,16 +4,18 @@ import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.daemon.status.Trouble;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.daemon.support.Programs;
 import dev.liveset.daemon.support.SystemdUnits;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -150,20 +152,17 @@ public final class XenHost {
                 .orElseThrow(() -> new IOException("Xen's tool xl is not installed"));
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(List.of(arguments));
-        Process xl = new ProcessBuilder(command).redirectErrorStream(true).start();
-        CompletableFuture<Void> limit = CompletableFuture.runAsync(
-                xl::destroyForcibly, CompletableFuture.delayedExecutor(XL_SECONDS, TimeUnit.SECONDS));
-        try {
-            String output = new String(xl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (xl.waitFor() != 0) {
-                String why =
-                        limit.isDone() ? "it hangs" : output.lines().findFirst().orElse("no reason given");
-                throw new IOException("'xl " + arguments[0] + "' failed: " + PlainText.of(why));
-            }
-            return output;
-        } finally {
-            limit.cancel(false);
-            xl.destroyForcibly();
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        OptionalInt code = Programs.run(
+                new ProcessBuilder(command).redirectErrorStream(true),
+                Duration.ofSeconds(XL_SECONDS),
+                said::writeBytes);
+        String output = said.toString(StandardCharsets.UTF_8);
+        if (code.orElse(-1) != 0) {
+            String why =
+                    code.isEmpty() ? "it hangs" : output.lines().findFirst().orElse("no reason given");
+            throw new IOException("'xl " + arguments[0] + "' failed: " + PlainText.of(why));
         }
+        return output;
     }
 }

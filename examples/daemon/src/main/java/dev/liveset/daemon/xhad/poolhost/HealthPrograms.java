@@ -1,11 +1,11 @@
 package dev.liveset.daemon.xhad.poolhost;
 
 import dev.liveset.agent.HealthProbe;
+import dev.liveset.daemon.support.Programs;
 import dev.liveset.runtime.HostFigures.Latency;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /** Runs the programs that check and restart the management agent. Exit code 0 means success. */
 final class HealthPrograms implements HealthProbe {
@@ -81,17 +81,13 @@ final class HealthPrograms implements HealthProbe {
     }
 
     private static void run(Path program, Duration timeout) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(program.toString())
+        ProcessBuilder builder = new ProcessBuilder(program.toString())
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        process.getOutputStream().close();
-        if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-            process.destroyForcibly();
-            throw new IOException("took longer than " + timeout.toSeconds() + " s");
-        }
-        if (process.exitValue() != 0) {
-            throw new IOException("exit code " + process.exitValue());
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        int code = Programs.run(builder, timeout, output -> {})
+                .orElseThrow(() -> new IOException("took longer than " + timeout.toSeconds() + " s"));
+        if (code != 0) {
+            throw new IOException("exit code " + code);
         }
     }
 }
