@@ -1,4 +1,5 @@
 /** Runs the protocol on a machine, with its threads, sockets and files. Start with {@code LivesetHost}. */
+@SuppressWarnings("module") // The modules that share its file handling are compiled later.
 module dev.liveset.host {
     requires transitive dev.liveset.protocol;
     requires transitive dev.liveset.observer;
@@ -13,4 +14,7 @@ module dev.liveset.host {
     exports dev.liveset.runtime;
     exports dev.liveset.codec;
     exports dev.liveset.replay;
+    exports dev.liveset.runtime.files to
+            dev.liveset.member,
+            dev.liveset.linux;
 }

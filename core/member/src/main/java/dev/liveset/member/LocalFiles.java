@@ -1,11 +1,10 @@
 package dev.liveset.member;
 
 import dev.liveset.runtime.StateFiles;
+import dev.liveset.runtime.files.AtomicFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
 /** The files of a state directory. It takes no lock, because the agent holds that. */
 final class LocalFiles implements StateFiles {
@@ -24,23 +23,12 @@ final class LocalFiles implements StateFiles {
     @Override
     public void replace(String name, byte[] content) throws IOException {
         Files.createDirectories(directory);
-        Path fresh = Files.write(directory.resolve(name + ".new"), content);
-        sync(fresh);
-        Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-        sync(directory);
+        AtomicFiles.replace(directory.resolve(name), content);
     }
 
     @Override
     public void remove(String name) throws IOException {
-        if (Files.deleteIfExists(directory.resolve(name))) {
-            sync(directory);
-        }
-    }
-
-    static void sync(Path fileOrDirectory) throws IOException {
-        try (FileChannel channel = FileChannel.open(fileOrDirectory)) {
-            channel.force(true);
-        }
+        AtomicFiles.delete(directory.resolve(name));
     }
 
     @Override
@@ -50,4 +38,8 @@ final class LocalFiles implements StateFiles {
 
     @Override
     public void close() {}
+
+    static void sync(Path path) throws IOException {
+        AtomicFiles.sync(path);
+    }
 }

@@ -1,10 +1,10 @@
 package dev.liveset.io;
 
+import dev.liveset.runtime.files.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -44,10 +44,8 @@ record KeeperNote(long pid, long startTicks, List<ProcessGroup> groups) {
     void write(Path file) throws IOException {
         StringBuilder line = new StringBuilder(pid + " " + startTicks);
         groups.forEach(group -> line.append(' ').append(group.id()));
-        Path draft = file.resolveSibling(file.getFileName() + ".new");
         Files.createDirectories(file.toAbsolutePath().getParent());
-        Files.writeString(draft, line.append('\n'), StandardCharsets.US_ASCII);
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        AtomicFiles.replaceVolatile(file, line + "\n");
     }
 
     boolean isKeeperAlive() {

@@ -5,14 +5,13 @@ import dev.liveset.LivesetException;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.daemon.support.OwnProcess;
+import dev.liveset.runtime.files.AtomicFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -109,15 +108,7 @@ public final class InstallCommand implements Callable<Integer> {
     private void place(String name, byte[] content, String mode) throws IOException {
         Path file = root.resolve(name);
         Files.createDirectories(file.getParent());
-        Path draft = file.resolveSibling(file.getFileName() + ".new");
         // The drill resets the machine right after an installation, without flushing anything.
-        Files.write(
-                draft,
-                content,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.SYNC);
-        Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(mode));
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        AtomicFiles.publish(file, content, mode);
     }
 }

@@ -8,12 +8,11 @@ import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.SettingsFile;
 import dev.liveset.daemon.config.StatePaths;
+import dev.liveset.runtime.files.AtomicFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -121,14 +120,7 @@ public final class Settings {
 
     /** Replaces a file atomically and durably. Its content is never visible to more users than the mode allows. */
     static void write(Path file, String text, String mode) throws IOException {
-        Path draft = Files.createTempFile(file.toAbsolutePath().getParent(), ".liveset", ".tmp");
-        try {
-            Files.writeString(draft, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-            Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(mode));
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(draft);
-        }
+        AtomicFiles.publish(file, text.getBytes(StandardCharsets.UTF_8), mode);
     }
 
     static LivesetException invalid(String sentence) {

@@ -3,14 +3,12 @@ package dev.liveset.daemon.status;
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.runtime.files.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -65,11 +63,8 @@ public final class HistoryFile {
         for (PoolHistory.Entry entry : content.entries()) {
             text.append(line(entry.kind(), entry.atMillis(), entry.subject(), entry.sentence(), entry.detail()));
         }
-        Path draft = stateDirectory.resolve(FILE + ".new");
-        Files.deleteIfExists(draft);
-        Files.createFile(draft, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(draft, text, StandardOpenOption.SYNC);
-        Files.move(draft, stateDirectory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFiles.publish(
+                stateDirectory.resolve(FILE), text.toString().getBytes(StandardCharsets.UTF_8), "rw-------");
     }
 
     private static String line(Object... fields) {

@@ -3,13 +3,13 @@ package dev.liveset.daemon.vms;
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
 import dev.liveset.daemon.support.ProcessIdentity;
+import dev.liveset.runtime.files.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -71,9 +71,7 @@ final class VmPids {
     }
 
     private void remember(VmId vm, String identity) throws IOException {
-        Path draft = directory.resolve(vm + LIFE + ".new");
-        Files.writeString(draft, identity);
-        Files.move(draft, directory.resolve(vm + LIFE), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFiles.replaceVolatile(directory.resolve(vm + LIFE), identity);
     }
 
     private static VmId vm(Path file) {

@@ -1,13 +1,10 @@
 package dev.liveset.io.libvirt;
 
+import dev.liveset.runtime.files.AtomicFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -31,29 +28,17 @@ final class DurableFile {
     /** Writes a file with the owner and permissions of {@code model}, or a world-readable one if that is null. */
     static void replace(Path file, String text, Path model, Condition condition) throws IOException {
         Path real = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
-        Path temporary = Files.createTempFile(real.getParent(), "." + real.getFileName(), ".tmp"); // Mode 600.
-        try {
-            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                for (ByteBuffer bytes = StandardCharsets.UTF_8.encode(text); bytes.hasRemaining(); ) {
-                    channel.write(bytes);
-                }
-                if (model != null) {
-                    copyRights(model, temporary);
-                } else {
-                    Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
-                }
-                channel.force(true);
-            }
-            condition.require();
-            Files.move(temporary, real, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
-        try (FileChannel directory = FileChannel.open(real.getParent())) {
-            directory.force(true);
-        } catch (IOException e) {
-            // Some network file systems cannot sync a directory. Their servers have made the rename durable.
-        }
+        AtomicFiles.publish(
+                real,
+                draft -> {
+                    Files.write(draft, text.getBytes(StandardCharsets.UTF_8));
+                    if (model != null) {
+                        copyRights(model, draft);
+                    } else {
+                        Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rw-r--r--"));
+                    }
+                },
+                draft -> condition.require());
     }
 
     private static void copyRights(Path model, Path file) throws IOException {

@@ -7,10 +7,9 @@ import dev.liveset.daemon.status.PoolPicture;
 import dev.liveset.daemon.xhad.XhadConf;
 import dev.liveset.runtime.HostFigures;
 import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.files.AtomicFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -80,7 +79,6 @@ final class PublishedLiveset {
     }
 
     private void write(String name, String text) throws IOException {
-        Path draft = Files.writeString(directory.resolve(name + ".new"), text);
-        Files.move(draft, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFiles.replaceVolatile(directory.resolve(name), text);
     }
 }
