@@ -86,4 +86,34 @@ public record Claim(
     public Claim withState(ClaimState next) {
         return new Claim(vm, permit, next, migration, arrived, problem, largerMib);
     }
+
+    /**
+     * Returns whether the VM has run here under the permit of a move.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean hasMovedIn() {
+        return state == ClaimState.INCOMING && arrived;
+    }
+
+    /**
+     * Returns whether the VM has no permit, and cannot have been started at boot.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean hasAppearedSinceBoot() {
+        return permit.epoch() == 0 && arrived;
+    }
+
+    /**
+     * Returns whether a migration that the hypervisor reports may be from an earlier run, or the pool's own.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean explainsMigration() {
+        return state != ClaimState.INCOMING && permit.epoch() != 0 && arrived;
+    }
 }

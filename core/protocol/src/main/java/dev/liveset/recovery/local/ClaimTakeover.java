@@ -60,7 +60,7 @@ final class ClaimTakeover {
             if (own.claim(vm) == null) {
                 // A live migration can outlast a reset of its destination. One that was already complete cannot.
                 Claim before = former.claim(vm);
-                boolean wasExpected = before != null && before.state() == ClaimState.INCOMING && !before.arrived();
+                boolean wasExpected = before != null && before.state() == ClaimState.INCOMING && !before.hasMovedIn();
                 own.add(LocalClaim.foundAtStart(own, vm, sameBoot || arriving.contains(vm) || wasExpected));
             }
         }
@@ -149,7 +149,7 @@ final class ClaimTakeover {
         }
         // A reinstalled host remembers no table.
         for (Claim claim : last.claims()) {
-            if (claim.state() == ClaimState.INCOMING && claim.arrived()) {
+            if (claim.hasMovedIn()) {
                 own.answer(claim.vm(), claim.permit(), Answer.Kind.STOPPED);
             }
         }
@@ -159,9 +159,8 @@ final class ClaimTakeover {
     private static boolean mayHaveRun(Claim claim) {
         return switch (claim.state()) {
             case RUNNING -> true;
-            case INCOMING -> claim.arrived();
-            case CLAIMED, STOPPING, UNKNOWN ->
-                !claim.arrived() || claim.permit().epoch() == 0;
+            case INCOMING -> claim.hasMovedIn();
+            case CLAIMED, STOPPING, UNKNOWN -> !claim.explainsMigration();
         };
     }
 
@@ -179,8 +178,8 @@ final class ClaimTakeover {
                 state = ClaimState.UNKNOWN;
             }
             boolean arrived = claim.permit().epoch() == 0
-                    ? claim.arrived() || !Capabilities.of(last).reportsArrivals()
-                    : state == ClaimState.INCOMING && claim.arrived();
+                    ? claim.hasAppearedSinceBoot() || !Capabilities.of(last).reportsArrivals()
+                    : state == ClaimState.INCOMING && claim.hasMovedIn();
             // A hypervisor may list a VM only because it is being stopped.
             boolean isUnsettled = claim.state() == ClaimState.UNKNOWN || claim.state() == ClaimState.STOPPING;
             boolean mayComeUp = state != ClaimState.INCOMING && (!runs || listFailed || isUnsettled);

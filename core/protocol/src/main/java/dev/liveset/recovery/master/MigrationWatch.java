@@ -99,8 +99,7 @@ final class MigrationWatch {
             int host = HostSet.lowest(rest);
             Claim claim = assignmentFacts.lastClaim(host, record.vm(), view);
             if (assignmentFacts.isClaimedByRemovedHost(host, record.vm(), view)
-                    && claim.permit().epoch() == 0
-                    && claim.arrived()
+                    && claim.hasAppearedSinceBoot()
                     && assignmentFacts.lastPromise(host) >= record.assignment().epoch()
                     && assignmentFacts.claimer(record.vm(), view) < 0) {
                 return host;

@@ -46,7 +46,7 @@ public final class KnownManifest {
     public boolean showsArrival(VmId vm, Permit move) {
         Claim claim = claims.get(vm);
         if (claim != null) {
-            return claim.state() != ClaimState.INCOMING || claim.arrived();
+            return claim.state() != ClaimState.INCOMING || claim.hasMovedIn();
         }
         Answer answer = answer(vm, move);
         return answer != null && answer.kind() == Answer.Kind.STOPPED;
@@ -69,7 +69,7 @@ public final class KnownManifest {
         Claim claim = claims.get(vm);
         return claim != null
                 && claim.permit().epoch() == 0
-                && !claim.arrived()
+                && !claim.hasAppearedSinceBoot()
                 && Capabilities.of(manifest).reportsArrivals();
     }
 
