@@ -4,6 +4,7 @@ import dev.liveset.agent.Command;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
+import dev.liveset.recovery.Operation;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.LivesetHost;
@@ -196,12 +197,14 @@ final class PendingCommands implements PoolOrders.Route {
 
     /** Whether the table is from before the command added or removed its VM. */
     static boolean lacks(PoolTable table, PoolCommand command) {
-        if (command instanceof PoolCommand.DefineVm define) {
-            // Edits of a host or of the pool use this command too, and name no VM.
-            boolean namesVm = define.mode() != PoolCommand.DefineVm.Mode.EDIT_HOST
-                    && define.mode() != PoolCommand.DefineVm.Mode.EDIT_POOL;
-            return namesVm && table.find(define.vm().vm()) == null;
+        Operation operation = Operation.of(command);
+        if (operation instanceof Operation.DefineVm define) {
+            return table.find(define.vm().vm()) == null;
+        } else if (operation instanceof Operation.AddVm add) {
+            return table.find(add.vm().vm()) == null;
+        } else if (operation instanceof Operation.EditVm edit) {
+            return table.find(edit.values().vm()) == null;
         }
-        return command instanceof PoolCommand.RemoveVm remove && table.find(remove.vm()) != null;
+        return operation instanceof Operation.RemoveVm remove && table.find(remove.vm()) != null;
     }
 }
