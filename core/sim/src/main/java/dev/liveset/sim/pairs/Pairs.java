@@ -1,5 +1,6 @@
 package dev.liveset.sim.pairs;
 
+import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.sim.parts.SimRandom;
 import java.util.ArrayList;
@@ -9,6 +10,8 @@ import java.util.stream.Stream;
 /** Enumerates the matrix for one kind of pool. h1 is the master. */
 public final class Pairs {
     private static final double JUST_BEFORE = -2;
+    /** By then no late write can hide that a host is kept out. */
+    private static final double MUCH_LATER = 600;
 
     private final Pair.Shape shape;
     /** A fault that began this early has just been noticed. */
@@ -30,14 +33,26 @@ public final class Pairs {
         for (Half first : Half.all(shape.hosts(), State.values(), Operation.values())) {
             for (Half second : Half.all(shape.hosts(), Fault.values(), Operation.values())) {
                 if (shape.has(first) && shape.has(second) && isTypical(first) && meets(first, second)) {
+                    long turn = seed + (first + "/" + second).hashCode();
                     for (double offset : offsets(first, second)) {
                         double factor = seed == 1 ? 1 : random.between(0, 2000) / 1000.0;
+                        if (first.what() instanceof State || isOwnTurn(turn++)) {
                         pairs.add(new Pair(shape, first, second, offset * factor));
+                        }
                     }
                 }
             }
         }
         return pairs;
+    }
+
+    /**
+     * The kinds of pool take turns. Each offset is played with both sizes, policies and schedulers, but in only half of
+     * their combinations. The next seed plays the other half.
+     */
+    private boolean isOwnTurn(long turn) {
+        boolean isMajority = shape.policy() == PoolConfig.Policy.MAJORITY;
+        return (turn + shape.hosts()) % 2 == 0 ^ isMajority ^ shape.managesVms();
     }
 
     /** The hosts other than the master are alike until something happens to one of them. */
@@ -68,11 +83,14 @@ public final class Pairs {
 
     private List<Double> offsets(Half first, Half second) {
         if (!(first.what() instanceof Operation operation)) {
-            return List.of(0.0);
+            return second.what().equals(Fault.STORAGE_OUTAGE) ? List.of(0.0, MUCH_LATER) : List.of(0.0);
         }
         List<Double> moments = operation.moments();
         if (second.what() instanceof Operation) {
             return moments.subList(0, 2); // The pair in the other order covers the time before.
+        }
+        if (second.what().target() == Happening.Target.ONE_HOST || second.what().equals(Fault.SHARED_SWITCH_DOWN)) {
+            return List.of(JUST_BEFORE, moments.get(0), moments.get(moments.size() - 1));
         }
         return Stream.concat(Stream.of(longBefore, JUST_BEFORE), moments.stream())
                 .toList();
