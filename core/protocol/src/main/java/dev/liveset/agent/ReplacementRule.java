@@ -4,6 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.Internal;
 import dev.liveset.Phase;
 import dev.liveset.Timings;
+import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.VmRecord;
@@ -54,6 +55,8 @@ public final class ReplacementRule {
             return NETWORK; // The record lacks the state that survival rule 3 needs.
         } else if (note != null && note.said.sr2 && occasion != Occasion.ENDED) {
             return FAULT;
+        } else if (note != null && occasion != Occasion.ENDED && isCutOff(note.said)) {
+            return NETWORK;
         } else if (occasion != Occasion.PLANNED) {
             return null;
         } else if (status == null || !status.online()) {
@@ -73,6 +76,14 @@ public final class ReplacementRule {
             }
         }
         return null;
+    }
+
+    /**
+     * The successor resumes from the last heartbeat. If that was sent before the network returned, it starts a round in
+     * which it alone hears nobody.
+     */
+    private static boolean isCutOff(HeartbeatMessage said) {
+        return said.phase == Phase.STARTED.ordinal() && !HostSet.isSubset(said.currentLiveset & said.sfdomain, said.hbdomain);
     }
 
     /** The status shows a dead switch only after the heartbeat timeout. */

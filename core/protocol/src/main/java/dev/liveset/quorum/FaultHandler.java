@@ -416,8 +416,9 @@ final class FaultHandler {
             return resumeWith(view.sfdomain, null, nowNanos);
         }
         Decision decision = judge.judge(view, SurvivalRules.rule1(view, state.rules), SurvivalRules.rule2(view));
-        if (decision == Decision.MAJORITY && state.pool.edition().diskOnly() && SurvivalRules.rule2(view)) {
-            decision = Decision.RULE2; // In this mode, a majority does not keep a host without the statefile alive.
+        boolean hasLeases = !state.pool.edition().diskOnly() && HostSet.size(state.counted) > 1;
+        if (decision == Decision.MAJORITY && !hasLeases && SurvivalRules.rule2(view)) {
+            decision = Decision.RULE2; // Only a lease from peers keeps a majority without the statefile alive.
         }
         RuleBranch reason = switch (decision) {
             case FENCE -> state.sr2 ? RuleBranch.RULE_2_LOST_AGAIN : RuleBranch.SURVIVAL_LOST;
