@@ -27,6 +27,26 @@ class SimulateCommandTest {
     }
 
     @Test
+    void playsASampleOfThePairs() {
+        assertEquals(
+                0, run("simulate", "--pairs", "2/*/crash:*", "--sample", "2", "--timings", "patient"), out::toString);
+        assertTrue(out.toString().contains("pairs=2 failed=0"), out::toString);
+    }
+
+    @Test
+    void printsTheHistoryOfOnePairAndTheLimitThatItMet() {
+        assertEquals(0, run("simulate", "--pair", "2/xenserver/pool/idle/switch-hang/0"), out::toString);
+        assertTrue(out.toString().contains("fences itself"), out::toString);
+        assertTrue(out.toString().contains("1 met a known limit"), out::toString);
+    }
+
+    @Test
+    void refusesAnOptionThatThePairsWouldIgnore() {
+        assertTrue(run("simulate", "--pairs", "--hosts", "5") != 0);
+        assertTrue(err.toString().contains("--hosts cannot be combined with --pairs"), err::toString);
+    }
+
+    @Test
     void shouldCountWhatItRanInTheLastLine() {
         assertEquals(
                 0,

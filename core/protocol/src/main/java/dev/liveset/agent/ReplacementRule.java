@@ -83,7 +83,8 @@ public final class ReplacementRule {
      * which it alone hears nobody.
      */
     private static boolean isCutOff(HeartbeatMessage said) {
-        return said.phase == Phase.STARTED.ordinal() && !HostSet.isSubset(said.currentLiveset & said.sfdomain, said.hbdomain);
+        return said.phase == Phase.STARTED.ordinal()
+                && !HostSet.isSubset(said.currentLiveset & said.sfdomain, said.hbdomain);
     }
 
     /** The status shows a dead switch only after the heartbeat timeout. */

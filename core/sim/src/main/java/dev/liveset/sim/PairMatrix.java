@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tests the ordinary life of a pool: every operation and every lasting state meets every single fault and every other
  * operation, before, during and after. Only a faulty host may be reset, and every protected VM must return in time,
- * without an operator's help. The only exceptions are the limits of the fault model.
+ * without an operator's help. The only exceptions are the limits in <a href="{@docRoot}/manual/FAULTS.html">FAULTS</a>.
  *
  * <pre>{@code
  * PairMatrix.of(myTimings).withSetUp(this::setUp).sample(200).run().check();

@@ -10,8 +10,6 @@ import java.util.stream.Stream;
 /** Enumerates the matrix for one kind of pool. h1 is the master. */
 public final class Pairs {
     private static final double JUST_BEFORE = -2;
-    /** By then no late write can hide that a host is kept out. */
-    private static final double MUCH_LATER = 600;
 
     private final Pair.Shape shape;
     /** A fault that began this early has just been noticed. */
@@ -37,7 +35,7 @@ public final class Pairs {
                     for (double offset : offsets(first, second)) {
                         double factor = seed == 1 ? 1 : random.between(0, 2000) / 1000.0;
                         if (first.what() instanceof State || isOwnTurn(turn++)) {
-                        pairs.add(new Pair(shape, first, second, offset * factor));
+                            pairs.add(new Pair(shape, first, second, offset * factor));
                         }
                     }
                 }
@@ -83,7 +81,7 @@ public final class Pairs {
 
     private List<Double> offsets(Half first, Half second) {
         if (!(first.what() instanceof Operation operation)) {
-            return second.what().equals(Fault.STORAGE_OUTAGE) ? List.of(0.0, MUCH_LATER) : List.of(0.0);
+            return List.of(0.0);
         }
         List<Double> moments = operation.moments();
         if (second.what() instanceof Operation) {

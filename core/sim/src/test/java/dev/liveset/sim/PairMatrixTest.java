@@ -1,0 +1,146 @@
+package dev.liveset.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.LivesetException;
+import dev.liveset.TimingPresets;
+import dev.liveset.sim.pairs.Limit;
+import dev.liveset.sim.pairs.Outcome;
+import dev.liveset.sim.pairs.Pair;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Plays a sample of the matrix. {@code liveset simulate --pairs} plays all of it. */
+class PairMatrixTest {
+    private static final PairMatrix MATRIX = PairMatrix.of(TimingPresets.balanced());
+
+    @Test
+    @Tag("slow")
+    void aSampleDoesNoHarmBeyondTheLimits() {
+        MATRIX.sample(80).run().check();
+    }
+
+    @Test
+    @Tag("slow")
+    void aHealthyPoolSurvivesEachFaultAndCarriesOutEachOperation() {
+        MATRIX.only("3/xenserver/pool/idle/*").run().check();
+    }
+
+    @Test
+    @Tag("slow")
+    void everyLimitIsNeeded() {
+        for (Limit limit : Limit.table()) {
+            List<Limit> others = Limit.table().stream()
+                    .filter(other -> !other.situation().equals(limit.situation()))
+                    .toList();
+            List<Outcome> outcome = List.of(MATRIX.play(Pair.parse(limit.example()), log -> {}));
+
+            new PairReport(outcome, Limit.table(), List.of()).check();
+            assertEquals(
+                    1,
+                    new PairReport(outcome, others, List.of()).failures().size(),
+                    "nothing needs: " + limit.situation());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "3/xenserver/pool/reboot:h2/storage-stall/+24",
+                // After ten minutes, a host that is out no longer limits an outage.
+                "2/majority/pool/in-maintenance:h2/storage-outage/+600",
+                "3/xenserver/outside/confirmed-off:h2/storage-outage/+600",
+                // A pool of one has a majority, but no peer that could renew a lease.
+                "2/majority/pool/removed:h2/storage-stall/+0",
+                // An agent is due to be replaced at the moment when the network returns.
+                "3/xenserver/pool/change-timings/switch-hang/-2",
+            })
+    void doesNoHarm(String pair) {
+        assertEquals(Map.of(), MATRIX.play(Pair.parse(pair), log -> {}).harms());
+    }
+
+    @Test
+    void theManualShowsTheLimits() throws IOException {
+        String rows = Limit.table().stream()
+                .map(limit -> "| " + limit.situation() + " | " + limit.result() + " | " + limit.remedy() + " |\n")
+                .collect(Collectors.joining());
+
+        assertTrue(
+                Files.readString(Path.of("../docs/FAULTS.md")).contains("---|\n" + rows + "\n"),
+                "FAULTS.md needs these rows:\n" + rows);
+    }
+
+    @Test
+    void aPairIsFoundByItsName() {
+        for (Pair pair : MATRIX.withSeed(2).sample(200).pairs()) {
+            assertEquals(pair.toString(), Pair.parse(pair.toString()).toString());
+        }
+    }
+
+    @Test
+    void aWrongNameGetsTheChoices() {
+        assertTrue(refusal(() -> MATRIX.play("reboot")).contains("HOSTS/POLICY"));
+        assertTrue(refusal(() -> MATRIX.play("2/majority/pool/reboot:h3/pause:h1/0"))
+                .contains("reboot:h1"));
+        assertTrue(refusal(() -> MATRIX.only("reboot").run()).contains("No pair matches"));
+        assertTrue(refusal(() -> MATRIX.only("{reboot")).contains("braces"));
+        assertTrue(refusal(() -> MATRIX.withSetUp(pool -> {}).run()).contains("no VM"));
+    }
+
+    private static String refusal(Runnable mistake) {
+        return assertThrows(LivesetException.class, mistake::run).getMessage();
+    }
+
+    @Test
+    void runsAnApplicationsHypervisorWithItsTimings() {
+        PairReport report = TestPool.pairs(
+                        TimingPresets.from(Duration.ofSeconds(20)), pool -> pool.startVm("db1", "h2"))
+                .only("3/xenserver/*/maintenance:h2/crash:h1/-*")
+                .run();
+
+        assertTrue(report.toString().contains("pairs=1 failed=0"), report::toString);
+    }
+
+    @Test
+    void letsAnApplicationsSchedulerEmptyAHostBeforeItShutsDown() {
+        PairReport report = MATRIX.withSetUp(pool -> {
+                    UUID vm = TestPoolSchedulerTest.correctStack(pool);
+                    pool.beforeShutdown(host -> move(vm, host, pool.host("h1")));
+                })
+                .play("2/xenserver/outside/idle/shut-down:h2/0");
+
+        assertTrue(report.toString().contains("failed=0 limited=0 notCarriedOut=0"), report::toString);
+    }
+
+    private static void move(UUID vm, TestHost from, TestHost to) {
+        try {
+            from.stopVm(vm);
+            to.startVm(vm);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void catchesASchedulerThatRestartsNothing() {
+        PairReport report = MATRIX.withSetUp(pool -> pool.eachHost((host, member) -> member.livesetOnly(() -> true))
+                        .startVm("db1", "h2"))
+                .play("2/xenserver/outside/idle/crash:h2/0");
+
+        assertTrue(
+                assertThrows(AssertionError.class, report::check).getMessage().contains("vm-down: VM db1"));
+    }
+}
