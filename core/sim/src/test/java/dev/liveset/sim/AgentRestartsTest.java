@@ -16,10 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Every rule holds while agents end under running VMs, between any two effects, and are started again. */
 @Tag("slow")
 class AgentRestartsTest {
-    /** {@code -Dliveset.successors=20000} makes a campaign of it. */
-    private static final int SEEDS = Integer.getInteger("liveset.successors", 60);
 
-    private static final int FIRST = Integer.getInteger("liveset.successors.first", 1);
 
     private static Simulation simulation(int hosts) {
         return new Simulation(SimPools.fast(hosts), SimSettings.rough()).withSuccessors();
@@ -87,13 +84,7 @@ class AgentRestartsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void shouldKeepEveryRuleAmongStrangeHostsAndOtherHandsToo(int hosts) {
-        Simulation simulation = simulation(hosts).withStrangeHosts().withOtherHands();
-        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
-            Violation violation = simulation.run(seed).violation();
-            if (violation != null) {
-                assertNull(violation, String.join("\n", simulation.explain(seed)));
-            }
-        }
+Campaign.play(60, simulation(hosts).withStrangeHosts().withOtherHands());
     }
 
     /** In these schedules the last words of a host's former life land late, just before another host's agent goes on. */
@@ -151,17 +142,6 @@ class AgentRestartsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void shouldKeepEveryRuleWhileAgentsAreStartedAgain(int hosts) {
-        Simulation simulation = simulation(hosts);
-        Coverage coverage = new Coverage();
-        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
-            RunReport report = simulation.run(seed);
-            coverage.addAll(report.coverage());
-            if (report.violation() != null) {
-                assertNull(report.violation(), String.join("\n", simulation.explain(seed)));
-            }
-        }
-        assertTrue(
-                coverage.count("agents that went on") > SEEDS / 2,
-                () -> "went on: " + coverage.count("agents that went on"));
+Campaign.play(60, simulation(hosts), "agents that went on");
     }
 }

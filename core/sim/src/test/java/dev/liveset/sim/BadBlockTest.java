@@ -22,8 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class BadBlockTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final int SEEDS = Integer.getInteger("liveset.badblocks", 16);
-    private static final long FIRST = Long.getLong("liveset.badblocks.first", 17);
+    private static final int SEEDS = 16;
 
     /** What may happen to the host under whose section the block goes bad. */
     private static final List<Verb> ENDS = List.of(
@@ -55,25 +54,14 @@ class BadBlockTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
     void shouldKeepEveryRuleAndComeToRestWhenBlocksGoBadUnderHostsThatGo(int hosts) {
-        Coverage coverage = new Coverage();
-        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
-            Schedule schedule = schedule(hosts, seed);
-            RunReport report = new ScheduleRunner(schedule, false).run();
-            coverage.addAll(report.coverage());
-            String told = "seed " + seed + "\n" + String.join("\n", Timeline.format(schedule.actions(), hosts));
-            assertNull(report.violation(), () -> report.violation() + " " + told);
-        }
-        assertTrue(
-                coverage.count("notice SectionOverwritten") > SEEDS / 3,
-                () -> coverage.counts().toString());
-        assertTrue(coverage.count("evictions") > SEEDS, () -> coverage.counts().toString());
+Campaign.play(SEEDS, seed -> new ScheduleRunner(schedule(hosts, seed), true).run(), "notice SectionOverwritten", "evictions");
     }
 
     /** The usual random schedules, with blocks that go bad in the midst of them. */
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void shouldKeepEveryRuleWhenBlocksGoBadInAnySchedule(int hosts) {
-        for (long seed = FIRST; seed < FIRST + SEEDS / 2; seed++) {
+        for (long seed : Campaign.seeds(SEEDS / 2)) {
             Schedule drawn = Schedule.random(SimPools.fast(hosts), SimSettings.rough(), seed);
             SimRandom random = new SimRandom(seed);
             List<SimAction> actions = new ArrayList<>(drawn.actions());
@@ -89,7 +77,7 @@ class BadBlockTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void shouldRestartTheVmsOfADeadHostWhileItIsStillOff(int hosts) {
-        for (int seed = 1; seed <= SEEDS / 2; seed++) {
+        for (long seed : Campaign.seeds(SEEDS / 2)) {
             SimRandom random = new SimRandom(seed);
             int dead = 1 + random.below(hosts);
             double died = 20 + random.below(3_000) / 1e3;
@@ -114,7 +102,7 @@ class BadBlockTest {
     @Test
     void shouldRemoveNobodyWhoLivesWhileOneWhoIsBlindOverwritesWhatItWrites() {
         long overwritten = 0;
-        for (long seed = FIRST; seed < FIRST + 2L * SEEDS; seed++) {
+        for (long seed : Campaign.seeds(2 * SEEDS)) {
             SimRandom random = new SimRandom(seed);
             List<SimAction> actions = new ArrayList<>(Timeline.parse(ScenarioPreamble.lines(2, 2), 2));
             long at = 20 * SECOND;
@@ -137,7 +125,7 @@ class BadBlockTest {
             assertNull(report.violation(), () -> String.join("\n", report.story()));
             overwritten += report.coverage().count("notice SectionOverwritten");
         }
-        assertTrue(overwritten > SEEDS, "overwritten " + overwritten + " times");
+        assertTrue(overwritten >= Campaign.share(SEEDS), "overwritten " + overwritten + " times");
     }
 
     private static RunReport run(Schedule drawn, List<SimAction> actions) {

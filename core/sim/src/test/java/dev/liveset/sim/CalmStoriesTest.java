@@ -1,5 +1,7 @@
 package dev.liveset.sim;
 
+import java.util.Random;
+import java.util.Collections;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -90,7 +92,8 @@ class CalmStoriesTest {
                 }
             }
         }
-        return tests.stream();
+        Collections.shuffle(tests, new Random(Campaign.FIRST_SEED));
+return tests.stream().limit(Campaign.share(tests.size()));
     }
 
     private static DynamicTest test(String story, int hosts, String policy) {

@@ -16,11 +16,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What was measured of the original, again on the model and on ours, with the same parameters. The model's range over its
- * seeds must overlap the measured one widened by t1 on each side; ours is printed beside it.
+ * seeds must overlap the measured one widened by t1 on each side; 
+ * {@code -Dliveset.xhad.table=true} prints ours beside it.
  */
 @Tag("slow")
 class CapturedTimesTest {
-    private static final int SEEDS = Integer.getInteger("liveset.xhad.seeds", 100);
+    private static final int SEEDS = Campaign.share(100);
     private static final int SEEDS_OF_OURS = Math.max(1, SEEDS / 5);
 
     private static final Profile FAST = Profile.of("fast", 1, 5, 1, 5, 5, 7, 20);
@@ -72,8 +73,7 @@ class CapturedTimesTest {
     void shouldTakeAsLongAsTheOriginalDid(Case measured) {
         double[] model = range(measured, true, SEEDS);
         double[] ours = range(measured, false, SEEDS_OF_OURS);
-        System.out.printf(
-                Locale.ROOT,
+        print(
                 "| %s | %.1f–%.1f | %.1f–%.1f | %.1f–%.1f |%n",
                 measured,
                 measured.from,
@@ -143,8 +143,7 @@ class CapturedTimesTest {
                         widen(again, bench.untilMaster(host));
                     }
                 }
-                System.out.printf(
-                        Locale.ROOT,
+                print(
                         "| xhads %s, host %d asks | %.1f–%.1f | after its restart | %.1f–%.1f |%n",
                         HostSet.format(xhads, 3),
                         asking,
@@ -217,4 +216,11 @@ class CapturedTimesTest {
             }
         }
     }
+
+    @SuppressWarnings("AnnotateFormatMethod")
+private static void print(String format, Object... values) {
+if (Boolean.getBoolean("liveset.xhad.table")) {
+System.out.printf(Locale.ROOT, format, values);
+}
+}
 }

@@ -35,8 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 class ConformanceTest {
-    private static final int TRACES = Integer.getInteger("liveset.sim.traces", 12);
-    private static final long FIRST_SEED = Long.getLong("liveset.sim.seed", 1);
+    private static final int TRACES = Integer.getInteger("liveset.sim.traces", Math.max(4, Campaign.share(12)));
     private static final int SEEDS_FOR_A_BUG = 150;
     private static final long RECOVERY_NANOS = 20_000_000_000L;
     private static final List<String> COMMON_DECISIONS =
@@ -56,7 +55,7 @@ class ConformanceTest {
     void shouldAcceptTheTracesOfRandomSchedules() throws Exception {
         Map<String, Long> decisions = new TreeMap<>();
         List<String> rejected = new ArrayList<>();
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + TRACES; seed++) {
+        for (long seed = Campaign.FIRST_SEED; seed < Campaign.FIRST_SEED + TRACES; seed++) {
             String trace = trace(seed);
             String verdict = spin.replay(trace);
             if (!verdict.startsWith("accepted")) {
@@ -66,16 +65,16 @@ class ConformanceTest {
                     .filter(line -> Character.isUpperCase(line.charAt(0)))
                     .forEach(line -> decisions.merge(line.substring(0, line.indexOf(' ')), 1L, Long::sum));
         }
-        System.out.println(TRACES + " traces, " + rejected.size() + " rejected, decisions: " + decisions);
         assertEquals("", String.join("\n", rejected));
-        assertTrue(TRACES < 10 || decisions.keySet().containsAll(COMMON_DECISIONS), decisions::toString);
+        assertTrue(TRACES < 4 || decisions.keySet().containsAll(COMMON_DECISIONS), decisions::toString);
     }
 
     /** The first seed only saves time; the search goes on from there. */
     @ParameterizedTest
     @CsvSource({
         "WAIT_AN_INTERVAL_SHORT, 2, REMOVE",
-        "SIGN_OF_LIFE_IGNORED, 2, REMOVE",
+        "NO_MARGIN, 2, REMOVE",
+"SIGN_OF_LIFE_IGNORED, 2, REMOVE",
         "FED_BEFORE_SUCCESS, 1, FEED",
         "FED_WITHOUT_READ_BACK, 1, FEED",
         "RULE_2_EXCUSES_ALL, 12, FEED",
@@ -92,7 +91,6 @@ class ConformanceTest {
         for (long seed = first; seed < first + SEEDS_FOR_A_BUG; seed++) {
             String verdict = spin.replay((String) Planted.call(bug, ConformanceTest.class, "trace", seed));
             if (verdict.startsWith("rejected") && verdict.contains(decision)) {
-                System.out.println(bug + ", seed " + seed + ": " + verdict);
                 return;
             }
         }

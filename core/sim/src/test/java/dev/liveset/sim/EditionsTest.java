@@ -20,10 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A pool changes while it runs (EDITIONS.md): hosts come and go, timings, policy and disk change, while VMs run and faults happen. */
 @Tag("slow")
 class EditionsTest {
-    /** {@code -Dliveset.editions=20000} makes a campaign of it. */
-    private static final int SEEDS = Integer.getInteger("liveset.editions", 40);
 
-    private static final int FIRST = Integer.getInteger("liveset.editions.first", 1);
 
     private static void play(int hosts, String... lines) {
         List<String> timeline = new ArrayList<>(List.of(
@@ -300,18 +297,6 @@ class EditionsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void shouldKeepEveryRuleWhileThePoolChanges(int hosts) {
-        Simulation simulation = new Simulation(SimPools.fast(hosts), SimSettings.rough()).withChanges();
-        simulation = Boolean.getBoolean("liveset.editions.all")
-                ? simulation.withSuccessors().withStrangeHosts().withOtherHands()
-                : simulation;
-        Coverage coverage = new Coverage();
-        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
-            RunReport report = simulation.run(seed);
-            coverage.addAll(report.coverage());
-            if (report.violation() != null) {
-                fail(hosts + " hosts, " + report.violation() + "\n" + String.join("\n", simulation.explain(seed)));
-            }
-        }
-        assertTrue(coverage.count("agents that took on a change of the pool") > SEEDS, "the pools did not change");
+Campaign.play(40, new Simulation(SimPools.fast(hosts), SimSettings.rough()).withChanges(), "agents that took on a change of the pool");
     }
 }

@@ -178,7 +178,7 @@ class FaultPointsTest {
                 "15 expect-vm 1 h2"));
         timeline.addAll(point.faults);
         timeline.add("100 expect-online 111");
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed : Campaign.seeds(5)) {
             RunReport report = new Simulation(
                             SimPools.fast(3), SimSettings.calm().withNetworks(point.networks))
                     .play(timeline, seed);

@@ -1,9 +1,6 @@
 package dev.liveset.sim;
 
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -12,17 +9,7 @@ import org.junit.jupiter.api.Test;
 class GuestFaultsScheduleTest {
     @Test
     void shouldRunEveryProtectedVmOnceWhereItCanWork() {
-        Simulation simulation = new Simulation(SimPools.fast(3), SimSettings.rough()).withGuestFaults();
-        Coverage coverage = new Coverage();
-        for (long seed = 1; seed <= 30; seed++) {
-            RunReport report = simulation.run(seed);
-            coverage.addAll(report.coverage());
-            if (report.violation() != null) {
-                assertNull(report.violation(), String.join("\n", simulation.explain(seed)));
-            }
-        }
-        for (String met : List.of("VM panics", "VM is killed", "VM is paused by a disk error", "VM resumes")) {
-            assertTrue(coverage.count(met) > 0, met);
-        }
+Simulation simulation = new Simulation(SimPools.fast(3), SimSettings.rough()).withGuestFaults();
+Campaign.play(30, simulation, "VM panics", "VM is killed", "VM is paused by a disk error", "VM resumes");
     }
 }

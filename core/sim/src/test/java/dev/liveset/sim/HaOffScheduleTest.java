@@ -1,6 +1,7 @@
 package dev.liveset.sim;
 
-import static org.junit.jupiter.api.Assertions.assertNull;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.sim.faults.Schedule;
@@ -23,8 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class HaOffScheduleTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final int SCHEDULES = Integer.getInteger("liveset.sim.schedules", 60);
-    private static final long FIRST_SEED = Long.getLong("liveset.sim.seed", 1);
     private static final Set<Verb> SWITCHES = EnumSet.of(Verb.ENABLE_HA, Verb.DISABLE_HA);
 
     /** The same schedule with HA off. */
@@ -56,19 +55,18 @@ class HaOffScheduleTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void shouldResetNobodyAndStartNothingTwice(int hosts) {
-        long started = 0;
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
-            Schedule schedule = join(Schedule.random(SimPools.fast(hosts), SimSettings.rough(), seed));
-            RunReport report = new ScheduleRunner(schedule, false).run();
-            long failed = seed;
-            assertNull(
-                    report.violation(),
-                    () -> "seed " + failed + ", " + hosts + " hosts: " + report.violation() + "\n"
-                            + String.join(
-                                    "\n",
-                                    new ScheduleRunner(schedule, true).run().story()));
-            started += report.coverage().count("VMs started without a watchdog");
-        }
-        assertTrue(started > 0, "no VM was started on a host without a watchdog");
+Campaign.play(60, seed -> run(hosts, seed), "VMs started without a watchdog");
     }
+
+    @Test
+void shouldSeeAPermitThatExpiresOnAnUnarmedHost() {
+assertTrue(LongStream.rangeClosed(1, 60)
+.mapToObj(seed -> (RunReport) Planted.call(PlantedBug.PERMIT_EXPIRES_UNARMED, getClass(), "run", 3, seed))
+.map(RunReport::violation)
+.anyMatch(violation -> violation != null && violation.checker().equals("PermitsOutlastSilence")));
+}
+
+private static RunReport run(int hosts, long seed) {
+return new ScheduleRunner(join(Schedule.random(SimPools.fast(hosts), SimSettings.rough(), seed)), true).run();
+}
 }

@@ -3,7 +3,6 @@ package dev.liveset.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -14,26 +13,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Pools of our hosts in interop mode, with xhad's fast timings 1/5/1/5/5/7.
- * {@code -Dliveset.sim.seed=54 -Dliveset.sim.schedules=1} replays a schedule.
  */
 @Tag("slow")
 class InteropPoolTest {
-    private static final int SCHEDULES = Integer.getInteger("liveset.sim.schedules", 40);
-    private static final long FIRST_SEED = Long.getLong("liveset.sim.seed", 1);
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4})
     void shouldKeepEveryRuleInRandomSchedules(int hosts) {
-        Simulation simulation = new Simulation(SimPools.interop(hosts), SimSettings.rough());
-        int evicting = 0;
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
-            RunReport report = simulation.run(seed);
-            if (report.violation() != null) {
-                fail(String.join("\n", simulation.explain(seed)));
-            }
-            evicting += report.coverage().count("evictions") > 0 ? 1 : 0;
-        }
-        assertTrue(evicting > SCHEDULES / 2, evicting + " of " + SCHEDULES + " schedules cost a host its membership");
+Campaign.play(40, new Simulation(SimPools.interop(hosts), SimSettings.rough()), "evictions");
     }
 
     @Test
@@ -47,12 +34,9 @@ class InteropPoolTest {
     }
 
     @Test
-    void shouldHold64HostsForTenMinutesAndThenLoseOne() {
-        List<String> story = play(
-                64,
-                "640 expect-died " + "0".repeat(64),
-                "640 power-off h17 for 100",
-                "670 expect-died " + only(16, 64));
+    void shouldHold64HostsAndThenLoseOne() {
+        int end = 40 + Campaign.share(600);
+List<String> story = play(64, end + " expect-died " + "0".repeat(64), end + " power-off h17 for 100", end + 30 + " expect-died " + only(16, 64));
         double started = lastSeconds(story, "agent starts");
         double online = lastSeconds(story, "STARTED, liveset " + "1".repeat(64));
         assertTrue(online - started < 10, "the last agent started at " + started + ", all were online at " + online);

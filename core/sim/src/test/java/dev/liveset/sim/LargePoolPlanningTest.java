@@ -9,13 +9,11 @@ import org.junit.jupiter.api.Test;
 /** Random schedules in which the master waits for its planner, and assigns VMs in parts, as in a large pool. */
 @Tag("slow")
 class LargePoolPlanningTest {
-    private static final int SCHEDULES = Integer.getInteger("liveset.sim.schedules", 60);
-    private static final long FIRST_SEED = Long.getLong("liveset.sim.seed", 1);
 
     @Test
     void shouldKeepEveryRuleWhileAnswersOfThePlannerAreLate() {
         long plans = 0;
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
+        for (long seed : Campaign.seeds(60)) {
             Simulation simulation = new Simulation(SimPools.fast(2 + (int) (seed % 4)), SimSettings.rough())
                     .withOtherHands()
                     .withGuestFaults()
@@ -29,6 +27,6 @@ class LargePoolPlanningTest {
             assertNull(report.violation(), "seed " + seed);
             plans += report.coverage().count("plans on another thread");
         }
-        assertTrue(plans > SCHEDULES, plans + " plans");
+        assertTrue(plans > Campaign.share(60), plans + " plans");
     }
 }

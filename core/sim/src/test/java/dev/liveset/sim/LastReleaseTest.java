@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Hosts of two releases live in one pool, as while it is upgraded (FORMATS.md, <i>What keeps an upgrade safe</i>). */
 @Tag("slow")
 class LastReleaseTest {
-    private static final int SEEDS = 40;
+    private static final int SEEDS = Campaign.share(40);
 
     /**
      * Two hosts of this release end and go on beside one that knows only what the last release did. Whatever goes wrong

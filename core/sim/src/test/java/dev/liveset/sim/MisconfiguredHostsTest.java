@@ -3,7 +3,6 @@ package dev.liveset.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Timings;
 import dev.liveset.sim.world.SimPool;
@@ -19,8 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Every rule holds among machines that are copied, installed anew and configured unlike the others. */
 @Tag("slow")
 class MisconfiguredHostsTest {
-    /** {@code -Dliveset.strangehosts=20000} makes a campaign of it. */
-    private static final int SEEDS = Integer.getInteger("liveset.strangehosts", 60);
 
     private static Simulation simulation(int hosts) {
         return new Simulation(SimPools.fast(hosts), SimSettings.rough()).withStrangeHosts();
@@ -29,18 +26,7 @@ class MisconfiguredHostsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void shouldKeepEveryRuleAmongStrangeHosts(int hosts) {
-        Simulation simulation = simulation(hosts);
-        Coverage coverage = new Coverage();
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            RunReport report = simulation.run(seed);
-            coverage.addAll(report.coverage());
-            if (report.violation() != null) {
-                assertNull(report.violation(), String.join("\n", simulation.explain(seed)));
-            }
-        }
-        for (String met : new String[] {"ended INVALID_CONFIG", "ended INVALID_LOCALHOST_STATE", "died of copied"}) {
-            assertTrue(coverage.count(met) > SEEDS / 10, () -> met + ": " + coverage.count(met));
-        }
+Campaign.play(60, simulation(hosts), "ended INVALID_CONFIG", "ended INVALID_LOCALHOST_STATE", "died of copied");
     }
 
     @ParameterizedTest

@@ -2,7 +2,6 @@ package dev.liveset.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
@@ -19,12 +18,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random schedules over pools in which models of XenServer's own daemon and our hosts sit side by side.
- * {@code -Dliveset.sim.hosts=3 -Dliveset.sim.seed=54 -Dliveset.sim.schedules=1} replays one.
  */
 @Tag("slow")
 class MixedSchedulesTest {
-    private static final int SCHEDULES = Integer.getInteger("liveset.sim.schedules", 60);
-    private static final long FIRST_SEED = Long.getLong("liveset.sim.seed", 1);
+    private static final int SCHEDULES = 60;
 
     static IntStream hosts() {
         Integer chosen = Integer.getInteger("liveset.sim.hosts");
@@ -54,18 +51,8 @@ class MixedSchedulesTest {
     }
 
     private static void keepsSafe(PoolConfig pool, int schedules) {
-        Simulation simulation = new Simulation(pool, SimSettings.roughMixed()).besideXhad();
-        long evictions = 0;
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + schedules; seed++) {
-            RunReport report = simulation.run(seed);
-            if (report.violation() != null) {
-                fail(String.join("\n", simulation.explain(seed)));
-            }
-            evictions += report.coverage().count("evictions by ours")
-                    + report.coverage().count("evictions by the original");
-        }
-        assertTrue(schedules < 10 || evictions >= schedules / 2, evictions + " evictions in " + schedules);
-    }
+Campaign.play(schedules, new Simulation(pool, SimSettings.roughMixed()).besideXhad(), "evictions by ours");
+}
 
     @Test
     void shouldTellTheSameStoryForTheSameSeed() {

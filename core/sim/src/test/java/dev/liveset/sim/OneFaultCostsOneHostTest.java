@@ -60,7 +60,7 @@ class OneFaultCostsOneHostTest {
         timeline.add(rest + " " + fault + " for " + over);
         timeline.add(rest + over + " expect-died 001");
         timeline.add(rest + over + " expect-online 110");
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed : Campaign.seeds(5)) {
             RunReport report =
                     new Simulation(SimPools.withTimings(3, timings), SimSettings.calm()).play(timeline, seed);
             assertNull(report.violation(), () -> String.join("\n", report.story()));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class OriginalHolesTest {
-    private static final int SEEDS = Integer.getInteger("liveset.xhad.seeds", 100);
+    private static final int SEEDS = Campaign.share(100);
     private static final int SEEDS_OF_MIXTURES = Math.max(1, SEEDS / 10);
     private static final Timings FAST = XhadBench.timings(1, 5, 1, 5, 5, 7, 20);
     private static final Timings BUILT_IN = XhadBench.timings(4, 30, 4, 30, 30, 45, 90);
@@ -81,8 +81,6 @@ class OriginalHolesTest {
                 readmitted += hole && bench.agreed(0b11) ? 1 : 0;
             }
         }
-        System.out.println("two winners in " + both + " of " + SEEDS + ", both master in " + masters
-                + ", readmitted after the cut in " + readmitted);
         assertTrue(both > SEEDS / 2 && masters > SEEDS / 2 && readmitted > SEEDS / 2, both + " " + masters);
         keepsSafe(SimPools.interop(2, FAST), OriginalHolesTest::hiddenWrites, 90);
     }
@@ -90,7 +88,6 @@ class OriginalHolesTest {
     @Test
     void shouldOutliveItsRemovalAfterALateFeed() {
         int outlived = outlives(random -> lateFeed(random, true), 100);
-        System.out.println("late feed outlives its removal in " + outlived + " of " + SEEDS);
         assertTrue(outlived > SEEDS / 2, outlived + " of " + SEEDS);
         keepsSafe(SimPools.interop(3, BUILT_IN), random -> lateFeed(random, true), 200);
     }
@@ -98,7 +95,6 @@ class OriginalHolesTest {
     @Test
     void shouldWaitInARendezvousForEver() {
         int outlived = outlives(random -> lateFeed(random, false), 200);
-        System.out.println("stuck decision outlives its removal by more than 200 s in " + outlived + " of " + SEEDS);
         assertTrue(outlived > SEEDS / 2, outlived + " of " + SEEDS);
         keepsSafe(SimPools.interop(3, BUILT_IN), random -> lateFeed(random, false), 200);
     }
@@ -156,7 +152,6 @@ class OriginalHolesTest {
                 outlived += loser.membership().lives() ? 1 : 0;
             }
         }
-        System.out.println("late loser outlives its removal in " + outlived + " of " + SEEDS);
         assertTrue(outlived > SEEDS / 2, outlived + " of " + SEEDS);
         keepsSafe(SimPools.interop(3, BUILT_IN), OriginalHolesTest::lateLoser, 250);
     }

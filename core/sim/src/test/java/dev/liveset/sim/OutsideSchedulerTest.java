@@ -19,16 +19,7 @@ class OutsideSchedulerTest {
 
     @Test
     void shouldKeepEveryRuleInASampleOfSchedules() {
-        Coverage coverage = new Coverage();
-        for (long seed = 1; seed <= 8; seed++) {
-            RunReport report = simulation.run(seed);
-            assertNull(report.violation(), "seed " + seed);
-            coverage.addAll(report.coverage());
-        }
-        for (String counted : List.of(
-                "fates FENCED", "fates ALIVE", "losses reported to the outside scheduler", "observer datagrams lost")) {
-            assertTrue(coverage.count(counted) > 0, counted);
-        }
+Campaign.play(8, simulation, "fates FENCED", "fates ALIVE", "losses reported to the outside scheduler", "observer datagrams lost");
     }
 
     @Test

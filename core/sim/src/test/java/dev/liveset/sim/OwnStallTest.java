@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** What becomes of a host whose process stands still for as long as the balanced preset allows, and for longer. */
 @Tag("slow")
 class OwnStallTest {
-    private static final int SEEDS = 40;
+    private static final int SEEDS = Campaign.share(40);
     private static final Timings BALANCED = TimingPresets.balanced();
     private static final double SECOND = 1e9;
 

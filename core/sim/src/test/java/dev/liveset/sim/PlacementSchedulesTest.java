@@ -13,8 +13,6 @@ import org.junit.jupiter.api.Test;
 
 /** Random schedules in pools whose VMs have preferred hosts, failback, groups and racks. */
 class PlacementSchedulesTest {
-    private static final int SCHEDULES = Integer.getInteger("liveset.sim.schedules", 20);
-    private static final long FIRST_SEED = Long.getLong("liveset.sim.seed", 1);
 
     /** Gives each VM its rules as soon as it is defined. */
     private static Schedule withRules(Schedule drawn) {
@@ -43,7 +41,7 @@ class PlacementSchedulesTest {
     @Test
     void shouldKeepEveryRule() {
         List<String> failures = new ArrayList<>();
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
+        for (long seed : Campaign.seeds(20)) {
             Schedule drawn = Schedule.random(SimPools.fast(3 + (int) (seed % 2)), SimSettings.rough(), seed);
             Violation violation =
                     new ScheduleRunner(withRules(drawn), false).run().violation();

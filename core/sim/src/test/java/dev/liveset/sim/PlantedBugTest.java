@@ -29,7 +29,8 @@ class PlantedBugTest {
                 Arguments.of(PlantedBug.NO_WAIT, 2, 1, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.WAIT_TOO_SHORT, 2, 1, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.WAIT_AN_INTERVAL_SHORT, 2, 10, 20, "RemovedIsDead"),
-                Arguments.of(PlantedBug.WAIT_FROM_VERDICT, 3, 335, 20, "RemovedIsDead"),
+                Arguments.of(PlantedBug.NO_MARGIN, 3, 1, 40, "MarginKept"),
+Arguments.of(PlantedBug.WAIT_FROM_VERDICT, 3, 335, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.SIGN_OF_LIFE_IGNORED, 2, 1, 60, "RemovedIsDead"),
                 Arguments.of(PlantedBug.FED_BEFORE_SUCCESS, 2, 1, 20, "FedByWrites"),
                 Arguments.of(PlantedBug.DOMAINS_OPEN_IN_FAULT_HANDLING, 2, 120, 20, "BlastRadius"),
@@ -119,7 +120,6 @@ class PlantedBugTest {
             if (violation != null && checker.equals(violation.checker())) {
                 Violation without = ours.run(seed).violation();
                 assertNull(without, () -> "without the bug: " + without);
-                tell(bug, violation, seed, hosts);
                 return;
             }
         }
@@ -225,7 +225,6 @@ class PlantedBugTest {
             assertNull(without.violation(), () -> String.join("\n", without.story()));
             Violation violation = ours.withBug(bug).play(timeline, seed).violation();
             if (violation != null && checker.equals(violation.checker())) {
-                tell(bug, violation, seed, hosts);
                 return;
             }
         }
@@ -252,10 +251,6 @@ class PlantedBugTest {
         assertEquals("Expectations", violation.checker());
     }
 
-    private static void tell(PlantedBug bug, Violation violation, long seed, int hosts) {
-        System.out.println(
-                bug.words() + " -> " + violation.checker() + ", schedule " + seed + " of " + hosts + " hosts");
-    }
 
     private static PoolConfig.Policy policyOf(PlantedBug bug) {
         return bug == PlantedBug.MAJORITY_NOT_ASKED || bug == PlantedBug.VACANT_PLACE_COUNTS

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Hosts that went through random faults decide the same again, from any moment at which a file of their recording begins. */
 @Tag("slow")
 class ReplayDeterminismTest {
-    private static final int SCHEDULES = Integer.getInteger("liveset.sim.schedules", 12);
+    private static final int SCHEDULES = Math.max(3, Campaign.share(12));
     private static final long FILE_NANOS = 7_000_000_000L;
 
     @TempDir

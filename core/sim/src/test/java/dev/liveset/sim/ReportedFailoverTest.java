@@ -29,7 +29,7 @@ class ReportedFailoverTest {
         timeline.add("90 expect-vm 3 h3");
         timeline.add("100 " + fault);
         timeline.add(String.format(Locale.ROOT, "%.3f expect-starts 3 2", 100 + bound.nanos() / 1e9));
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed : Campaign.seeds(20)) {
             RunReport report =
                     new Simulation(SimPools.withTimings(3, timings), SimSettings.calm()).play(timeline, seed);
             assertNull(report.violation(), () -> bound.words() + "\n" + String.join("\n", report.story()));

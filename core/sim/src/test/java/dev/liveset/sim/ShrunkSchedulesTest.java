@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the shortened forms of schedules that once failed, as {@link Simulation#explain} prints them. Unlike a scenario,
  * each keeps the background faults of its seed, and is judged like a random schedule.
  */
+@Tag("slow")
 class ShrunkSchedulesTest {
     private static final Pattern HEADER = Pattern.compile("# Seed ([0-9]+), ([0-9]+) hosts: .+");
 

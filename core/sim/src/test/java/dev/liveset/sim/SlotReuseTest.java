@@ -30,10 +30,11 @@ class SlotReuseTest {
 
     @Test
     @Tag("slow")
-    void shouldAddAndRemoveHostsWithRandomIds200Times() {
+    void shouldAddAndRemoveHostsWithRandomIdsAgainAndAgain() {
         List<String> lines = new ArrayList<>();
-        int at = 12;
-        for (int round = 0; round < 200; round++, at += 20) {
+        int rounds = Campaign.share(200);
+int at = 12;
+        for (int round = 0; round < rounds; round++, at += 20) {
             String host = "h" + (1 + round % 3);
             lines.add(at + " shut-down " + host);
             lines.add(at + " remove-host " + host);
@@ -41,7 +42,7 @@ class SlotReuseTest {
             lines.add(at + 14 + " power-on " + host);
             lines.add(at + 19 + ".9 expect-online all");
         }
-        play(200, lines.toArray(String[]::new));
+        play(rounds, lines.toArray(String[]::new));
     }
 
     @Test

@@ -23,7 +23,7 @@ class WitnessTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4})
     void shouldKeepEveryRuleWhileTheWitnessComesAndGoes(int hosts) {
-        for (long seed = 1; seed <= 40; seed++) {
+        for (long seed : Campaign.seeds(40)) {
             Schedule drawn = Schedule.random(SimPools.fast(hosts), SimSettings.rough(), seed);
             RunReport report = new ScheduleRunner(withWitness(drawn, seed), false).run();
             assertNull(report.violation(), "seed " + seed);

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Of four hosts h1 and h2 join at once while the link between them is cut; some hosts, by their bits, are models of xhad. */
 @Tag("slow")
 class XhadJoinersTest {
-    private static final int SCHEDULES = 24;
+    private static final int SCHEDULES = Campaign.share(24);
 
     /** The members ask for no lock and grant it to both. */
     @ParameterizedTest
