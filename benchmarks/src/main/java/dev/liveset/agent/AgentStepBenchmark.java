@@ -38,7 +38,8 @@ public class AgentStepBenchmark {
     private PoolCodec codec;
     private final HeartbeatMessage decoded = new HeartbeatMessage();
     private final ByteBuffer datagram = ByteBuffer.allocateDirect(PoolCodec.PACKET_BYTES);
-    private Invariants invariants;
+    private final List<Effect> busyStep = List.of(new Effect.SendHeartbeat(), new Effect.WriteSection(), new Effect.FeedWatchdog());
+private Invariants invariants;
     private int peer;
     /** When the next tick is due, and the next heartbeat of a peer. */
     private long tickNanos;
@@ -49,7 +50,7 @@ public class AgentStepBenchmark {
     @Setup
     public void prepare() {
         pool = new SteadyPool(hosts);
-        invariants = new Invariants(pool.pool.timings(), true);
+        invariants = new Invariants(new AgentConfig(pool.pool, 0, 1, true), true);
         tickNanos = pool.nowNanos;
         packetNanos = pool.nowNanos;
         codec = new PoolCodec(pool.pool, 0);
@@ -72,7 +73,7 @@ public class AgentStepBenchmark {
     /** The most that the invariants add to a step that neither writes a manifest nor starts a VM. */
     @Benchmark
     public Evidence invariants() {
-        invariants.onLaterDeadline(tickNanos, packetNanos);
+        invariants.onStep(tickNanos, Event.Tick.INSTANCE, busyStep);
         return invariants.broken();
     }
 

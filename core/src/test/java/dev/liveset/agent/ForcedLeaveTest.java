@@ -24,7 +24,7 @@ class ForcedLeaveTest {
     private RecoveryLink link() {
         PoolConfig pool = SimPools.fast(2);
         AgentConfig config = new AgentConfig(pool, 0, 7, true);
-        return new RecoveryLink(config, new StatefileLoop(pool, 0, 7), new Invariants(pool.timings(), false), effects);
+        return new RecoveryLink(config, new StatefileLoop(pool, 0, 7), new Invariants(config, false), effects);
     }
 
     @Test

@@ -51,7 +51,7 @@ final class AgentParts {
         statefile = new StatefileLoop(pool, config.self(), config.incarnation());
         beats = new HeartbeatSchedule(pool, pool.countedHosts(), config.self());
         arming = new Arming(pool.timings());
-        invariants = new Invariants(pool.timings(), recovery instanceof TableRecovery);
+        invariants = new Invariants(config, recovery instanceof TableRecovery);
         link = new RecoveryLink(config, statefile, invariants, effects);
         proof = new FenceProof(config, recovery, arming, link);
         fates = new FateWatch(config, quorum, recovery, arming, proof, link);
@@ -66,7 +66,7 @@ final class AgentParts {
         verdicts = new FenceVerdicts(pool, config.self(), quorum, power);
         selfFencing.speakBy(verdicts, publisher);
         outages = new OutageReporter(config, quorum);
-        lease = new Lease(config, arming, quorum, outages, invariants);
+        lease = new Lease(config, arming, quorum, outages);
         reporter = new Reporter(config, quorum, beats, health, intake);
         packets = new PacketIntake(config, quorum, lease, reporter, eviction, verdicts, link.view, machineCheck);
         confirmations = new StartConfirmations(this);

@@ -76,10 +76,6 @@ final class Arming {
         return deadMan;
     }
 
-    /** Returns when this agent armed the watchdog, or took it over. */
-    long armedNanos() {
-        return armedNanos;
-    }
 
     boolean off() {
         return state == State.OFF;

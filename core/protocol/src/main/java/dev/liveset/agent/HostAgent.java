@@ -99,7 +99,8 @@ public final class HostAgent {
         if (!ended()) {
             publish(nowNanos);
         }
-        if (parts.invariants.broken() != null && !ended()) {
+        parts.invariants.onStep(nowNanos, event, parts.effects);
+if (parts.invariants.broken() != null && !ended()) {
             lifecycle.fail(nowNanos, parts.invariants.broken());
         }
         events.forwardCommands();

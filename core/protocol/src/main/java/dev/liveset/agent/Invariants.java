@@ -1,6 +1,6 @@
 package dev.liveset.agent;
 
-import dev.liveset.Timings;
+import java.util.List;
 import dev.liveset.VmId;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.recovery.Claim;
@@ -14,7 +14,7 @@ import java.util.Map;
  * bug in the deciding code does not hide from it. A step that writes no manifest and starts no VM allocates nothing.
  */
 final class Invariants {
-    private final long limitNanos;
+    private final DeadlineEvidence deadlines;
     /** False if the application has its own recovery, which need not claim VMs. */
     private final boolean checksClaims;
 
@@ -23,8 +23,8 @@ final class Invariants {
     private Map<VmId, Permit> durableClaims = Map.of();
     private Evidence broken;
 
-    Invariants(Timings timings, boolean checksClaims) {
-        limitNanos = timings.statefileWatchdogTimeoutNanos();
+    Invariants(AgentConfig config, boolean checksClaims) {
+        deadlines = new DeadlineEvidence(config);
         this.checksClaims = checksClaims;
     }
 
@@ -68,9 +68,8 @@ final class Invariants {
         }
     }
 
-    /** @param evidenceNanos the time of the latest write or acknowledgement that lets this host run */
-    void onLaterDeadline(long deadlineNanos, long evidenceNanos) {
-        long excessNanos = deadlineNanos - limitNanos - evidenceNanos;
+    void onStep(long nowNanos, Event event, List<Effect> effects) {
+long excessNanos = deadlines.excessNanos(nowNanos, event, effects);
         if (excessNanos > 0) {
             fail("\"no deadline beyond its evidence\" was violated: the watchdog's deadline was " + excessNanos / 1_000
                     + " microseconds too late");

@@ -28,7 +28,6 @@ final class Lease {
     private final PoolConfig pool;
     private final QuorumView quorum;
     private final OutageReporter outages;
-    private final Invariants invariants;
 
     /** Whether a majority cannot extend the lease, because the pool is changing what counts as one (EDITIONS.md). */
     private final boolean diskOnly;
@@ -39,11 +38,8 @@ final class Lease {
      * majority policy uses it.
      */
     private long majorityNanos = Sightings.NEVER;
-    /** The latest time that acknowledgements can have stood in for a write. Only {@link Invariants} relies on it. */
-    private long excusedNanos = Sightings.NEVER;
 
-    Lease(AgentConfig config, Arming arming, QuorumView quorum, OutageReporter outages, Invariants invariants) {
-        this.invariants = invariants;
+    Lease(AgentConfig config, Arming arming, QuorumView quorum, OutageReporter outages) {
         this.self = config.self();
         this.deadMan = arming.deadMan();
         this.readBack = new ReadBack(self, config.incarnation());
@@ -141,21 +137,13 @@ final class Lease {
     boolean feed(long nowNanos, boolean saidRule2, List<Effect> effects) {
         if (quorum.sr2() && saidRule2) { // The peers must know that this host is under rule 2.
             deadMan.statefileExcused(heardByAllNanos(nowNanos));
-            excusedNanos = nowNanos;
         }
         if (majorityNanos != Sightings.NEVER && quorum.online() && !diskOnly) {
             deadMan.statefileExcused(majorityNanos);
-            excusedNanos = Math.max(excusedNanos, majorityNanos);
         }
         boolean inOutage = quorum.sr2() || majorityNanos != Sightings.NEVER && !quorum.statefileAccess();
         arming.onOutage(inOutage);
-        long beforeNanos = deadMan.deadlineNanos();
-        boolean isInTime = arming.feed(nowNanos, quorum.feedCapNanos(), effects);
-        if (deadMan.deadlineNanos() > beforeNanos && arming.armed()) {
-            invariants.onLaterDeadline(
-                    deadMan.deadlineNanos(), Math.max(arming.armedNanos(), Math.max(readBackNanos, excusedNanos)));
-        }
-        return isInTime;
+        return arming.feed(nowNanos, quorum.feedCapNanos(), effects);
     }
 
     /**

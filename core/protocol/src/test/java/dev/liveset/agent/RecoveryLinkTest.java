@@ -22,7 +22,7 @@ class RecoveryLinkTest {
         return new RecoveryLink(
                 config,
                 new StatefileLoop(fixture.pool, 0, 100),
-                new Invariants(fixture.pool.timings(), false),
+                new Invariants(new AgentConfig(fixture.pool, 0, 100, true), false),
                 new ArrayList<>());
     }
 

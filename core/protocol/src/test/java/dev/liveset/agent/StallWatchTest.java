@@ -34,8 +34,7 @@ class StallWatchTest {
                 config,
                 new Arming(fixture.pool.timings()),
                 fixture.quorum,
-                outages,
-                new Invariants(fixture.pool.timings(), false));
+                outages);
         packets = new PacketIntake(
                 config,
                 fixture.quorum,

@@ -589,7 +589,14 @@ public enum PlantedBug {
      * A host follows a decided configuration that a single section shows. It should wait for that member's next section,
      * because the first may be a late write.
      */
-    DECISION_READ_ONCE(edit("quorum/SectionOrder", "order > 0 && edition == held[host]", "true"));
+    DECISION_READ_ONCE(edit("quorum/SectionOrder", "order > 0 && edition == held[host]", "true")),
+    /** The pool removes a silent host as soon as its watchdog timeout has passed. It should add the safety margin. */
+    NO_MARGIN(edit("quorum/SilenceRule", "return watchdog + marginNanos(watchdog);", "return watchdog;")),
+    /**
+     * The permit of a host without a watchdog expires when that host falls silent. It should stay valid, because the
+     * host may only have paused.
+     */
+    PERMIT_EXPIRES_UNARMED(edit("recovery/AssignmentRule", "MAY_STILL_CLAIM(true, false,", "MAY_STILL_CLAIM(true, true,"));
 
     private static final class Original {
         /** A host is removed a fixed time after the verdict, and each round waits for equal views. */

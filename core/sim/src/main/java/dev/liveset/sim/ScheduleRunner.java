@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import dev.liveset.sim.checkers.SecondCopies;
 import dev.liveset.sim.checkers.Checkers;
 import dev.liveset.sim.checkers.Convergence;
 import dev.liveset.sim.checkers.FaultPrices;
@@ -74,6 +75,7 @@ final class ScheduleRunner {
         FaultPrices prices = new FaultPrices(schedule, pool, convergence, checkers.blastRadius());
         equip(pool, schedule);
         setUp.accept(pool);
+SecondCopies.measure(pool);
         for (SimAction action : schedule.actions()) {
             pool.queue().at(action.atNanos(), () -> {
                 prices.judge(action);

@@ -32,7 +32,8 @@ public final class BlastRadius extends Checker {
 
     /** From now on, one of {@code hosts} may die, or up to {@code most} if they include one of {@code culprits}. */
     public void begin(long hosts, int most, long culprits) {
-        watching = true;
+        pool.tally().count("faults whose cost was judged");
+watching = true;
         mayDie = hosts;
         budget = most;
         among = culprits;

@@ -1,5 +1,6 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
@@ -56,7 +57,7 @@ public final class CommandsKept extends Checker {
 
     /** Called for each action applied to the pool. */
     public void happens(SimAction action) {
-        storageLied |= action.verb().endsLiveness();
+        storageLied |= pool.tally().exempts(Exemption.STORAGE_BROKE_ITS_GUARANTEES, action.verb().endsLiveness());
         isRestored |= action.verb() == Verb.RESTORE_STATEFILE;
         if (action.verb() == Verb.SNAPSHOT_STATEFILE && !isRestored) {
             witnesses = HostSet.EMPTY;
@@ -72,11 +73,14 @@ public final class CommandsKept extends Checker {
 
     /** Returns an acknowledged command that a restored statefile has undone without a warning so far, or null. */
     String lostInSilence() {
-        boolean canWarn = pool.hosts().stream()
+        if (lostInSilence == null || pool.tally().exempts(Exemption.COMMANDS_UNDONE_WITH_A_WARNING, warned)) {
+return null;
+}
+boolean canWarn = pool.hosts().stream()
                 .filter(host -> !host.isOff() || HostSet.contains(followers, host.index()))
                 .filter(host -> HostSet.contains(witnesses & ~forgetful, host.index()))
                 .anyMatch(host -> host.config().idOf(host.index()).equals(witnessIds[host.index()]));
-        return warned || isRestored && !canWarn ? null : lostInSilence;
+        return pool.tally().exempts(Exemption.RESTORE_WITHOUT_A_WITNESS, isRestored && !canWarn) ? null : lostInSilence;
     }
 
     @Override
@@ -125,10 +129,10 @@ public final class CommandsKept extends Checker {
             return; // If this master ends before it acts, the next one may still remember the newer table.
         }
         if (stoodStill) {
-            stoodStill =
-                    false; // Such a master cannot know that it was deposed, and acknowledges one more write (README).
+            pool.tally().note(Exemption.UNARMED_MASTER_STOOD_STILL);
+stoodStill = false; // Such a master cannot know that it was deposed, and acknowledges one more write (README).
             ledger.forget();
-        } else if (isAnyTableDestroyed()) {
+        } else if (pool.tally().exempts(Exemption.NEWEST_TABLE_DESTROYED, isAnyTableDestroyed())) {
             ledger.forget();
         } else if (pool.statefileSwap().wasRestored() || host.isWronglyConfigured()) {
             lostInSilence = lost;

@@ -1,5 +1,6 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
@@ -144,7 +145,7 @@ public final class Convergence {
                     && (pool.bitRot().hasSpoilt(host.index())
                             || pool.statefileSwap().wasRestored())
                     && pool.diskView().hasLostManifestAndTable(host.index());
-            able = unable ? HostSet.without(able, host.index()) : able;
+            able = pool.tally().exempts(Exemption.HOST_WITHOUT_MANIFEST_AND_TABLE, unable) ? HostSet.without(able, host.index()) : able;
         }
         return able;
     }

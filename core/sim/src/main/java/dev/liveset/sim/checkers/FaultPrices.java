@@ -55,6 +55,9 @@ public final class FaultPrices {
      */
     public void judge(SimAction action) {
         Verb verb = action.verb();
+if (verb.isFault()) {
+pool.tally().count("faults");
+}
         if (ENDS_HOSTS.contains(verb)) {
             endedNanos = action.atNanos();
             radius.end();
@@ -173,7 +176,7 @@ public final class FaultPrices {
             radius.begin(0, 0);
         } else if (action.forNanos() > longer) {
             boolean comesBackUnaware =
-                    action.verb() == Verb.SUSPEND_STILL && action.forNanos() < timings.watchdogTimeoutNanos();
+                    action.verb() == Verb.SUSPEND_STILL && action.forNanos() < RecoveryTimes.watchdogNanos(timings);
             if (comesBackUnaware) {
                 radius.begin(schedule.pool().allHosts(), 2, HostSet.of(action.host()));
             } else {

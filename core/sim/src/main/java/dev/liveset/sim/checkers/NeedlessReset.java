@@ -1,5 +1,6 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
@@ -93,8 +94,12 @@ public final class NeedlessReset extends Checker {
         } else if (open.isEmpty()) {
             violated(host.name() + " resets itself (" + cause + ") although nothing has happened");
         } else if (open.size() == 1) {
-            judge(host, open.get(0));
-        }
+            pool.tally().count("self-resets judged");
+judge(host, open.get(0));
+} else {
+pool.tally().count("self-resets not judged");
+pool.tally().note(Exemption.RESET_AMID_SEVERAL_FAULTS);
+}
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.sim.faults.RecoveryTimes;
 import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
 import dev.liveset.sim.parts.StorageLink;
@@ -62,7 +63,7 @@ final class NoDisjointLivesets extends Checker {
         long since = strangersSince[pair(host, other)];
         if (since == 0 || !getsAround(host, other)) {
             since(host, other, now);
-        } else if (now - since > pool.config().timings().longestTimeoutNanos()) {
+        } else if (now - since > RecoveryTimes.timeoutNanos(pool.config().timings())) {
             violated(host.name() + " and " + other.name() + " stay online, neither in the other's liveset");
         }
     }

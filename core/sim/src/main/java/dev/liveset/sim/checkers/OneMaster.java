@@ -1,5 +1,6 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.PoolNews;
@@ -58,7 +59,7 @@ final class OneMaster extends Checker {
                     replacedUnguarded = HostSet.with(replacedUnguarded, other.index());
                 }
                 boolean mayAct = acting[other.index()] && !other.disarmState().hasLeft();
-                if (other != host && guarded && mayAct) {
+                if (other != host && mayAct && !pool.tally().exempts(Exemption.UNARMED_SECOND_MASTER, !guarded)) {
                     violated(host.name() + " writes the pool table while " + other.name() + " still is master");
                 }
             }

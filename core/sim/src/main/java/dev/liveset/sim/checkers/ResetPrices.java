@@ -1,5 +1,6 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.sim.faults.RecoveryTimes;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
@@ -176,7 +177,7 @@ final class ResetPrices {
             return 0;
         }
         long interval = Math.max(timings.heartbeatIntervalNanos(), timings.statefileIntervalNanos());
-        boolean isLong = action.forNanos() > timings.longestTimeoutNanos() + 2 * interval;
+        boolean isLong = action.forNanos() > RecoveryTimes.timeoutNanos(timings) + 2 * interval;
         return isLong ? HostSet.of(action.host()) : config.allHosts();
     }
 
@@ -188,7 +189,8 @@ final class ResetPrices {
     private long disk(SimAction action) {
         long timeout = timings.statefileTimeoutNanos();
         boolean isShort = action.forNanos() < timeout / 2;
-        boolean isLong = action.forNanos() > timeout + timings.faultHandlingNanos() + timeout / 2;
-        return isShort || isLong && timings.proof().isSafe() ? 0 : config.allHosts();
+        long agreementNanos = 3 * timings.statefileIntervalNanos() + 4 * timings.ioBoundNanos();
+boolean isLong = action.forNanos() > timeout + agreementNanos + timeout / 2;
+        return isShort || isLong && RecoveryTimes.watchdogNanos(timings) > timeout + agreementNanos ? 0 : config.allHosts();
     }
 }

@@ -30,7 +30,7 @@ final class SplitsEnd extends Checker {
         togetherNanos = new long[hosts * hosts];
         beatNanos = new long[hosts];
         patienceNanos = 2 * RecoveryTimes.failoverNanos(pool.config())
-                + pool.config().timings().rendezvous2LimitNanos();
+                + RecoveryTimes.rendezvousNanos(pool.config().timings());
     }
 
     @Override

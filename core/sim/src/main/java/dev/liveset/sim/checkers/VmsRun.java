@@ -1,5 +1,6 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.HostSet;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.PoolTable;
@@ -30,7 +31,7 @@ public final class VmsRun {
 
     /** Whether the master must wait for an operator, because an absent host's last manifest was lost. */
     public boolean isMasterHeldUp() {
-        return lostManifests.holdUpMaster();
+        return pool.tally().exempts(Exemption.MASTER_WAITS_FOR_A_LOST_MANIFEST, lostManifests.holdUpMaster());
     }
 
     /** Describes the first VM that is in the wrong state. The result is empty if there is none. */
@@ -49,7 +50,7 @@ public final class VmsRun {
                 // The pool cannot stop a VM that left with its host, and only an operator may adopt it again.
                 boolean hasLeftWithHost =
                         vm.gone() && HostSet.contains(pool.editions().removed(), host.index());
-                copies += host.hypervisor().runs(vm.vm()) && !unasked && !hasLeftWithHost ? 1 : 0;
+                copies += host.hypervisor().runs(vm.vm()) && !pool.tally().exempts(Exemption.BOOT_COPY_LEFT_RUNNING, unasked) && !pool.tally().exempts(Exemption.VM_LEFT_WITH_ITS_HOST, hasLeftWithHost) ? 1 : 0;
             }
             if (copies > (mayRun(vm) ? 1 : 0)) {
                 return "VM " + vm.name() + (mayRun(vm) ? " runs twice" : " still runs");

@@ -1,5 +1,6 @@
 package dev.liveset.sim.stories;
 
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.HostSet;
 import dev.liveset.sim.checkers.Checkers;
 import dev.liveset.sim.faults.SimAction;
@@ -93,7 +94,8 @@ public final class ActionRunner {
             case LOSE_MASTER_AT -> pool.masterHunt().begin(action.number());
             case BREAK_WATCHDOG -> {
                 host(action).watchdog().breakDown();
-                pool.claims().claimNothing("a broken watchdog");
+                pool.tally().note(Exemption.BROKEN_WATCHDOG);
+pool.claims().claimNothing("a broken watchdog");
             }
             case STALL_READ -> host(action).storage().stallNext(false, action.forNanos());
             case STALL_WRITE -> host(action).storage().stallNext(true, action.forNanos());

@@ -1,5 +1,6 @@
 package dev.liveset.sim.stories;
 
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.PoolConfig;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmRecord;
@@ -86,11 +87,12 @@ public final class FinalCheck {
             // A starting host asks for a confirmation only when its attempt has failed. The bound has no room for that.
             watch.extend((interventions.confirmedHosts() - confirmed) * joinAttemptNanos);
             if (!complete && !hosts.hasEnoughHosts()) {
-                pool.tally().count("pools left with too few hosts");
+                pool.tally().note(Exemption.TOO_FEW_HOSTS);
                 return -1;
             }
             if (hosts.isUnformatted()) {
-                pool.claims().claimNothing("the statefile was destroyed before its first use");
+                pool.tally().note(Exemption.STATEFILE_DAMAGED_BEFORE_USE);
+pool.claims().claimNothing("the statefile was destroyed before its first use");
                 return -1;
             }
             if (changes && pool.editions().isDone()) {
@@ -124,11 +126,13 @@ public final class FinalCheck {
     private void reportUnsettled(String missing, boolean complete) {
         boolean isAboutVm = missing.startsWith("VM ");
         if (!isAboutVm && pool.keys().isDroppedUnread() && pool.reports().hasAskedForOldKey()) {
-            pool.claims().claimNothing("the old key was dropped before a host could re-sign its data");
+            pool.tally().note(Exemption.OLD_KEY_DROPPED_EARLY);
+pool.claims().claimNothing("the old key was dropped before a host could re-sign its data");
             return;
         }
         if (!hasEndedMaintenance && hosts.isRestoredToMaintenance()) {
-            pool.claims().claimNothing("a restore has put every host back into maintenance");
+            pool.tally().note(Exemption.ALL_RESTORED_TO_MAINTENANCE);
+pool.claims().claimNothing("a restore has put every host back into maintenance");
             return;
         }
         String since = complete ? " so long after all hosts came back" : " so long after the last fault";

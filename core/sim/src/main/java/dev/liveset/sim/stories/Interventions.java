@@ -1,5 +1,6 @@
 package dev.liveset.sim.stories;
 
+import dev.liveset.sim.world.Intervention;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.agent.Command;
@@ -65,7 +66,7 @@ final class Interventions {
             // A reinstalled host needs a correct clock to get an incarnation above those that the disk no longer
             // records.
             if (host.needsTheRightTime()) {
-                pool.tally().count("clocks set right by people");
+                pool.tally().note(Intervention.SETS_A_CLOCK);
                 host.setClockRight();
             }
         }
@@ -85,7 +86,7 @@ final class Interventions {
                 && host.disarmState().isUnguarded()
                 && !host.disarmState().rests();
         if (isDisarmed || host.isWronglyConfigured() || host.wantsReboot()) {
-            pool.tally().count("machines rebooted by people");
+            pool.tally().note(Intervention.REBOOTS_A_MACHINE);
             radius.end();
             host.die("reset");
         }
@@ -100,7 +101,7 @@ final class Interventions {
                 && host.agentRuns()
                 && (pool.hosts().stream().noneMatch(SimHost::isOnline) || forgetful.contains(host.index()))
                 && pool.reports().takeRequestToConfirm(host.index())) {
-            pool.tally().count("maintenance ended because the pool asked");
+            pool.tally().note(Intervention.ENDS_A_MAINTENANCE);
             pool.operator().giveAtOnce(host.index(), List.of(PoolCommand.hostOn(host.index())));
             pool.operator().giveAside(PoolCommand.hostOn(host.index()), Long.MAX_VALUE);
         }
@@ -119,7 +120,7 @@ final class Interventions {
                         || host.lastEnd().equals("LEFT")
                                 && !isGoodbye(pool.diskView().read().section[host.index()]))
                 && pool.reports().takeRequestToConfirm(host.index())) {
-            pool.tally().count("hosts started because the pool asked");
+            pool.tally().note(Intervention.STARTS_A_HOST);
             host.powerOn();
         }
     }
@@ -145,7 +146,7 @@ final class Interventions {
                 || isDoubtful
                 || convergence.isKeptOutBy(index)
                 || convergence.lacksMajority()) {
-            pool.tally().count("hosts confirmed off because the pool asked");
+            pool.tally().note(Intervention.CONFIRMS_A_HOST_OFF);
             confirmed.add(index);
             pool.operator().giveAside(new PoolCommand.ConfirmHostDead(index), PATIENCE_NANOS);
         }
@@ -164,7 +165,8 @@ final class Interventions {
         boolean isInDoubt = !host.hasMachineId()
                 || !host.hanging().isEmpty() && pool.statefileSwap().wasRestored();
         if (host.membership().isNewClone() || isInDoubt && pool.reports().takeRequestToConfirm(host.index())) {
-            Command confirm = new Command.ForPool(new PoolCommand.ConfirmHostDead(host.index()));
+            pool.tally().note(Intervention.CONFIRMS_AN_ORIGINAL_OFF);
+Command confirm = new Command.ForPool(new PoolCommand.ConfirmHostDead(host.index()));
             pool.operator().giveToAny(confirm);
             pool.operator().giveTo(host.index(), confirm);
         }
@@ -181,7 +183,7 @@ final class Interventions {
             boolean isNowhere = !pool.departures().runsOutside(vm.vm())
                     && pool.hosts().stream().noneMatch(host -> host.hypervisor().runs(vm.vm()) || mayRunOn(host, vm));
             if ((vm.gone() || hasVanished) && isNowhere && pool.operator().isDone() && started.add(vm.vm())) {
-                pool.tally().count("VMs started by people after they had gone");
+                pool.tally().note(Intervention.STARTS_A_MISSING_VM);
                 if (hasVanished) {
                     pool.operator().give(new PoolCommand.ShutdownVm(vm.vm()), Long.MAX_VALUE);
                 }

@@ -1,5 +1,6 @@
 package dev.liveset.sim.stories;
 
+import dev.liveset.sim.world.Intervention;
 import dev.liveset.agent.Command;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.sim.checkers.BlastRadius;
@@ -42,7 +43,7 @@ final class LostTables {
     }
 
     private void switchOff(SimHost host, long now) {
-        pool.tally().count("machines switched off and confirmed by people");
+        pool.tally().note(Intervention.GIVES_UP_A_LOST_TABLE);
         pool.log().add(host.index(), () -> "is switched off by people, for its pool table is lost");
         radius.end();
         off = host;

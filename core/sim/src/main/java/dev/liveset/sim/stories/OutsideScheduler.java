@@ -1,5 +1,6 @@
 package dev.liveset.sim.stories;
 
+import dev.liveset.sim.world.Intervention;
 import dev.liveset.VmId;
 import dev.liveset.agent.Command;
 import dev.liveset.observer.Fate;
@@ -131,7 +132,7 @@ final class OutsideScheduler {
         }
         boolean areAllOff = host.hanging().stream().noneMatch(HangingMachine::lives);
         if (areAllOff && (isBack ? host.isOnline() : host.isOff())) {
-            pool.tally().count("hosts confirmed off because the scheduler asked");
+            pool.tally().note(Intervention.CONFIRMS_A_HOST_FOR_THE_SCHEDULER);
             int member = isBack ? place.host : random.below(pool.hosts().size());
             if (pool.host(member).isOnline()) {
                 pool.log().add(member, () -> "an operator confirms that " + host.name() + " was off");
@@ -146,7 +147,7 @@ final class OutsideScheduler {
         if (hasExcuse(place)
                 && !truth.runs(place.id, place.incarnation)
                 && pool.host(member).isOnline()) {
-            pool.tally().count("incarnations confirmed because their record was lost");
+            pool.tally().note(Intervention.CONFIRMS_AN_INCARNATION);
             pool.operator()
                     .giveTo(
                             member,

@@ -1,5 +1,7 @@
 package dev.liveset.sim.world;
 
+import java.util.HashSet;
+import java.util.Set;
 import dev.liveset.VmId;
 import dev.liveset.codec.HighWaterCodec;
 import dev.liveset.recovery.Claim;
@@ -36,17 +38,26 @@ public final class Departures {
 
     private final Map<VmId, Departure> departures = new HashMap<>();
 
-    public boolean runsOutside(VmId vm) {
+    /** The VMs that really run outside the pool, whether or not it can know that. */
+private final Set<VmId> outside = new HashSet<>();
+
+public boolean reallyRunsOutside(VmId vm) {
+return outside.contains(vm);
+}
+
+public boolean runsOutside(VmId vm) {
         Departure departure = departures.get(vm);
         return departure != null && (departure.isReported || departure.isKnown);
     }
 
     void add(VmId vm, SimHost source) {
         departures.put(vm, new Departure(source));
+outside.add(vm);
     }
 
     void stop(VmId vm) {
         departures.remove(vm);
+outside.remove(vm);
     }
 
     void manifestShown(SimHost host, Manifest manifest) {
@@ -71,8 +82,8 @@ public final class Departures {
     /** Once the pool has begun to start a VM, it is too late for a host to remember the migration. */
     void startBegins(VmId vm) {
         if (!runsOutside(vm)) {
-            stop(vm);
-        }
+departures.remove(vm);
+}
     }
 
     void snapshotTaken() {

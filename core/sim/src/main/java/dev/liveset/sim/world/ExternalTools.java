@@ -101,7 +101,7 @@ public final class ExternalTools {
 
     /** Whether one of these tools has moved the VM, or may have done so as far as the pool can know. */
     public boolean mayHaveMoved(VmId vm) {
-        return moved.contains(vm) || untraced.contains(vm);
+        return moved.contains(vm) || pool.tally().exempts(Exemption.ARRIVAL_NOT_RECORDED, untraced.contains(vm));
     }
 
     void manifestShown(SimHost host, Manifest manifest) {

@@ -35,7 +35,8 @@ final class ReplacedDisk {
                 && !pool.disk().isLost(name)
                 && !isAnyOnline()
                 && watchedNanos < given.timings().bootJoinTimeoutNanos() / 4) {
-            pool.claims().claimNothing("a reinstalled host starts alone on a statefile that was replaced");
+            pool.tally().note(Exemption.REINSTALLED_ON_A_REPLACED_STATEFILE);
+pool.claims().claimNothing("a reinstalled host starts alone on a statefile that was replaced");
         }
     }
 

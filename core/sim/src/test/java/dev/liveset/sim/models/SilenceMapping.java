@@ -1,5 +1,8 @@
 package dev.liveset.sim.models;
 
+import dev.liveset.sim.faults.RecoveryTimes;
+import java.util.Objects;
+import dev.liveset.Timings;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
@@ -45,7 +48,9 @@ final class SilenceMapping implements Mapping {
         lines = new Lines(config.self(), "silence");
         PoolConfig pool = config.pool();
         timeoutMicros = micros(pool.timings().statefileWatchdogTimeoutNanos());
-        waitMicros = micros(pool.longestWatchdogNanos() + pool.timings().marginNanos(pool.longestWatchdogNanos()));
+        Timings others = Objects.requireNonNullElse(pool.edition().others(), pool.timings());
+long watchdogNanos = Math.max(RecoveryTimes.watchdogNanos(pool.timings()), RecoveryTimes.watchdogNanos(others));
+waitMicros = micros(watchdogNanos + RecoveryTimes.marginNanos(pool.timings(), watchdogNanos));
     }
 
     @Override
