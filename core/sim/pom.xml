@@ -59,6 +59,13 @@
                     <include>dev/liveset/runtime/**</include>
                 </includes>
             </resource>
+            <resource>
+                <directory>../member/src/main/java</directory>
+                <targetPath>META-INF/sources</targetPath>
+                <includes>
+                    <include>dev/liveset/member/**</include>
+                </includes>
+            </resource>
         </resources>
         <plugins>
             <plugin>

@@ -2,6 +2,7 @@
 module dev.liveset.sim {
     requires transitive dev.liveset.host;
     requires transitive dev.liveset.member;
+    requires org.slf4j;
     requires static org.jspecify;
 
     exports dev.liveset.sim;

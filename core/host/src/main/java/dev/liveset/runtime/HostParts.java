@@ -50,8 +50,8 @@ final class HostParts {
         queue = new EventQueue(spec.heartbeat()::wakeup);
         futures = new PendingFutures(machine.callbacks("liveset-continuation-" + name));
         boolean isReal = machine instanceof RealMachine;
-        resumes = isReal && StartOrResume.expectsResume(spec, machine);
-        disks = new HostDisks(spec.ports(), isReal, resumes);
+        resumes = StartOrResume.expectsResume(spec, machine);
+        disks = new HostDisks(spec.ports(), isReal, isReal && resumes);
         figures = new Metrics(spec.pool().hostCount());
         fates = new FateAnswers(spec.pool(), spec.clock(), futures::over);
         requests = new HostRequests(queue, futures, spec.clock(), this::running);

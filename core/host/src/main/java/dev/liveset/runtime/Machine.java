@@ -1,5 +1,6 @@
 package dev.liveset.runtime;
 
+import java.io.IOException;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Hypervisor;
@@ -49,6 +50,9 @@ interface Machine {
 
     /** Returns the resume record for the next agent. Every effect is recorded there before it is executed. */
     ResumeNotes resumeNotes();
+
+/** Returns the last agent's resume record without locking the state files, or null if there is none. */
+byte[] lastResumeRecord() throws IOException;
 
     BoundedLog log(String pool, String host);
 

@@ -1,5 +1,6 @@
 package dev.liveset.runtime;
 
+import java.io.IOException;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
@@ -95,7 +96,12 @@ final class RealMachine implements Machine {
     }
 
     @Override
-    public ResumeNotes resumeNotes() {
+public byte[] lastResumeRecord() throws IOException {
+return ResumeNotes.bytesOf(spec.resumeDirectory().resolve("life-" + spec.self()));
+}
+
+@Override
+public ResumeNotes resumeNotes() {
         return resumeNotes;
     }
 

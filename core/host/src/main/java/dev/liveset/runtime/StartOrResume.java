@@ -9,7 +9,6 @@ import dev.liveset.runtime.state.NewDiskFile;
 import dev.liveset.runtime.state.ResumeNotes;
 import dev.liveset.runtime.verdicts.Quarantine;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.UUID;
 
 /**
@@ -69,8 +68,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
             return false;
         }
         try {
-            Path file = spec.resumeDirectory().resolve("life-" + spec.self());
-            LifeNote former = ResumeNotes.readIfSameConfig(file, spec.pool(), machine.bootId());
+            LifeNote former = ResumeNotes.readIfSameConfig(machine.lastResumeRecord(), spec.pool(), machine.bootId());
             return former != null
                     && former.mayGoOn(
                             spec.pool().indexOf(spec.self()), spec.clock().getAsLong());

@@ -62,6 +62,11 @@ public final class VirtualHost {
          */
         StateFiles stateFiles();
 
+/** Returns what the last agent has noted in the state files, without opening them. May be null. */
+default byte[] lastResumeRecord() {
+return null;
+}
+
         AsyncHypervisor hypervisor();
 
         /** Returns the hypervisor for a host that was built with {@code given}. By default that one is ignored. */
@@ -275,7 +280,12 @@ public final class VirtualHost {
         }
 
         @Override
-        public ResumeNotes resumeNotes() {
+public byte[] lastResumeRecord() {
+return world.lastResumeRecord();
+}
+
+@Override
+public ResumeNotes resumeNotes() {
             return resumeNotes;
         }
 

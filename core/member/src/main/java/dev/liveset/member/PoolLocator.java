@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import dev.liveset.HostSet;
 import dev.liveset.Edition;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
@@ -29,7 +30,7 @@ final class PoolLocator {
     /**
      * The result of a search.
      *
-     * @param isGuessed whether the statefile could not be read, so that the configuration is only the last one known
+     * @param isGuessed whether the configuration is only the last one known, which the statefile has not confirmed
      */
     record Found(PoolConfig pool, boolean isGuessed) {}
 
@@ -72,7 +73,8 @@ final class PoolLocator {
         first = given == null ? word.held().withEdition(Edition.FIRST) : given;
         boolean isOurs = word != null && word.held().generation().equals(first.generation());
         Found guess = new Found(isOurs ? word.held() : first, true);
-        CompletableFuture<Found> search = new Search(first).run();
+        // The first disk may be long gone, or its forwarding address signed with a key that was dropped.
+CompletableFuture<Found> search = new Search(guess.pool(), isOurs || saved != null && saved.length == 0).run();
         if (saved != null) {
             world.schedule(FIRST_READ_NANOS, () -> search.complete(guess));
         }
@@ -137,21 +139,28 @@ final class PoolLocator {
     /** Follows the statefile from disk to disk. If the hosts on a disk disagree, it reads that disk again later. */
     private final class Search {
         private final PoolConfig known;
+private final boolean mayResume;
         private final Map<String, PoolEditions> earlier = new HashMap<>();
         private PoolEditions lastRead;
-        private boolean unreadable;
+        private boolean isGuessed;
         private long waitNanos;
 
         Search(PoolConfig known) {
-            this.known = known;
-        }
+this(known, false);
+}
+
+/** @param mayResume whether to return {@code known} as a guess, instead of waiting to confirm it */
+Search(PoolConfig known, boolean mayResume) {
+this.known = known;
+this.mayResume = mayResume;
+}
 
         CompletableFuture<Found> run() {
-            unreadable = false;
+            isGuessed = false;
             waitNanos = 0;
             return tasks.call(() -> NewDiskNote.follow(known, files, this::newestOn))
                     .thenCompose(pool -> waitNanos == 0
-                            ? CompletableFuture.completedFuture(new Found(pool, unreadable))
+                            ? CompletableFuture.completedFuture(new Found(pool, isGuessed))
                             : tasks.after(waitNanos).thenCompose(any -> run()));
         }
 
@@ -167,10 +176,14 @@ final class PoolLocator {
                 if (before != null || now.areSame()) {
                     return before == null ? now.newest(0) : now.unlessMoved(now.newestSince(before), this::lookAt);
                 }
-                earlier.put(name, now); // Only the hosts that are still writing count.
+                if (mayResume && known.slotsWithOtherIds(now.newest(0)) == HostSet.EMPTY) {
+isGuessed = true;
+return null;
+}
+earlier.put(name, now); // Only the hosts that are still writing count.
                 waitNanos = 2 * now.newest(0).timings().statefileIntervalNanos() + WRITE_NANOS;
             } catch (IOException | RuntimeException e) {
-                unreadable = true; // The start fails for the same reason, and reports it.
+                isGuessed = true; // The start fails for the same reason, and reports it.
             }
             return null;
         }

@@ -254,7 +254,7 @@ final class Supervisor {
         lastView = new LastView(view(), world.nanoTime() + 2 * changed.timings().bootJoinTimeoutNanos());
         LivesetHost host;
         try {
-            host = Successor.build(changed, agent.pool(), this::buildSuccessor);
+            host = Successor.build(changed, agent.pool(), this::buildSuccessor, world.log()::error);
         } catch (RuntimeException e) {
             lifecycle.onStopped(world.nanoTime(), false, null);
             pool = changed;

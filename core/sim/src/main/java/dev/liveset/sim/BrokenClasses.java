@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import dev.liveset.member.Member;
 import dev.liveset.LivesetException;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.runtime.LivesetHost;
@@ -156,7 +157,7 @@ final class BrokenClasses extends ClassLoader {
 
     /** The jar of every module that an edited source may use, and the libraries on the class path or module path. */
     private static String classPath() {
-        Stream<String> modules = Stream.of(FailoverPlanner.class, LivesetException.class, LivesetHost.class)
+        Stream<String> modules = Stream.of(FailoverPlanner.class, LivesetException.class, LivesetHost.class, Member.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .map(location -> Path.of(URI.create(location.toString())).toString());
         Stream<String> libraries = ModuleLayer.boot().configuration().modules().stream()

@@ -41,6 +41,6 @@ class ShrunkSchedulesTest {
                 .schedule(Long.parseLong(header.group(1)))
                 .withActions(Timeline.parse(lines, hosts));
 
-        assertNull(new ScheduleRunner(schedule, false).run().violation());
+        assertNull(new ScheduleRunner(schedule, false, pool -> pool.otherHands().rememberEnds()).run().violation());
     }
 }

@@ -351,12 +351,13 @@ public final class ResumeNotes {
                 || pool.edition().number() > 0 && config == pool.edition().former();
     }
 
-    /** Reads the record from its file. Returns null unless the last agent ran with exactly this configuration. */
-    public static LifeNote readIfSameConfig(Path file, PoolConfig pool, UUID bootId) throws IOException {
-        if (!Files.isRegularFile(file) || Files.size(file) != SIZE_BYTES) {
-            return null;
-        }
-        byte[] noted = Files.readAllBytes(file);
+    /** Returns the content of a record's file, or null if it holds none. */
+public static byte[] bytesOf(Path file) throws IOException {
+return Files.isRegularFile(file) && Files.size(file) == SIZE_BYTES ? Files.readAllBytes(file) : null;
+}
+
+/** Returns null unless the last agent ran with exactly this configuration. */
+    public static LifeNote readIfSameConfig(byte[] noted, PoolConfig pool, UUID bootId) {
         LifeNote former = read(noted, pool, bootId);
         boolean isSame = former != null
                 && ByteBuffer.wrap(noted).order(ByteOrder.LITTLE_ENDIAN).getLong(CONFIG_AT) == ConfigDigest.whole(pool);

@@ -47,7 +47,7 @@ public final class Convergence {
                         + HostSet.format(able, pool.hosts().size());
             }
         }
-        pool.editions().followOnlineHosts();
+        pool.configs().followOnlineHosts();
         int master = pool.diskView().lockHolder(able);
         if (master < 0) {
             return master == -1 ? "there is no master" : "several hosts hold the master lock";
@@ -63,7 +63,7 @@ public final class Convergence {
 
     /** Whether no host of the pool is switched off or has left. */
     public boolean isComplete() {
-        return meantToRun() == pool.editions().hosts();
+        return meantToRun() == pool.configs().hosts();
     }
 
     /** Returns whether the hosts that should be running are enough to form a liveset, according to the manual. */
@@ -92,7 +92,7 @@ public final class Convergence {
     public boolean isRestoredToMaintenance() {
         return pool.statefileSwap().wasRestored()
                 && pool.hosts().stream()
-                        .filter(host -> HostSet.contains(pool.editions().hosts(), host.index()))
+                        .filter(host -> HostSet.contains(pool.configs().hosts(), host.index()))
                         .allMatch(host -> host.waitsInMaintenance()
                                 && (pool.changes().isInMaintenance(host) || hasForgottenHostOn(host)));
     }
@@ -111,14 +111,14 @@ public final class Convergence {
         return !disk.globalStatus.usable()
                 && pool.hosts().stream()
                         .map(SimHost::index)
-                        .noneMatch(host -> HostSet.contains(pool.editions().hosts(), host)
+                        .noneMatch(host -> HostSet.contains(pool.configs().hosts(), host)
                                 && disk.status[host] == SectionStatus.VALID);
     }
 
     /** Returns whether the pool needs a majority, but at most half of its hosts should be running. */
     public boolean lacksMajority() {
-        return pool.editions().policy() == PoolConfig.Policy.MAJORITY
-                && 2 * HostSet.size(able()) <= pool.editions().hostCount();
+        return pool.configs().policy() == PoolConfig.Policy.MAJORITY
+                && 2 * HostSet.size(able()) <= pool.configs().hostCount();
     }
 
     /**
@@ -135,7 +135,7 @@ public final class Convergence {
             boolean isOut = !host.isOnline() && pool.changes().isInMaintenance(host);
             hosts |= host.isMeantToRun() && !isOut ? HostSet.of(host.index()) : 0;
         }
-        return hosts & pool.editions().hosts();
+        return hosts & pool.configs().hosts();
     }
 
     private long able() {

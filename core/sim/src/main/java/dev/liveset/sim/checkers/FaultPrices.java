@@ -45,7 +45,7 @@ public final class FaultPrices {
         this.pool = pool;
         this.convergence = convergence;
         this.radius = radius;
-        this.resets = new ResetPrices(schedule.pool(), schedule.settings(), pool.editions());
+        this.resets = new ResetPrices(schedule.pool(), schedule.settings(), pool.configs());
         this.hasPrices = schedule.plot() == Plot.ONE_AT_A_TIME
                 && schedule.actions().stream().noneMatch(action -> MisconfiguredHosts.does(action.verb()));
     }
@@ -74,7 +74,7 @@ pool.tally().count("faults");
                 || pool.changes().isShuttingDown()
                 || !pool.hosts().stream()
                         .allMatch(host -> !host.isOnline() || host.watchdog().armed())
-                || !pool.editions().keepsFirstPolicy()
+                || !pool.configs().keepsFirstPolicy()
                 || !schedule.claimsLiveness()
                 || pool.hosts().stream().anyMatch(FaultPrices::owesFault)
                 || isMajorityLeaving(action.atNanos())

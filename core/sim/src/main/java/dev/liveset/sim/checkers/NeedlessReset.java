@@ -45,7 +45,7 @@ public final class NeedlessReset extends Checker {
 
     NeedlessReset(SimPool pool) {
         super(pool);
-        prices = new ResetPrices(pool.config(), pool.settings(), pool.editions());
+        prices = new ResetPrices(pool.config(), pool.settings(), pool.configs());
         settleNanos = RecoveryTimes.boundNanos(pool.config(), pool.settings());
     }
 

@@ -7,7 +7,7 @@ import dev.liveset.Timings;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
 import dev.liveset.sim.parts.Conditions;
-import dev.liveset.sim.world.SimEditions;
+import dev.liveset.sim.world.RunningConfigs;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -38,10 +38,10 @@ final class ResetPrices {
     private final Timings timings;
     private final Conditions settings;
 
-    private final SimEditions editions;
+    private final RunningConfigs configs;
 
-    ResetPrices(PoolConfig config, Conditions settings, SimEditions editions) {
-        this.editions = editions;
+    ResetPrices(PoolConfig config, Conditions settings, RunningConfigs configs) {
+        this.configs = configs;
         this.config = config;
         this.timings = config.timings();
         this.settings = settings;
@@ -62,6 +62,7 @@ final class ResetPrices {
                             MOVE_VM,
                             HALT_VM,
                             LIVE_MOVES,
+REMEMBER_ENDS,
                             LAST_RELEASE,
                             MOVE_BY_HAND,
                             STOP_BY_HAND,
@@ -162,7 +163,7 @@ final class ResetPrices {
                     CYCLE_POWER,
                     CUT_WITNESS,
                     LOSE_WITNESS -> 0;
-            case MUTE_SWITCH -> editions.hostCount() > 2 && isSeenByAll(action) ? 0 : config.allHosts();
+            case MUTE_SWITCH -> configs.hostCount() > 2 && isSeenByAll(action) ? 0 : config.allHosts();
             case HANG_ALL_STORAGE, FAIL_ALL_STORAGE, LOSE_STATEFILE -> disk(action);
             default -> config.allHosts(); // a truncated disk loses only some hosts' sections
         };

@@ -68,7 +68,7 @@ public final class VmsRun {
 
     /** Whether the machine was removed from the pool, or an operator ended its agent before that had taken over. */
     private boolean isUnmanaged(SimHost host) {
-        return !HostSet.contains(pool.editions().hosts(), host.index())
+        return !HostSet.contains(pool.configs().hosts(), host.index())
                 || !host.isMeantToRun() && host.durableManifest() == null;
     }
 

@@ -230,6 +230,8 @@ public enum Verb {
     HALT_VM(Shape.NUMBER),
     /** {@code live-moves}: all hypervisors support live migration. Must come before any host is powered on. */
     LIVE_MOVES(Shape.NOTHING),
+    /** Every hypervisor remembers how its VMs have ended, even while no process of Liveset runs. */
+    REMEMBER_ENDS(Shape.NOTHING),
     /** {@code move-by-hand 1 h2}: another tool live-migrates the VM to that host, if both hypervisors respond. */
     MOVE_BY_HAND(Shape.NUMBER_HOST),
     /** {@code stop-by-hand 1}: an administrator stops the VM directly on its hypervisor. */

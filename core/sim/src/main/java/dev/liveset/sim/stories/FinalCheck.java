@@ -77,7 +77,7 @@ public final class FinalCheck {
         }
         QuiescenceWatch watch = new QuiescenceWatch(pool.queue().now() + boundNanos);
         boolean changes = !pool.editions().isDone();
-        long edition = pool.editions().number();
+        long edition = pool.configs().number();
         int steps = 0;
         boolean isKillPending = pool.masterHunt().goesOn();
         while (pool.claims().violation() == null && pool.claims().claimsNothing() == null) {
@@ -100,9 +100,9 @@ pool.claims().claimNothing("the statefile was destroyed before its first use");
                 changes = false;
                 watch = new QuiescenceWatch(now + boundNanos);
             }
-            if (pool.editions().number() > edition && ++steps <= MOST_STEPS) {
+            if (pool.configs().number() > edition && ++steps <= MOST_STEPS) {
                 // Each step of a change restarts the agents, so the pool cannot settle before the last step.
-                edition = pool.editions().number();
+                edition = pool.configs().number();
                 watch = new QuiescenceWatch(now + boundNanos);
             }
             if (isKillPending && !pool.masterHunt().goesOn()) {

@@ -1,5 +1,6 @@
 package dev.liveset.sim.stories;
 
+import dev.liveset.member.Member;
 import dev.liveset.sim.world.Intervention;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
@@ -32,7 +33,8 @@ final class Interventions {
     private final BlastRadius radius;
     private final Convergence convergence;
     private final LostTables lostTables;
-    private final Set<VmId> started = new HashSet<>();
+    private final Set<Member> letIn = new HashSet<>();
+private final Set<VmId> started = new HashSet<>();
 
     private final Set<Integer> confirmed = new HashSet<>();
     /** The hosts whose local disk has failed or been erased. */
@@ -58,7 +60,11 @@ final class Interventions {
         pool.operator().restorePool();
         for (SimHost host : pool.hosts()) {
             host.hanging().forEach(HangingMachine::switchOff);
-            rebootIfNeeded(host);
+            if (asksToBeLetIn(host)) {
+letIn(host);
+} else {
+rebootIfNeeded(host);
+}
             endMaintenanceIfAsked(host);
             startIfAsked(host);
             confirmIfAsked(host);
@@ -207,4 +213,15 @@ Command confirm = new Command.ForPool(new PoolCommand.ConfirmHostDead(host.index
         return pool.hosts().stream()
                 .anyMatch(host -> !host.isOnline() && !pool.diskView().showsArmed(host.index()));
     }
+
+    private static boolean asksToBeLetIn(SimHost host) {
+return host.member() != null && host.member().problem().orElse("").contains("let it in");
+}
+
+private void letIn(SimHost host) {
+if (!pool.changes().isInMaintenance(host) && letIn.add(host.member())) {
+pool.tally().note(Intervention.ENDS_A_QUARANTINE);
+var unused = host.member().rejoin();
+}
+}
 }

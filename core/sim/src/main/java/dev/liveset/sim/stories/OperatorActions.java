@@ -70,7 +70,8 @@ final class OperatorActions {
             case MOVE_VM -> operator.give(new PoolCommand.MoveVm(vm, action.host()), PATIENCE_NANOS);
             case HALT_VM -> halt(vm);
             case LIVE_MOVES -> pool.otherHands().moveLive();
-            case MOVE_BY_HAND -> pool.otherHands().move(vm, pool.host(action.host()));
+            case REMEMBER_ENDS -> pool.otherHands().rememberEnds();
+case MOVE_BY_HAND -> pool.otherHands().move(vm, pool.host(action.host()));
             case STOP_BY_HAND -> pool.otherHands().stop(vm);
             case PAUSE_VM -> pool.otherHands().pause(vm);
             case ADD_HOST -> pool.editions().add(action.host());

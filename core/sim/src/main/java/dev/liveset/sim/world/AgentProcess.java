@@ -1,6 +1,6 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.PoolConfig;
+import dev.liveset.runtime.HostEnd;
 import dev.liveset.Timings;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Command;
@@ -54,7 +54,6 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
     private final SimRandom random;
     private final SimChannel channel;
     private final SimStatefile statefile;
-    private final WatchdogDevice watchdog;
     /** Null unless the host runs an application's code. */
     private final ApplicationHypervisor ofApplication;
 
@@ -83,10 +82,11 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
 
     private int effectsUntilEnd = -1;
 
-    AgentProcess(SimHost host) {
-        this(host, null);
-        build(pool.births().host(host).statefiles(statefile::open).heartbeat(channel));
-    }
+    /** Creates a process that runs one agent, without a member. */
+    AgentProcess(SimHost host, LivesetHost.Builder settings) {
+this(host, (ApplicationHypervisor) null);
+build(settings.statefiles(statefile::open).heartbeat(channel).watchdog(new WatchdogDevice(host)));
+}
 
     /** Creates the process without its host. Call {@link #build} next. */
     AgentProcess(SimHost host, ApplicationHypervisor ofApplication) {
@@ -99,25 +99,33 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
         ofLastRelease = host.givenConfig().isLastRelease();
         host.files().forget(ofLastRelease);
         life = new ProcessState(host, "agent", this::take);
-        watchdog =
-                new WatchdogDevice(host, () -> agent != null && agent.status().online(), this::reset);
+        
     }
 
     SimChannel channel() {
         return channel;
     }
 
-    WatchdogDevice watchdog() {
-        return watchdog;
-    }
+    boolean isOnline() {
+return agent != null && agent.status().online();
+}
 
-    StatefileVdi openStatefile(String name) {
+/** Whether the agent has ended without leaving the pool, so that another can take over. */
+boolean awaitsSuccessor() {
+return stopped == null && host().ended().getNow(null) instanceof HostEnd.Stopped;
+}
+
+    boolean hasEndedWith(String sentence) {
+return stopped != null && sentence.equals(stopped.sentence());
+}
+
+StatefileVdi openStatefile(String name) {
         return statefile.open(name);
     }
 
-    /** Builds the host on this machine's watchdog and clock, and returns it as an application sees it. */
+    /** Builds the host on this machine's clock, and returns it as an application sees it. */
     LivesetHost build(LivesetHost.Builder settings) {
-        virtual = new VirtualHost(settings.watchdog(watchdog).clock(host.clock()::nanos), this);
+        virtual = new VirtualHost(settings.clock(host.clock()::nanos), this);
         return virtual.host();
     }
 
@@ -186,16 +194,7 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
                 .thenAccept(answer);
     }
 
-    @Override
-    public void change(PoolConfig next, long patienceNanos) {
-        var unused = virtual.change(next, patienceNanos)
-                .thenAccept(result -> pool.tally().count("changes of the pool " + result.status()));
-    }
 
-    /** Requests that a new disk replace a lost statefile. */
-    CompletableFuture<CommandResult> replaceStatefile(PoolConfig next, long patienceNanos) {
-        return virtual.change(next, patienceNanos);
-    }
 
     @Override
     public void deliver(Event event) {
@@ -252,7 +251,7 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
         }
         working = false;
         if (stopped != null && !life.isClosed() && !life.isFrozen()) {
-            host.agentStopped(stopped.code(), stopped.sentence());
+            host.agentStopped(stopped.code());
         }
     }
 
@@ -382,7 +381,7 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
             pool.claims().violated("Invariants", host.name() + ": " + why);
         }
         if (!working) {
-            host.agentStopped(end.code(), end.sentence());
+            host.agentStopped(end.code());
         }
     }
 
@@ -396,7 +395,7 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
         pool.queue().after(random.between(0, words), () -> life.run(reset));
     }
 
-    private void reset(String reason) {
+    void reset(String reason) {
         if (fence == null && reason.startsWith("the agent failed")) {
             pool.claims().violated("NothingThrown", host.name() + ": " + reason);
         }
@@ -500,7 +499,12 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
     }
 
     @Override
-    public StateFiles stateFiles() {
+public byte[] lastResumeRecord() {
+return host.files().noted();
+}
+
+@Override
+public StateFiles stateFiles() {
         return host.files().open();
     }
 

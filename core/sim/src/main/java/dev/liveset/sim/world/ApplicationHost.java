@@ -1,6 +1,10 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.HostConfig;
+import dev.liveset.member.MemberState;
+import org.slf4j.helpers.NOPLogger;
+import org.slf4j.Logger;
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.heartbeat.HeartbeatChannel;
@@ -24,16 +28,21 @@ import java.util.function.Consumer;
 public final class ApplicationHost {
     private static final String PLACE = "statefile";
     private static final long PAUSED_LOOK_NANOS = 10_000_000L;
+    /** How long a process takes to close an agent whose successor it then builds. */
+    private static final long SWITCH_NANOS = 100_000_000L;
 
     private final SimHost host;
     private final SimPool pool;
     private final Consumer<Member.Builder> setUp;
     private final Consumer<CompletableFuture<?>> await;
+    /** Null in the simulator's own application, which calls the machine's hypervisor directly. */
     private final ApplicationHypervisor hypervisor;
     /** The application's settings, which last as long as the boot that {@link #configuredIn} identifies. */
     private Member.Builder builder;
 
     private int configuredIn = -1;
+    /** The machine stands for every host that has had its slot, so its id can change. */
+    private HostId id;
     /** Null while no process runs. */
     private Running running;
 
@@ -47,8 +56,25 @@ public final class ApplicationHost {
         this.await = await;
         pool = host.pool();
         hypervisor = new ApplicationHypervisor(host);
-        host.run(this);
-    }
+        id = pool.config().idOf(host.index());
+host.run(this);
+}
+
+/** Creates the simulator's own application, which scenarios and random schedules run. */
+ApplicationHost(SimHost host) {
+this.host = host;
+pool = host.pool();
+setUp = member -> pool.births().setUp(host, member);
+await = future -> {
+throw new IllegalStateException("the simulated operator never blocks");
+};
+hypervisor = null;
+id = pool.config().idOf(host.index());
+}
+
+private boolean isOwn() {
+return hypervisor == null;
+}
 
     public ApplicationHypervisor hypervisor() {
         return hypervisor;
@@ -81,20 +107,20 @@ public final class ApplicationHost {
         if (running != null) {
             return;
         }
-        if (configuredIn != host.life()) {
+        if (isOwn() || configuredIn != host.life()) {
             configuredIn = host.life();
             builder = Member.builder();
             setUp.accept(builder);
         }
         Running process = new Running();
         running = process;
-        HostConfig self = pool.config().host(host.index());
+        host.onNewProcess();
         process.member = builder.statefile(PLACE)
-                .self(self.id().uuid(), self.name())
+                .self(id.uuid(), host.name())
                 .directory(Path.of("/var/lib/liveset"))
-                .keys(pool.keys().readBy(host))
-                .watchdog(() -> process.nextAgent().watchdog())
-                .pool(pool.editions().first())
+                .keys(process.keys)
+                .watchdog(() -> new WatchdogDevice(host))
+                .pool(pool.editions().inFilesOf(host))
                 .world(process)
                 .start();
         var unused = process.member.ended().whenComplete(process::onEnded);
@@ -106,13 +132,21 @@ public final class ApplicationHost {
     }
 
     private final class Running implements MemberWorld {
-        private Member member;
+        private final PoolKeys keys = pool.keys().readBy(host);
+private final int revision = host.givenConfig().revision();
+private Member member;
         /** The agent that the member is building, or null. */
         private AgentProcess next;
         /** The agent that the member has built last. */
         private AgentProcess built;
 
-        private boolean hasEnded;
+        private PoolConfig builtWith;
+/** The configuration of an agent that has ended for a successor, until that starts. Otherwise null. */
+private PoolConfig switchesFrom;
+
+private long busyUntilNanos;
+private String problem = "";
+private boolean hasEnded;
 
         AgentProcess nextAgent() {
             if (next == null) {
@@ -128,7 +162,11 @@ public final class ApplicationHost {
                 hasEnded = true;
                 running = null;
                 pool.log().add(host.index(), () -> "member ended: " + stopped.sentence());
-                host.applicationEnded(stopped.code() == null);
+                host.applicationEnded(!isOwn() && stopped.code() == null);
+if (isOwn() && member.state() == MemberState.HANDED_OVER) {
+pool.tally().count("planned restarts");
+host.startNextProcess(0);
+}
             }
         }
 
@@ -138,15 +176,61 @@ public final class ApplicationHost {
         }
 
         @Override
-        public void schedule(long delayNanos, Runnable task) {
-            pool.queue().after(delayNanos, () -> {
-                if (running == this && host.standsStill()) {
-                    schedule(PAUSED_LOOK_NANOS, task);
-                } else if (running == this || hasEnded) { // The last tasks of a member complete its futures.
-                    task.run();
-                }
-            });
-        }
+public void schedule(long delayNanos, Runnable task) {
+pool.queue().after(delayNanos, () -> {
+if (running == this) {
+run(task);
+} else if (hasEnded) { // The last tasks of a member complete its futures.
+task.run();
+}
+});
+}
+
+private void run(Runnable task) {
+long now = pool.queue().now();
+if (built != null && host.process() == built && !built.isFrozen() && built.awaitsSuccessor()) {
+switchesFrom = builtWith;
+busyUntilNanos = now + SWITCH_NANOS;
+host.agentMadeWay();
+}
+if (host.standsStill() || now < busyUntilNanos) {
+schedule(Math.max(PAUSED_LOOK_NANOS, busyUntilNanos - now), task);
+return;
+}
+task.run();
+if (running == this && !host.agentRuns() && member.state() == MemberState.JOINING) {
+member.problem().ifPresent(this::onProblem);
+}
+}
+
+/** A member reads its settings once, so the operator restarts one that cannot join after they have changed. */
+private void onProblem(String sentence) {
+if (!sentence.equals(problem) && (built == null || !built.hasEndedWith(sentence))) {
+pool.log().add(host.index(), () -> "agent cannot be made: " + sentence);
+}
+problem = sentence;
+HostId admitted = admittedId();
+boolean isEdited = !admitted.equals(id) || revision != host.givenConfig().revision() || pool.keys().isNewTo(host);
+if (isOwn() && isEdited) {
+pool.tally().note(Intervention.RESTARTS_A_MEMBER_WITH_NEW_SETTINGS);
+id = admitted;
+kill();
+host.startProcess();
+}
+}
+
+private HostId admittedId() {
+PoolConfig found = member.hosts().isEmpty() ? null : member.config();
+if (found == null || host.index() >= found.hostCount()) {
+return id;
+}
+return (found.edition().number() == 0 ? pool.config() : found).idOf(host.index());
+}
+
+@Override
+public Logger log() {
+return NOPLogger.NOP_LOGGER;
+}
 
         @Override
         public void await(CompletableFuture<?> future) {
@@ -158,18 +242,18 @@ public final class ApplicationHost {
             throw new IllegalStateException("a simulated pool has been created before its hosts start");
         }
 
-        /** An agent's accesses meet the simulated faults one by one. The member's own reads only fail in an outage. */
+        /** An agent's accesses meet the simulated faults one by one. The member's own reads take no time. */
         @Override
         public StatefileVdi openStatefile(String place) {
             String disk = place.equals(PLACE) ? "" : place;
             if (next != null) {
                 return next.openStatefile(disk);
-            } else if (host.agentRuns()) {
+            } else if (host.agentRuns() && !isOwn()) {
                 return built.openStatefile(disk);
             } else if (!host.storage().works()) {
                 throw new LivesetException(LivesetException.Code.CANNOT_ACCESS_STATEFILE, "simulated storage outage");
             }
-            return new SimVdi(pool.disk()).open(disk);
+            return new SimVdi(pool.disk(), host.storage()).open(disk);
         }
 
         @Override
@@ -185,8 +269,14 @@ public final class ApplicationHost {
         @Override
         public LivesetHost build(LivesetHost.Builder settings, PoolConfig config) {
             try {
-                pool.editions().of(host); // Lets the checkers follow the pool's configuration.
-                built = nextAgent();
+                if (isAgreed(config)) {
+host.givenConfig().buildNext();
+}
+built = nextAgent();
+builtWith = config;
+if (isOwn()) {
+settings.statefiles(built::openStatefile);
+}
                 LivesetHost agent = built.build(pool.births().equip(settings));
                 if (!agent.managesVms()) {
                     pool.births().useOwnScheduler();
@@ -199,9 +289,19 @@ public final class ApplicationHost {
 
         @Override
         public CompletableFuture<StartResult> start(LivesetHost agent) {
-            host.adopt(built);
-            return built.started();
-        }
+            if (isAgreed(builtWith)) {
+pool.tally().count("agents that took on a change of the pool");
+}
+pool.configs().onStart(host, builtWith, isAgreed(builtWith));
+pool.editions().onStart(host, builtWith);
+switchesFrom = null;
+host.adopt(built);
+return built.started();
+}
+
+private boolean isAgreed(PoolConfig config) {
+return switchesFrom != null && switchesFrom != config;
+}
 
         @Override
         public void close() {}

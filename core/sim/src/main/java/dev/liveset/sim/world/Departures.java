@@ -21,7 +21,7 @@ public final class Departures {
     private static final class Departure {
         private final SimHost source;
 
-        /** Whether the source's hypervisor still reports the migration. It forgets at a reboot. */
+        /** Whether the source's hypervisor still reports the migration. It forgets with each new process. */
         private boolean isReported = true;
 
         private boolean wasRecorded;
@@ -99,10 +99,10 @@ departures.remove(vm);
         departures.forEach((vm, departure) -> departure.isKnown &= departure.source != host || isGone(newest, vm));
     }
 
-    void hostDies(SimHost host) {
-        departures.values().removeIf(departure -> departure.source == host && !departure.wasRecorded);
-        departures.values().forEach(departure -> departure.isReported &= departure.source != host);
-    }
+    void hypervisorForgets(SimHost host) {
+departures.values().removeIf(departure -> departure.source == host && !departure.wasRecorded);
+departures.values().forEach(departure -> departure.isReported &= departure.source != host);
+}
 
     private static boolean remembers(SimHost host, VmId vm) {
         Manifest manifest = mark(host, "high-water").manifest();

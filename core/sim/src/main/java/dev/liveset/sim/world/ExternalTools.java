@@ -30,6 +30,7 @@ public final class ExternalTools {
     private record Move(SimHost from, SimHost to) {}
 
     private boolean movesLive;
+private boolean remembersEnds;
 
     ExternalTools(SimPool pool) {
         this.pool = pool;
@@ -40,7 +41,19 @@ public final class ExternalTools {
         return movesLive;
     }
 
-    public void moveLive() {
+    public void rememberEnds() {
+remembersEnds = true;
+}
+
+/** Called when a new process starts on the host. */
+void onNewProcess(SimHost host) {
+if (!remembersEnds) {
+host.hypervisor().forgetEnds();
+pool.departures().hypervisorForgets(host);
+}
+}
+
+public void moveLive() {
         movesLive = true;
     }
 

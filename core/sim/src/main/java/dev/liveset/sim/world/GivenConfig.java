@@ -24,6 +24,7 @@ public final class GivenConfig {
     private int lastRelease;
     private int refusesChanges;
     private int failsNextAgent;
+    private int revision;
 
     GivenConfig(PoolConfig config, int self) {
         this.config = config;
@@ -33,21 +34,25 @@ public final class GivenConfig {
     /** Switches the configuration to another fencing policy. */
     public void changePolicy() {
         otherPolicy = true;
+onEdited();
     }
 
     /** Starts ({@code +1}) or ends ({@code -1}) a fault in which the host list lacks the host itself. */
     public void misconfigure(int change) {
         misconfigured += change;
+onEdited();
     }
 
     /** Starts or ends a fault in which the host list has one host too few or too many. */
     public void changeHosts(int change) {
         otherHosts += change;
+onEdited();
     }
 
     /** Starts or ends a fault in which the timings differ from the pool's. */
     public void changeTimings(int change) {
         otherTimings += change;
+onEdited();
     }
 
     /** Installs the previous release ({@code +1}), or the current one again ({@code -1}). */
@@ -90,7 +95,16 @@ public final class GivenConfig {
         return otherHosts > 0 || otherTimings > 0;
     }
 
-    /** Returns the configuration for an agent that starts now. A wrong one fails to build or lacks the host. */
+    /** Returns a number that changes whenever an administrator edits the configuration. */
+    int revision() {
+        return revision;
+}
+
+void onEdited() {
+revision++;
+}
+
+    /** Returns the configuration for a process that starts now. A wrong one fails to build or lacks the host. */
     public PoolConfig config() {
         if (misconfigured > 0) {
             List<HostConfig> others = new ArrayList<>(config.hosts());

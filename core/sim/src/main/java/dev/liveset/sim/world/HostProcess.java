@@ -1,6 +1,5 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.PoolConfig;
 import dev.liveset.agent.Command;
 import dev.liveset.agent.Event;
 import dev.liveset.recovery.CommandResult;
@@ -20,8 +19,6 @@ public interface HostProcess {
     /** Submits an operator's command to the agent. It does not apply to an xhad model. */
     void command(Command command, Consumer<CommandResult> answer);
 
-    /** Asks the agent to change the pool's configuration. It does not apply to an xhad model. */
-    default void change(PoolConfig next, long patienceNanos) {}
 
     /** Delivers a datagram. */
     void receive(byte[] bytes, int length, int from);

@@ -1,5 +1,6 @@
 package dev.liveset.sim.world;
 
+import dev.liveset.member.Member;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.HostAgent;
@@ -48,7 +49,7 @@ public final class ProcessFactory {
         looksAfterManagement = true;
     }
 
-    /** Hosts that start from now on keep their application's deadlines, and nobody lifts their quarantine. */
+    /** Hosts that start from now on keep their application's deadlines. */
     public void keepProductionSettings() {
         keepsProductionSettings = true;
     }
@@ -87,30 +88,39 @@ public final class ProcessFactory {
         return onLooker;
     }
 
-    /** Creates the process for a host that has just booted or restarts. Throws if its configuration is wrong. */
-    public HostProcess process(SimHost host) {
-        PoolComposition makeup = pool.makeup();
-        return makeup.isXhad(host.index()) ? new XhadProcess(host, makeup.timings()) : new AgentProcess(host);
+    /**
+     * Whether the host runs a single agent instead of a member. So do the front ends that replace xhad, and an
+     * application that ignores changes of the pool.
+     */
+    boolean runsBareAgent(SimHost host) {
+        return pool.config().mode() == PoolConfig.Mode.INTEROP || pool.editions().keepsConfig(host);
     }
 
-    /** Returns a builder set up as an embedder would, except for the ports to the outside world. */
-    public LivesetHost.Builder host(SimHost host) {
-        PlaceholderPorts ports = new PlaceholderPorts(pool.otherHands().movesLive(), host);
-        PoolConfig config = pool.editions().of(host);
-        LivesetHost.Builder builder = LivesetHost.builder()
-                .pool(config, pool.editions().idOf(host, config))
-                .keys(pool.keys().readBy(host))
-                .dryRun(next -> host.givenConfig().dryRun())
-                .monitoring(pool.guests().monitoring(host))
-                .changes(next -> pool.editions().goOn(host, next));
-        if (schedulers != null) {
-            builder.scheduler(schedulers.apply(host));
-        } else if (hasOwnScheduler) {
-            builder.livesetOnly();
-        } else {
-            builder.hypervisor(ports, HOST_MEMORY_MIB);
+    /** Creates a process without a member. Throws if its configuration is wrong. */
+    HostProcess bareAgent(SimHost host) {
+        if (pool.makeup().isXhad(host.index())) {
+            return new XhadProcess(host, pool.makeup().timings());
         }
-        return equip(builder);
+        boolean keeps = pool.editions().keepsConfig(host);
+        PoolConfig config = keeps ? host.config() : host.givenConfig().config();
+        LivesetHost.Builder builder = LivesetHost.builder()
+                .pool(config, (keeps ? config : pool.config()).idOf(host.index()))
+                .keys(pool.keys().readBy(host))
+                .hypervisor(new PlaceholderPorts(false, host), HOST_MEMORY_MIB);
+        return new AgentProcess(host, equip(builder));
+    }
+
+    /** Sets up a member as an embedder would, except for the ports to the outside world. */
+    void setUp(SimHost host, Member.Builder member) {
+        member.customize(agent -> agent.dryRun(next -> host.givenConfig().dryRun())
+                .monitoring(pool.guests().monitoring(host)));
+        if (schedulers != null) {
+            member.scheduler(schedulers.apply(host));
+        } else if (hasOwnScheduler) {
+            member.livesetOnly(() -> false);
+        } else {
+            member.vms(new PlaceholderPorts(pool.otherHands().movesLive(), host), HOST_MEMORY_MIB);
+        }
     }
 
     /** Adds the settings that follow from the simulated conditions. */
@@ -118,7 +128,7 @@ public final class ProcessFactory {
         PlaceholderPorts ports = new PlaceholderPorts(false, null);
         if (!keepsProductionSettings) {
             builder.vmDeadlines(VmDeadlines.ofAll(pool.settings().callDeadline()))
-                    .letIn(); // an operator deals with a host that resets repeatedly
+                    ;
         }
         if (looksAfterManagement) {
             builder.health(ports, SimHealth.SETTINGS);

@@ -1,8 +1,8 @@
 package dev.liveset.sim.world;
 
+import java.util.concurrent.CompletableFuture;
+import dev.liveset.member.Member;
 import dev.liveset.agent.Command;
-import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.PoolCommand;
 
 /** The orderly shutdown of one machine: its service manager asks the host to leave, and waits for a limited time. */
 public final class Shutdown {
@@ -10,42 +10,62 @@ public final class Shutdown {
     private static final long LIMIT_NANOS = 25_000_000_000L;
 
     private final SimHost host;
-    private final HostProcess process;
     private final int life;
     private final long limitNanos;
     private final boolean bootsAgain;
+/** The member that was asked last, and its answer. A process that replaces it is asked again. */
+private Member asked;
+
+private CompletableFuture<?> answer;
 
     private Shutdown(SimHost host, boolean bootsAgain) {
         this.host = host;
         this.bootsAgain = bootsAgain;
-        process = host.process();
         life = host.life();
         limitNanos = host.pool().queue().now() + LIMIT_NANOS;
     }
 
     public static void begin(SimHost host, boolean bootsAgain) {
-        Shutdown shutdown = new Shutdown(host, bootsAgain);
-        if (host.isOnline()) {
-            host.disarmState().command(new Command.Leave(false));
-            host.pool().operator().submit(host, PoolCommand.leaveForReboot(host.index()), shutdown::answered);
-        } else if (host.agentRuns()) {
-            host.pool().operator().giveTo(host.index(), new Command.Leave(false, true));
-        }
-        if (host.isUp()) {
-            host.pool().changes().shutdownBegins();
-            shutdown.look();
-        }
-    }
+if (host.isUp()) {
+host.pool().changes().shutdownBegins();
+new Shutdown(host, bootsAgain).look();
+}
+}
 
-    private void answered(CommandResult result) {
-        if (result.status() != CommandResult.Status.DONE && host.process() == process) {
-            host.pool().operator().giveTo(host.index(), new Command.Leave(false, true));
-        }
-    }
+    /** Asks the host to leave if that is still to do, and returns whether the machine waits for it. */
+private boolean isLeaving() {
+Member member = host.member();
+if (member == null) {
+stopVmsAndLeave();
+return host.agentRuns();
+}
+host.disarmState().command(new Command.Leave(false));
+if (member != asked) {
+asked = member;
+answer = member.leaveForReboot().thenRun(this::onLeft);
+}
+if (answer.isCompletedExceptionally() && host.pool().births().hasOwnScheduler()) {
+stopVmsAndLeave();
+return host.agentRuns();
+}
+return !answer.isDone();
+}
+
+/** What an application does that has no member, or whose own VMs keep the member from leaving. */
+private void stopVmsAndLeave() {
+host.pool().operator().giveTo(host.index(), new Command.Leave(false, true));
+}
+
+private void onLeft() {
+host.pool().tally().count("hosts that left for a reboot");
+if (host.isOnline()) {
+host.pool().claims().violated("LeftBeforeReboot", host.name() + " allows its reboot while it is in the pool");
+}
+}
 
     private void look() {
         boolean isSameBoot = host.life() == life;
-        if (isSameBoot && host.agentRuns() && host.pool().queue().now() < limitNanos) {
+        if (isSameBoot && host.pool().queue().now() < limitNanos && isLeaving()) {
             host.pool().queue().after(LOOK_NANOS, this::look);
             return;
         }

@@ -1,5 +1,7 @@
 package dev.liveset.sim.world;
 
+import dev.liveset.member.MemberState;
+import dev.liveset.member.Member;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
@@ -63,7 +65,6 @@ public final class SimHost {
     /** Whether no agent has started since that end. */
     private boolean hasEnded;
 
-    private boolean waitsInMaintenance;
     private boolean wasReinstalled;
 
     /** The newest manifest written to disk since the machine booted; null before the first. */
@@ -75,7 +76,7 @@ public final class SimHost {
 
     private final int[] heardInItsLife = new int[HostSet.MAX_HOSTS];
     private HostProcess process;
-    /** Null unless an application's member starts this machine's agents. */
+    
     private ApplicationHost application;
 
     SimHost(SimPool pool, int index) {
@@ -96,6 +97,7 @@ public final class SimHost {
                 () -> die("watchdog"));
         disarmState = new DisarmState(watchdog, hypervisor);
         clock = new HostClock(pool.queue(), random, settings.clockRatePpm());
+application = new ApplicationHost(this);
     }
 
     public SimPool pool() {
@@ -195,7 +197,12 @@ public final class SimHost {
         return up && process != null && HostSet.contains(published.liveset, index);
     }
 
-    /** Returns the process, or null if none is running. */
+    /** Returns the member, or null if none is running. */
+public Member member() {
+return application.member();
+}
+
+/** Returns the agent, or null if none is running. */
     public HostProcess process() {
         return process;
     }
@@ -283,7 +290,7 @@ public final class SimHost {
         if (!up) {
             planBoot();
         } else if (process == null && !watchdog.armed()) {
-            startAgent();
+            startProcess();
         }
     }
 
@@ -385,7 +392,7 @@ public final class SimHost {
     public void crashAgent() {
         if (process != null) {
             pool.log().add(index, () -> "agent crashed");
-            killApplication();
+            application.kill();
             endProcess(false);
             planAgentStart();
         }
@@ -397,7 +404,7 @@ public final class SimHost {
             return;
         }
         pool.log().add(index, () -> "agent ended, another one follows");
-        killApplication();
+        application.kill();
         endProcess(false);
         startNextProcess(afterNanos);
     }
@@ -408,7 +415,7 @@ public final class SimHost {
         int planned = life;
         pool.queue().after(afterNanos, () -> {
             if (planned == life && up && process == null && !leftByWish) {
-                startAgent();
+                startProcess();
             }
         });
     }
@@ -422,11 +429,7 @@ public final class SimHost {
 
     /** Called by the process when its agent has ended without a fence. */
     void agentStopped(LivesetException.Code code) {
-        agentStopped(code, "");
-    }
-
-    void agentStopped(LivesetException.Code code, String sentence) {
-        waitsInMaintenance = code != null && sentence.startsWith("Host " + name() + " is in maintenance");
+        
         lastEnd = code == null ? "LEFT" : code.name();
         hasEnded = true;
         endProcess(false);
@@ -435,8 +438,9 @@ public final class SimHost {
                 && !disarmState.rests()
                 && !hypervisor.running().isEmpty();
         if (askedToLeave) {
-            leftByWish = true;
-        } else if (!waitsForPeople) {
+leftByWish = true;
+application.kill();
+} else if (member() == null && !waitsForPeople) {
             planAgentStart();
         }
     }
@@ -477,17 +481,15 @@ public final class SimHost {
         return lastEnd;
     }
 
-    /** Whether its last agent ended because the host is in maintenance. */
     public boolean waitsInMaintenance() {
-        return up && waitsInMaintenance && !isOnline();
-    }
+return member() != null && member().state() == MemberState.IN_MAINTENANCE;
+}
 
     /** Returns whether the machine is up and its last agent reported that it needs a reboot. */
     public boolean wantsReboot() {
         return up
                 && hasEnded
-                && !waitsInMaintenance
-                && lastEnd.equals(LivesetException.Code.INVALID_LOCALHOST_STATE.name());
+                && !waitsInMaintenance() && lastEnd.equals(LivesetException.Code.INVALID_LOCALHOST_STATE.name());
     }
 
     public void die(String cause) {
@@ -500,12 +502,12 @@ public final class SimHost {
         clock.die();
         watchdog.disarm();
         pool.otherHands().hostDies(this);
-        pool.departures().hostDies(this);
-        pool.editions().hostDies(this);
+        pool.departures().hypervisorForgets(this);
+        
         hypervisor.die();
         manifest = null;
         pool.changes().hostDied(this, cause);
-        killApplication();
+        application.kill();
         endProcess(true);
         if (plugged) {
             planBoot();
@@ -538,7 +540,7 @@ public final class SimHost {
         clock.boot();
         pool.log().add(index, () -> "booted");
         hypervisor.boot();
-        startAgent();
+        startProcess();
     }
 
     /**
@@ -550,40 +552,48 @@ public final class SimHost {
         pool.queue().after(pool.settings().retryDelay().toNanos(), () -> {
             boolean mayStart = persists || !watchdog.armed();
             if (planned == life && up && process == null && mayStart && !leftByWish) {
-                startAgent();
+                startProcess();
             }
         });
     }
 
-    /** Makes the machine run this application, instead of starting agents itself. */
+    /** Makes the machine run this application, instead of the simulator's own. */
     void run(ApplicationHost given) {
         application = given;
     }
 
-    private void killApplication() {
-        if (application != null) {
-            application.kill();
-        }
-    }
 
     /** Called when the application has ended by itself. Unless it has failed, it stays down until a power-on. */
     void applicationEnded(boolean onPurpose) {
         if (process != null) {
             endProcess(false);
         }
-        leftByWish = onPurpose && !watchdog.armed();
+        leftByWish |= onPurpose && !watchdog.armed();
         planAgentStart();
     }
 
-    /** Starts an agent that the application has built. It replaces one that has ended for a configuration change. */
-    void adopt(HostProcess agent) {
-        if (process != null) {
-            endProcess(false);
-        }
-        forgetLastAgent();
-        process = agent;
-        process.start();
-    }
+    /** Called when the agent has ended so that another can take over. */
+void agentMadeWay() {
+pool.log().add(index, () -> "agent ended, another one follows");
+endProcess(false);
+}
+
+/** Starts an agent that the member has built. */
+void adopt(HostProcess agent) {
+if (process != null) {
+endProcess(false);
+}
+forgetLastAgent();
+process = agent;
+process.start();
+}
+
+/** A new process reads the host's configuration, and has seen no VM end. */
+void onNewProcess() {
+hasEnded = false;
+pool.otherHands().onNewProcess(this);
+startedWrong = givenConfig.isWrong();
+}
 
     private void forgetLastAgent() {
         askedToLeave = false;
@@ -592,21 +602,21 @@ public final class SimHost {
         disarmState.startAgent();
     }
 
-    private void startAgent() {
-        if (application != null) {
-            application.start();
+    void startProcess() {
+if (member() != null || !pool.births().runsBareAgent(this)) {
+leftByWish = false;
+application.start();
             return;
         }
         forgetLastAgent();
         try {
-            startedWrong = givenConfig.isWrong();
-            process = pool.births().process(this);
+onNewProcess();
+process = pool.births().bareAgent(this);
         } catch (LivesetException e) {
             String why = e.code() + " " + e.getMessage();
             pool.log().add(index, () -> "agent cannot be made: " + why);
             pool.tally().count("ended " + e.code());
             lastEnd = e.code().name();
-            waitsInMaintenance = false;
             hasEnded = true;
             planAgentStart();
             return;

@@ -154,7 +154,12 @@ public final class SimHypervisor implements AsyncHypervisor {
         }
     }
 
-    public void runForeign(VmId vm) {
+    /** Like libvirt's, the events that tell how a VM has ended reach only a process that is running. */
+void forgetEnds() {
+ended.clear();
+}
+
+public void runForeign(VmId vm) {
         foreign.add(vm);
     }
 

@@ -1,5 +1,6 @@
 package dev.liveset.sim.world;
 
+import dev.liveset.member.MemberState;
 import dev.liveset.codec.PoolKeys;
 import java.util.Arrays;
 import java.util.List;
@@ -10,7 +11,6 @@ import java.util.List;
  */
 public final class SimKeys {
     private static final long LOOK_NANOS = 1_500_000_000L;
-    private static final long RESTART_NANOS = 100_000_000L;
     private static final byte[] OLD = key(1);
     private static final byte[] NEW = key(2);
     private static final List<PoolKeys> STAGES =
@@ -60,7 +60,12 @@ public final class SimKeys {
         return current();
     }
 
-    /** Called when the host's agent has read the statefile. */
+    /** Whether the key file has changed since the host last read it. */
+boolean isNewTo(SimHost host) {
+return started[host.index()] < stage;
+}
+
+/** Called when the host's agent has read the statefile. */
     void statefileReadBy(SimHost host) {
         reads[host.index()] += started[host.index()] >= SIGNING_STAGE ? 1 : 0;
     }
@@ -104,16 +109,13 @@ public final class SimKeys {
             stage++;
             int number = stage;
             pool.log().add(-1, () -> "step " + number + " of the key change begins");
-        } else if (next != null && pool.hosts().stream().allMatch(host -> !host.isUp() || host.agentRuns())) {
-            restart(next);
+        } else if (next != null && pool.hosts().stream().allMatch(SimKeys::isSteady)) {
+            var unused = next.member().handOver(); // After a refusal, the next look asks again.
         }
         pool.queue().after(LOOK_NANOS, this::proceed);
     }
 
-    /** Runs {@code liveset host restart}, which the running agent may refuse. */
-    private static void restart(SimHost host) {
-        if (host.process().host().status().restartRefusal().isEmpty()) {
-            host.restartAgent(RESTART_NANOS);
-        }
-    }
+    private static boolean isSteady(SimHost host) {
+return !host.isUp() || host.agentRuns() && host.member() != null && host.member().state() != MemberState.HANDING_OVER;
+}
 }

@@ -105,7 +105,7 @@ public final class SimOperator {
             return; // an offline tool refuses another generation's disk
         }
         if (online() == 0) {
-            pool.editions().followLastStart();
+            pool.configs().followLastStart();
         }
         PoolState state = pool.diskView().poolState();
         if (pool.config().mode() == PoolConfig.Mode.STRICT

@@ -24,6 +24,7 @@ public final class SimPool implements AutoCloseable {
     private final PoolConfig config;
     private final Conditions settings;
     private final PoolComposition makeup;
+    private final RunningConfigs configs;
     private final SimEditions editions;
     private final SimRandom random;
     private final EventQueue queue = new EventQueue();
@@ -69,7 +70,8 @@ public final class SimPool implements AutoCloseable {
     private SimPool(
             PoolConfig config, Conditions settings, long seed, boolean keepLog, PoolComposition makeup, long later) {
         this.config = config;
-        editions = new SimEditions(this, later, new SimRandom(seed + 3));
+        configs = new RunningConfigs(this, later);
+editions = new SimEditions(this, new SimRandom(seed + 3));
         this.makeup = makeup;
         this.settings = settings;
         random = new SimRandom(seed);
@@ -77,9 +79,9 @@ public final class SimPool implements AutoCloseable {
         claims = new RunClaims(queue, log, tally);
         changes = new WorldChanges(this);
         births = new ProcessFactory(this);
-        codec = new PoolCodec(editions.whole(), 0);
+        codec = new PoolCodec(configs.whole(), 0);
         disk = new SimDisk(StatefileFormat.sizeBytes(config, MAX_VMS));
-        statefileSwap = new StatefileSwap(editions.first(), disk);
+        statefileSwap = new StatefileSwap(configs.first(), disk);
         bitRot = new BitRot(disk, new SimRandom(seed + 1), config.hostCount());
         power = new SimPower(this, new SimRandom(seed + 2), config.hostCount());
         keys = new SimKeys(this, config.hostCount());
@@ -93,7 +95,7 @@ public final class SimPool implements AutoCloseable {
         for (int host = 0; host < config.hostCount(); host++) {
             hosts.add(new SimHost(this, host));
         }
-        diskView = new DiskView(editions.whole(), disk);
+        diskView = new DiskView(configs.whole(), disk);
         toolstack = makeup.isMixed() ? new Toolstack(this) : null;
     }
 
@@ -109,7 +111,10 @@ public final class SimPool implements AutoCloseable {
         return settings;
     }
 
-    /** The pool's current and wanted configurations. */
+    public RunningConfigs configs() {
+return configs;
+}
+
     public SimEditions editions() {
         return editions;
     }

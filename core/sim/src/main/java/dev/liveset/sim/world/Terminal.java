@@ -59,7 +59,7 @@ final class Terminal {
         // A pool with too few hosts refuses the target permanently, which would block all later commands.
         boolean isFinal = result.status() == CommandResult.Status.REFUSED
                 && command instanceof PoolCommand.SetHostFailuresToTolerate tolerate
-                && tolerate.target() >= pool.editions().hostCount();
+                && tolerate.target() >= pool.configs().hostCount();
         if (result.status() == CommandResult.Status.DONE || isFinal) {
             requests.poll();
         } else {

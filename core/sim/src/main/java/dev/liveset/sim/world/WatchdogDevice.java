@@ -1,31 +1,27 @@
 package dev.liveset.sim.world;
 
+import dev.liveset.fencing.VerdictCode;
 import dev.liveset.LivesetException;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.sim.parts.HostClock;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /** The agent's interface to a simulated machine's watchdog. Deadlines use the clock that never stops. */
 final class WatchdogDevice implements Watchdog {
     private final SimHost host;
-    private final BooleanSupplier isOnline;
-    private final Consumer<String> reset;
     /** Whether this process has armed the watchdog or taken it over. */
     private boolean isOurs;
 
     /** Whether the watchdog was taken over, and has not been armed or fed since. */
     private boolean isTakenUp;
 
-    /**
-     * @param isOnline whether the agent keeps running, in which case a disarm means that HA is off
-     * @param reset receives the reason when the host resets itself
-     */
-    WatchdogDevice(SimHost host, BooleanSupplier isOnline, Consumer<String> reset) {
-        this.host = host;
-        this.isOnline = isOnline;
-        this.reset = reset;
-    }
+    WatchdogDevice(SimHost host) {
+this.host = host;
+}
+
+/** Whether the agent keeps running, in which case a disarm means that HA is off. */
+private boolean isOnline() {
+return host.process() instanceof AgentProcess agent && agent.isOnline();
+}
 
     @Override
     public long arm(long timeoutNanos) {
@@ -73,11 +69,11 @@ final class WatchdogDevice implements Watchdog {
         if (isLeftBySwitch()) {
             host.disarmState().rest();
             host.membership().processEnded();
-        } else if (isOnline.getAsBoolean() && !host.disarmState().doesWithoutWatchdog()) {
+        } else if (isOnline() && !host.disarmState().doesWithoutWatchdog()) {
             host.disarmState().rest();
         } else {
             host.disarmState().disarm();
-            if (!isOnline.getAsBoolean()) {
+            if (!isOnline()) {
                 // A successor stops the watchdog of a member that had not promised a reset yet.
                 host.membership().processEnded();
             }
@@ -98,7 +94,11 @@ final class WatchdogDevice implements Watchdog {
 
     @Override
     public void reset(String reason) {
-        this.reset.accept(reason);
+        if (host.process() instanceof AgentProcess agent) {
+agent.reset(reason);
+} else {
+host.fence(VerdictCode.AGENT_FAILED);
+}
     }
 
     @Override

@@ -100,7 +100,7 @@ public final class WorldChanges {
      */
     void shutdownEnds(SimHost host, boolean isAbrupt) {
         shutdowns--;
-        if (isAbrupt) {
+        if (tally.exempts(Exemption.SHUTDOWN_WITHOUT_LEAVING, isAbrupt)) {
             pool.checkers().forEach(checker -> checker.onAbruptShutdown(host));
         }
     }
