@@ -2,6 +2,7 @@ package dev.liveset.sim.checkers;
 
 import dev.liveset.VmId;
 import dev.liveset.agent.Effect;
+import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.sim.world.Checker;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  */
 final class ClaimBeforeStart extends Checker {
     private final Manifest[] durable;
-    /** The VMs live-migrated to each host since it booted. */
+    /** The VMs that each host may claim without a permit: they migrated there, or it gave them up while they ran. */
     private final List<Set<VmId>> arrived = new ArrayList<>();
 
     ClaimBeforeStart(SimPool pool) {
@@ -52,7 +53,10 @@ final class ClaimBeforeStart extends Checker {
     }
 
     private void judgeNewClaims(SimHost host, Manifest former, Manifest next) {
-        for (Claim claim : next.claims()) {
+        for (Answer answer : next.answers()) {
+if (answer.kind() == Answer.Kind.HALTED && !former.answers().contains(answer) && host.hypervisor().runs(answer.vm())) { arrived.get(host.index()).add(answer.vm()); }
+}
+for (Claim claim : next.claims()) {
             // The record of a migration is listed as foreign until the host has read a table with that VM.
             Stream<Claim> records = former.foreign().stream().filter(old -> old.migration() != Claim.Migration.NONE);
             boolean isNew = Stream.concat(former.claims().stream(), records)
