@@ -38,8 +38,9 @@ public class AgentStepBenchmark {
     private PoolCodec codec;
     private final HeartbeatMessage decoded = new HeartbeatMessage();
     private final ByteBuffer datagram = ByteBuffer.allocateDirect(PoolCodec.PACKET_BYTES);
-    private final List<Effect> busyStep = List.of(new Effect.SendHeartbeat(), new Effect.WriteSection(), new Effect.FeedWatchdog());
-private Invariants invariants;
+    private final List<Effect> busyStep =
+            List.of(new Effect.SendHeartbeat(), new Effect.WriteSection(), new Effect.FeedWatchdog());
+    private Invariants invariants;
     private int peer;
     /** When the next tick is due, and the next heartbeat of a peer. */
     private long tickNanos;

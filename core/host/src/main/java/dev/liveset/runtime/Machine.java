@@ -1,6 +1,5 @@
 package dev.liveset.runtime;
 
-import java.io.IOException;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Hypervisor;
@@ -11,6 +10,7 @@ import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.ResumeNotes;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.runtime.support.DaemonThreads;
+import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -51,8 +51,10 @@ interface Machine {
     /** Returns the resume record for the next agent. Every effect is recorded there before it is executed. */
     ResumeNotes resumeNotes();
 
-/** Returns the last agent's resume record without locking the state files, or null if there is none. */
-byte[] lastResumeRecord() throws IOException;
+    /** Returns the last agent's resume record without locking the state files, or null if there is none. */
+    default byte[] lastResumeRecord() throws IOException {
+        return null;
+    }
 
     BoundedLog log(String pool, String host);
 

@@ -1,6 +1,5 @@
 package dev.liveset.runtime;
 
-import java.io.IOException;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
@@ -24,6 +23,7 @@ import dev.liveset.runtime.state.StateDirectory;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.runtime.support.CallbackThreads;
 import dev.liveset.runtime.support.DaemonThreads;
+import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -96,12 +96,12 @@ final class RealMachine implements Machine {
     }
 
     @Override
-public byte[] lastResumeRecord() throws IOException {
-return ResumeNotes.bytesOf(spec.resumeDirectory().resolve("life-" + spec.self()));
-}
+    public byte[] lastResumeRecord() throws IOException {
+        return ResumeNotes.bytesOf(spec.resumeDirectory().resolve("life-" + spec.self()));
+    }
 
-@Override
-public ResumeNotes resumeNotes() {
+    @Override
+    public ResumeNotes resumeNotes() {
         return resumeNotes;
     }
 

@@ -1,9 +1,9 @@
 package dev.liveset.runtime;
 
-import java.util.function.Consumer;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.runtime.support.Failures;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
@@ -30,15 +30,17 @@ public final class Successor {
      * @param build builds the host, or your wrapper around it; if it throws, it must first close whatever it has opened
      */
     public static <T> T build(PoolConfig next, PoolConfig former, Function<PoolConfig, T> build) {
-return build(next, former, build, LoggerFactory.getLogger("dev.liveset")::error);
-}
+        return build(next, former, build, LoggerFactory.getLogger("dev.liveset")::error);
+    }
 
-/** The same, but a fallback is reported to {@code log}. */
-public static <T> T build(PoolConfig next, PoolConfig former, Function<PoolConfig, T> build, Consumer<String> log) {
-try {
+    /** The same, but a fallback is reported to {@code log}. */
+    public static <T> T build(PoolConfig next, PoolConfig former, Function<PoolConfig, T> build, Consumer<String> log) {
+        try {
             return build.apply(next);
         } catch (RuntimeException e) {
-            log.accept("This host cannot be built with configuration " + next.edition().number() + " of the pool, and keeps configuration " + former.edition().number() + ": " + Failures.reason(e));
+            log.accept("This host cannot be built with configuration "
+                    + next.edition().number() + " of the pool, and keeps configuration "
+                    + former.edition().number() + ": " + Failures.reason(e));
             return build.apply(former);
         }
     }

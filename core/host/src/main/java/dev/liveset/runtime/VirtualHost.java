@@ -62,10 +62,10 @@ public final class VirtualHost {
          */
         StateFiles stateFiles();
 
-/** Returns what the last agent has noted in the state files, without opening them. May be null. */
-default byte[] lastResumeRecord() {
-return null;
-}
+        /** Returns what the last agent has noted in the state files, without opening them. May be null. */
+        default byte[] lastResumeRecord() {
+            return null;
+        }
 
         AsyncHypervisor hypervisor();
 
@@ -280,12 +280,12 @@ return null;
         }
 
         @Override
-public byte[] lastResumeRecord() {
-return world.lastResumeRecord();
-}
+        public byte[] lastResumeRecord() {
+            return world.lastResumeRecord();
+        }
 
-@Override
-public ResumeNotes resumeNotes() {
+        @Override
+        public ResumeNotes resumeNotes() {
             return resumeNotes;
         }
 

@@ -1,7 +1,7 @@
 package dev.liveset.member;
 
-import dev.liveset.HostSet;
 import dev.liveset.Edition;
+import dev.liveset.HostSet;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
@@ -74,7 +74,7 @@ final class PoolLocator {
         boolean isOurs = word != null && word.held().generation().equals(first.generation());
         Found guess = new Found(isOurs ? word.held() : first, true);
         // The first disk may be long gone, or its forwarding address signed with a key that was dropped.
-CompletableFuture<Found> search = new Search(guess.pool(), isOurs || saved != null && saved.length == 0).run();
+        CompletableFuture<Found> search = new Search(guess.pool(), isOurs || saved != null && saved.length == 0).run();
         if (saved != null) {
             world.schedule(FIRST_READ_NANOS, () -> search.complete(guess));
         }
@@ -139,21 +139,21 @@ CompletableFuture<Found> search = new Search(guess.pool(), isOurs || saved != nu
     /** Follows the statefile from disk to disk. If the hosts on a disk disagree, it reads that disk again later. */
     private final class Search {
         private final PoolConfig known;
-private final boolean mayResume;
+        private final boolean mayResume;
         private final Map<String, PoolEditions> earlier = new HashMap<>();
         private PoolEditions lastRead;
         private boolean isGuessed;
         private long waitNanos;
 
         Search(PoolConfig known) {
-this(known, false);
-}
+            this(known, false);
+        }
 
-/** @param mayResume whether to return {@code known} as a guess, instead of waiting to confirm it */
-Search(PoolConfig known, boolean mayResume) {
-this.known = known;
-this.mayResume = mayResume;
-}
+        /** @param mayResume whether to return {@code known} as a guess, instead of waiting to confirm it */
+        Search(PoolConfig known, boolean mayResume) {
+            this.known = known;
+            this.mayResume = mayResume;
+        }
 
         CompletableFuture<Found> run() {
             isGuessed = false;
@@ -177,10 +177,10 @@ this.mayResume = mayResume;
                     return before == null ? now.newest(0) : now.unlessMoved(now.newestSince(before), this::lookAt);
                 }
                 if (mayResume && known.slotsWithOtherIds(now.newest(0)) == HostSet.EMPTY) {
-isGuessed = true;
-return null;
-}
-earlier.put(name, now); // Only the hosts that are still writing count.
+                    isGuessed = true;
+                    return null;
+                }
+                earlier.put(name, now); // Only the hosts that are still writing count.
                 waitNanos = 2 * now.newest(0).timings().statefileIntervalNanos() + WRITE_NANOS;
             } catch (IOException | RuntimeException e) {
                 isGuessed = true; // The start fails for the same reason, and reports it.

@@ -76,7 +76,6 @@ final class Arming {
         return deadMan;
     }
 
-
     boolean off() {
         return state == State.OFF;
     }

@@ -1,9 +1,9 @@
 package dev.liveset.agent;
 
-import dev.liveset.statefile.HostSection;
-import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.StatefileSnapshot;
 import java.util.List;
 
 /**
@@ -16,7 +16,6 @@ final class DeadlineEvidence {
     private final int self;
     private final long incarnation;
     private final long limitNanos;
-    private final boolean diskOnly;
     private final boolean byMajority;
     /** The latest of the agent's start, the arming, a write that was read back, and what may replace such a write. */
     private long evidenceNanos = NEVER;
@@ -31,8 +30,8 @@ final class DeadlineEvidence {
         self = config.self();
         incarnation = config.incarnation();
         limitNanos = config.pool().timings().statefileWatchdogTimeoutNanos();
-        diskOnly = config.pool().edition().diskOnly();
-        byMajority = config.pool().policy() == PoolConfig.Policy.MAJORITY;
+        byMajority = config.pool().policy() == PoolConfig.Policy.MAJORITY
+                && !config.pool().edition().diskOnly();
         deadlineNanos = config.goesOn() == null ? NEVER : config.goesOn().deadlineNanos;
         saidRule2 = config.goesOn() != null && config.goesOn().said.sr2;
     }
@@ -61,7 +60,7 @@ final class DeadlineEvidence {
                 deadlineNanos = feed.deadlineNanos;
             }
         }
-        if ((isExcused || saidRule2) && !diskOnly) {
+        if (isExcused || saidRule2) {
             evidenceNanos = nowNanos;
         }
         return deadlineNanos > beforeNanos ? Math.max(0, deadlineNanos - limitNanos - evidenceNanos) : 0;

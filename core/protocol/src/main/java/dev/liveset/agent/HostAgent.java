@@ -100,7 +100,7 @@ public final class HostAgent {
             publish(nowNanos);
         }
         parts.invariants.onStep(nowNanos, event, parts.effects);
-if (parts.invariants.broken() != null && !ended()) {
+        if (parts.invariants.broken() != null && !ended()) {
             lifecycle.fail(nowNanos, parts.invariants.broken());
         }
         events.forwardCommands();

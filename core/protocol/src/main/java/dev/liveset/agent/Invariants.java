@@ -1,12 +1,12 @@
 package dev.liveset.agent;
 
-import java.util.List;
 import dev.liveset.VmId;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -69,7 +69,7 @@ final class Invariants {
     }
 
     void onStep(long nowNanos, Event event, List<Effect> effects) {
-long excessNanos = deadlines.excessNanos(nowNanos, event, effects);
+        long excessNanos = deadlines.excessNanos(nowNanos, event, effects);
         if (excessNanos > 0) {
             fail("\"no deadline beyond its evidence\" was violated: the watchdog's deadline was " + excessNanos / 1_000
                     + " microseconds too late");

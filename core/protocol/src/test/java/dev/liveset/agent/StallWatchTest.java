@@ -30,11 +30,7 @@ class StallWatchTest {
         Reporter reporter = new Reporter(config, fixture.quorum, null, null, null); // nobody asks it for a report
         EvictionNotice eviction = new EvictionNotice(config, fixture.quorum, QuorumRules.OURS);
         OutageReporter outages = new OutageReporter(config, fixture.quorum);
-        lease = new Lease(
-                config,
-                new Arming(fixture.pool.timings()),
-                fixture.quorum,
-                outages);
+        lease = new Lease(config, new Arming(fixture.pool.timings()), fixture.quorum, outages);
         packets = new PacketIntake(
                 config,
                 fixture.quorum,

@@ -1,8 +1,8 @@
 package dev.liveset.sim;
 
-import dev.liveset.member.Member;
 import dev.liveset.LivesetException;
 import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.member.Member;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.sim.parts.Conditions;
 import java.io.File;
@@ -157,7 +157,8 @@ final class BrokenClasses extends ClassLoader {
 
     /** The jar of every module that an edited source may use, and the libraries on the class path or module path. */
     private static String classPath() {
-        Stream<String> modules = Stream.of(FailoverPlanner.class, LivesetException.class, LivesetHost.class, Member.class)
+        Stream<String> modules = Stream.of(
+                        FailoverPlanner.class, LivesetException.class, LivesetHost.class, Member.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .map(location -> Path.of(URI.create(location.toString())).toString());
         Stream<String> libraries = ModuleLayer.boot().configuration().modules().stream()

@@ -596,9 +596,13 @@ public enum PlantedBug {
      * The permit of a host without a watchdog expires when that host falls silent. It should stay valid, because the
      * host may only have paused.
      */
-    PERMIT_EXPIRES_UNARMED(edit("recovery/AssignmentRule", "MAY_STILL_CLAIM(true, false,", "MAY_STILL_CLAIM(true, true,")),
+    PERMIT_EXPIRES_UNARMED(
+            edit("recovery/AssignmentRule", "MAY_STILL_CLAIM(true, false,", "MAY_STILL_CLAIM(true, true,")),
     /** A member allows a reboot once the master has accepted it. It should wait until its host has left the pool. */
-    REBOOT_BEFORE_LEAVING(edit("member/Drain", "Step step = watch.judge(now);", "if (forReboot) { return Step.done(); } Step step = watch.judge(now);"));
+    REBOOT_BEFORE_LEAVING(edit(
+            "member/Drain",
+            "Step step = watch.judge(now);",
+            "if (forReboot) { return Step.done(); } Step step = watch.judge(now);"));
 
     private static final class Original {
         /** A host is removed a fixed time after the verdict, and each round waits for equal views. */

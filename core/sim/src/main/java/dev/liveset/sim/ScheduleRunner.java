@@ -1,9 +1,9 @@
 package dev.liveset.sim;
 
-import dev.liveset.sim.checkers.SecondCopies;
 import dev.liveset.sim.checkers.Checkers;
 import dev.liveset.sim.checkers.Convergence;
 import dev.liveset.sim.checkers.FaultPrices;
+import dev.liveset.sim.checkers.SecondCopies;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
@@ -75,7 +75,7 @@ final class ScheduleRunner {
         FaultPrices prices = new FaultPrices(schedule, pool, convergence, checkers.blastRadius());
         equip(pool, schedule);
         setUp.accept(pool);
-SecondCopies.measure(pool);
+        SecondCopies.measure(pool);
         for (SimAction action : schedule.actions()) {
             pool.queue().at(action.atNanos(), () -> {
                 prices.judge(action);

@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class AgentRestartsTest {
 
-
     private static Simulation simulation(int hosts) {
         return new Simulation(SimPools.fast(hosts), SimSettings.rough()).withSuccessors();
     }
@@ -84,7 +83,7 @@ class AgentRestartsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void shouldKeepEveryRuleAmongStrangeHostsAndOtherHandsToo(int hosts) {
-Campaign.play(60, simulation(hosts).withStrangeHosts().withOtherHands());
+        Campaign.play(60, simulation(hosts).withStrangeHosts().withOtherHands());
     }
 
     /** In these schedules the last words of a host's former life land late, just before another host's agent goes on. */
@@ -142,6 +141,6 @@ Campaign.play(60, simulation(hosts).withStrangeHosts().withOtherHands());
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void shouldKeepEveryRuleWhileAgentsAreStartedAgain(int hosts) {
-Campaign.play(60, simulation(hosts), "agents that went on");
+        Campaign.play(60, simulation(hosts), "agents that went on");
     }
 }

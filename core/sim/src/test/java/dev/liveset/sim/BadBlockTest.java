@@ -54,7 +54,11 @@ class BadBlockTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
     void shouldKeepEveryRuleAndComeToRestWhenBlocksGoBadUnderHostsThatGo(int hosts) {
-Campaign.play(SEEDS, seed -> new ScheduleRunner(schedule(hosts, seed), true).run(), "notice SectionOverwritten", "evictions");
+        Campaign.play(
+                SEEDS,
+                seed -> new ScheduleRunner(schedule(hosts, seed), true).run(),
+                "notice SectionOverwritten",
+                "evictions");
     }
 
     /** The usual random schedules, with blocks that go bad in the midst of them. */

@@ -1,7 +1,5 @@
 package dev.liveset.sim;
 
-import java.util.Random;
-import java.util.Collections;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -10,9 +8,11 @@ import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -93,7 +93,7 @@ class CalmStoriesTest {
             }
         }
         Collections.shuffle(tests, new Random(Campaign.FIRST_SEED));
-return tests.stream().limit(Campaign.share(tests.size()));
+        return tests.stream().limit(Campaign.share(tests.size()));
     }
 
     private static DynamicTest test(String story, int hosts, String policy) {

@@ -35,7 +35,8 @@ final class Campaign {
         Predicate<String> isMissing = goal -> coverage.count(goal) == 0;
         for (int played = 0; played < share(full) || Stream.of(goals).anyMatch(isMissing); played++) {
             if (played >= Math.max(full, share(full))) {
-                fail("no schedule has reached " + Stream.of(goals).filter(isMissing).toList());
+                fail("no schedule has reached "
+                        + Stream.of(goals).filter(isMissing).toList());
             }
             long seed = FIRST_SEED + played;
             RunReport report = run.apply(seed);
@@ -49,9 +50,12 @@ final class Campaign {
     }
 
     static Coverage play(int full, Simulation simulation, String... goals) {
-        return play(full, seed -> {
-            RunReport report = simulation.run(seed);
-            return report.violation() == null ? report : simulation.tell(seed);
-        }, goals);
+        return play(
+                full,
+                seed -> {
+                    RunReport report = simulation.run(seed);
+                    return report.violation() == null ? report : simulation.tell(seed);
+                },
+                goals);
     }
 }

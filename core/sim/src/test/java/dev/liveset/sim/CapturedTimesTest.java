@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What was measured of the original, again on the model and on ours, with the same parameters. The model's range over its
- * seeds must overlap the measured one widened by t1 on each side; 
+ * seeds must overlap the measured one widened by t1 on each side;
  * {@code -Dliveset.xhad.table=true} prints ours beside it.
  */
 @Tag("slow")
@@ -75,13 +75,7 @@ class CapturedTimesTest {
         double[] ours = range(measured, false, SEEDS_OF_OURS);
         print(
                 "| %s | %.1f–%.1f | %.1f–%.1f | %.1f–%.1f |%n",
-                measured,
-                measured.from,
-                measured.to,
-                model[0],
-                model[1],
-                ours[0],
-                ours[1]);
+                measured, measured.from, measured.to, model[0], model[1], ours[0], ours[1]);
         int slack = measured.profile.beat;
         assertTrue(
                 model[0] <= measured.to + slack && model[1] >= measured.from - slack,
@@ -145,12 +139,7 @@ class CapturedTimesTest {
                 }
                 print(
                         "| xhads %s, host %d asks | %.1f–%.1f | after its restart | %.1f–%.1f |%n",
-                        HostSet.format(xhads, 3),
-                        asking,
-                        first[0],
-                        first[1],
-                        again[0],
-                        again[1]);
+                        HostSet.format(xhads, 3), asking, first[0], first[1], again[0], again[1]);
             }
         }
     }
@@ -218,9 +207,9 @@ class CapturedTimesTest {
     }
 
     @SuppressWarnings("AnnotateFormatMethod")
-private static void print(String format, Object... values) {
-if (Boolean.getBoolean("liveset.xhad.table")) {
-System.out.printf(Locale.ROOT, format, values);
-}
-}
+    private static void print(String format, Object... values) {
+        if (Boolean.getBoolean("liveset.xhad.table")) {
+            System.out.printf(Locale.ROOT, format, values);
+        }
+    }
 }

@@ -74,7 +74,7 @@ class ConformanceTest {
     @CsvSource({
         "WAIT_AN_INTERVAL_SHORT, 2, REMOVE",
         "NO_MARGIN, 2, REMOVE",
-"SIGN_OF_LIFE_IGNORED, 2, REMOVE",
+        "SIGN_OF_LIFE_IGNORED, 2, REMOVE",
         "FED_BEFORE_SUCCESS, 1, FEED",
         "FED_WITHOUT_READ_BACK, 1, FEED",
         "RULE_2_EXCUSES_ALL, 12, FEED",

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A pool changes while it runs (EDITIONS.md): hosts come and go, timings, policy and disk change, while VMs run and faults happen. */
 @Tag("slow")
 class EditionsTest {
-
 
     private static void play(int hosts, String... lines) {
         List<String> timeline = new ArrayList<>(List.of(
@@ -297,6 +295,9 @@ class EditionsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void shouldKeepEveryRuleWhileThePoolChanges(int hosts) {
-Campaign.play(40, new Simulation(SimPools.fast(hosts), SimSettings.rough()).withChanges(), "agents that took on a change of the pool");
+        Campaign.play(
+                40,
+                new Simulation(SimPools.fast(hosts), SimSettings.rough()).withChanges(),
+                "agents that took on a change of the pool");
     }
 }

@@ -1,6 +1,5 @@
 package dev.liveset.sim;
 
-
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +11,10 @@ class ExternalToolsScheduleTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void shouldRunNoVmTwiceWhateverIsDoneAtTheHypervisors(int hosts) {
-Campaign.play(60, new Simulation(SimPools.fast(hosts), SimSettings.rough()).withOtherHands(), "VM moved while it ran", "VM started by itself at boot");
+        Campaign.play(
+                60,
+                new Simulation(SimPools.fast(hosts), SimSettings.rough()).withOtherHands(),
+                "VM moved while it ran",
+                "VM started by itself at boot");
     }
 }

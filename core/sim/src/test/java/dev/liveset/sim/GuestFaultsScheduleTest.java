@@ -1,6 +1,5 @@
 package dev.liveset.sim;
 
-
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -9,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class GuestFaultsScheduleTest {
     @Test
     void shouldRunEveryProtectedVmOnceWhereItCanWork() {
-Simulation simulation = new Simulation(SimPools.fast(3), SimSettings.rough()).withGuestFaults();
-Campaign.play(30, simulation, "VM panics", "VM is killed", "VM is paused by a disk error", "VM resumes");
+        Simulation simulation = new Simulation(SimPools.fast(3), SimSettings.rough()).withGuestFaults();
+        Campaign.play(30, simulation, "VM panics", "VM is killed", "VM is paused by a disk error", "VM resumes");
     }
 }

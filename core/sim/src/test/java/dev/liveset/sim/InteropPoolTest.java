@@ -20,7 +20,7 @@ class InteropPoolTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4})
     void shouldKeepEveryRuleInRandomSchedules(int hosts) {
-Campaign.play(40, new Simulation(SimPools.interop(hosts), SimSettings.rough()), "evictions");
+        Campaign.play(40, new Simulation(SimPools.interop(hosts), SimSettings.rough()), "evictions");
     }
 
     @Test
@@ -36,7 +36,11 @@ Campaign.play(40, new Simulation(SimPools.interop(hosts), SimSettings.rough()), 
     @Test
     void shouldHold64HostsAndThenLoseOne() {
         int end = 40 + Campaign.share(600);
-List<String> story = play(64, end + " expect-died " + "0".repeat(64), end + " power-off h17 for 100", end + 30 + " expect-died " + only(16, 64));
+        List<String> story = play(
+                64,
+                end + " expect-died " + "0".repeat(64),
+                end + " power-off h17 for 100",
+                end + 30 + " expect-died " + only(16, 64));
         double started = lastSeconds(story, "agent starts");
         double online = lastSeconds(story, "STARTED, liveset " + "1".repeat(64));
         assertTrue(online - started < 10, "the last agent started at " + started + ", all were online at " + online);

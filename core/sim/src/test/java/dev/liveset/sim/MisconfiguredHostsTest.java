@@ -26,7 +26,7 @@ class MisconfiguredHostsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void shouldKeepEveryRuleAmongStrangeHosts(int hosts) {
-Campaign.play(60, simulation(hosts), "ended INVALID_CONFIG", "ended INVALID_LOCALHOST_STATE", "died of copied");
+        Campaign.play(60, simulation(hosts), "ended INVALID_CONFIG", "ended INVALID_LOCALHOST_STATE", "died of copied");
     }
 
     @ParameterizedTest

@@ -51,8 +51,8 @@ class MixedSchedulesTest {
     }
 
     private static void keepsSafe(PoolConfig pool, int schedules) {
-Campaign.play(schedules, new Simulation(pool, SimSettings.roughMixed()).besideXhad(), "evictions by ours");
-}
+        Campaign.play(schedules, new Simulation(pool, SimSettings.roughMixed()).besideXhad(), "evictions by ours");
+    }
 
     @Test
     void shouldTellTheSameStoryForTheSameSeed() {

@@ -19,7 +19,13 @@ class OutsideSchedulerTest {
 
     @Test
     void shouldKeepEveryRuleInASampleOfSchedules() {
-Campaign.play(8, simulation, "fates FENCED", "fates ALIVE", "losses reported to the outside scheduler", "observer datagrams lost");
+        Campaign.play(
+                8,
+                simulation,
+                "fates FENCED",
+                "fates ALIVE",
+                "losses reported to the outside scheduler",
+                "observer datagrams lost");
     }
 
     @Test

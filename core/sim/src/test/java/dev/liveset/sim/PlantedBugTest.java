@@ -30,7 +30,7 @@ class PlantedBugTest {
                 Arguments.of(PlantedBug.WAIT_TOO_SHORT, 2, 1, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.WAIT_AN_INTERVAL_SHORT, 2, 10, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.NO_MARGIN, 3, 1, 40, "MarginKept"),
-Arguments.of(PlantedBug.WAIT_FROM_VERDICT, 3, 335, 20, "RemovedIsDead"),
+                Arguments.of(PlantedBug.WAIT_FROM_VERDICT, 3, 335, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.SIGN_OF_LIFE_IGNORED, 2, 1, 60, "RemovedIsDead"),
                 Arguments.of(PlantedBug.FED_BEFORE_SUCCESS, 2, 1, 20, "FedByWrites"),
                 Arguments.of(PlantedBug.DOMAINS_OPEN_IN_FAULT_HANDLING, 2, 120, 20, "BlastRadius"),
@@ -56,7 +56,7 @@ Arguments.of(PlantedBug.WAIT_FROM_VERDICT, 3, 335, 20, "RemovedIsDead"),
     @ParameterizedTest
     @MethodSource("bugsOfRandomSchedules")
     void shouldBeSeenInRandomSchedules(PlantedBug bug, int hosts, long first, int atMost, String checker) {
-        isSeen(simulation(bug, hosts), bug, hosts, first, atMost, checker);
+        isSeen(simulation(bug, hosts), bug, first, atMost, checker);
     }
 
     /** Bugs of version 0.1.0 that routine operations expose: pool size, first failing schedule, and checker. */
@@ -66,7 +66,7 @@ Arguments.of(PlantedBug.WAIT_FROM_VERDICT, 3, 335, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.EXCLUDED_HOST_NEVER_FORMS, 2, 6, "Convergence"),
                 Arguments.of(PlantedBug.REBOOT_SHUTS_VMS_DOWN, 2, 6, "CommandsKept"),
                 Arguments.of(PlantedBug.REBOOT_BEFORE_LEAVING, 2, 6, "LeftBeforeReboot"),
-Arguments.of(PlantedBug.INTENT_LOST_WITH_ITS_HOST, 3, 8, "CommandsKept"),
+                Arguments.of(PlantedBug.INTENT_LOST_WITH_ITS_HOST, 3, 8, "CommandsKept"),
                 Arguments.of(PlantedBug.COMMANDS_OVERTAKE, 3, 29, "CommandsKept"),
                 Arguments.of(PlantedBug.EDIT_REPLACES_THE_VM, 3, 4, "CommandsKept"),
                 Arguments.of(PlantedBug.GONE_NOT_RECORDED, 3, 3, "OneInstance"),
@@ -78,7 +78,7 @@ Arguments.of(PlantedBug.INTENT_LOST_WITH_ITS_HOST, 3, 8, "CommandsKept"),
     @ParameterizedTest
     @MethodSource("bugsOfOperations")
     void shouldBeSeenAmongOrdinaryOperations(PlantedBug bug, int hosts, long first, String checker) {
-        isSeen(simulation(bug, hosts).withOperations(), bug, hosts, first, OPERATION_SEEDS, checker);
+        isSeen(simulation(bug, hosts).withOperations(), bug, first, OPERATION_SEEDS, checker);
     }
 
     @Test
@@ -102,20 +102,20 @@ Arguments.of(PlantedBug.INTENT_LOST_WITH_ITS_HOST, 3, 8, "CommandsKept"),
     @Test
     void shouldSeeAWrappedTimeoutThatIsTakenForAFailure() {
         PlantedBug bug = PlantedBug.WRAPPED_TIMEOUT_TAKEN_FOR_A_FAILURE;
-        isSeen(simulation(bug, 3).withStrangeHosts(), bug, 3, 30, OPERATION_SEEDS, "AssignedUnclaimed");
+        isSeen(simulation(bug, 3).withStrangeHosts(), bug, 30, OPERATION_SEEDS, "AssignedUnclaimed");
     }
 
     @Test
     void shouldSeeAnUnknownMachineThatIsTakenForTheSame() {
         PlantedBug bug = PlantedBug.UNKNOWN_MACHINE_IS_THE_SAME;
-        isSeen(simulation(bug, 3).withStrangeHosts().withOperations(), bug, 3, 1451, OPERATION_SEEDS, "FencedIsDead");
+        isSeen(simulation(bug, 3).withStrangeHosts().withOperations(), bug, 1451, OPERATION_SEEDS, "FencedIsDead");
     }
 
     private static Simulation simulation(PlantedBug bug, int hosts) {
         return new Simulation(SimPools.fast(hosts).withPolicy(policyOf(bug)), SimSettings.rough());
     }
 
-    private static void isSeen(Simulation ours, PlantedBug bug, int hosts, long first, int atMost, String checker) {
+    private static void isSeen(Simulation ours, PlantedBug bug, long first, int atMost, String checker) {
         for (long seed = first; seed < first + atMost; seed++) {
             Violation violation = ours.withBug(bug).run(seed).violation();
             if (violation != null && checker.equals(violation.checker())) {
@@ -251,7 +251,6 @@ Arguments.of(PlantedBug.INTENT_LOST_WITH_ITS_HOST, 3, 8, "CommandsKept"),
                 ours.withBug(PlantedBug.FED_WITHOUT_CAP).play(timeline, 1).violation();
         assertEquals("Expectations", violation.checker());
     }
-
 
     private static PoolConfig.Policy policyOf(PlantedBug bug) {
         return bug == PlantedBug.MAJORITY_NOT_ASKED || bug == PlantedBug.VACANT_PLACE_COUNTS

@@ -20,8 +20,14 @@ class PowerFencingTest {
     @ParameterizedTest
     @CsvSource({"2, XENSERVER", "3, XENSERVER", "5, XENSERVER", "2, MAJORITY", "4, MAJORITY"})
     void shouldKeepEveryRuleWhateverThePowerFencersDo(int hosts, PoolConfig.Policy policy) {
-Simulation simulation = new Simulation(SimPools.fast(hosts).withPolicy(policy), SimSettings.rough().withPowerFencers());
-Campaign.play(SCHEDULES, simulation, Coverage.name(RuleBranch.SILENCE_ENDED_BY_POWER_OFF), Coverage.name(RuleBranch.POWER_FENCER_LATE), Coverage.name(RuleBranch.POWER_FENCER_CONFIRMED_NOTHING));
+        Simulation simulation = new Simulation(
+                SimPools.fast(hosts).withPolicy(policy), SimSettings.rough().withPowerFencers());
+        Campaign.play(
+                SCHEDULES,
+                simulation,
+                Coverage.name(RuleBranch.SILENCE_ENDED_BY_POWER_OFF),
+                Coverage.name(RuleBranch.POWER_FENCER_LATE),
+                Coverage.name(RuleBranch.POWER_FENCER_CONFIRMED_NOTHING));
     }
 
     @Test

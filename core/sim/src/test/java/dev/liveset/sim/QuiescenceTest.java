@@ -45,7 +45,7 @@ class QuiescenceTest {
                         "20.626305384 lose-master-at 3",
                         "23.255552173 disarm h2"));
         assertNull(report.violation());
-        assertTrue(report.coverage().count("machines rebooted by people") > 0, "nobody came");
+        assertTrue(report.coverage().count("runs in which the operator reboots a machine") > 0, "nobody came");
     }
 
     /** Both slots of the table of the last master rot before anybody has read it: nobody knows what it had answered. */
@@ -80,7 +80,7 @@ class QuiescenceTest {
                         "31 reinstall h1"));
         assertNull(report.violation());
         assertTrue(
-                report.coverage().count("machines switched off and confirmed by people") > 0,
+                report.coverage().count("runs in which the operator gives up a lost table") > 0,
                 "nobody did what is told");
     }
 

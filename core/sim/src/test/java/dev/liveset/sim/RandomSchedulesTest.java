@@ -38,12 +38,12 @@ class RandomSchedulesTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4})
     void shouldKeepEveryRuleWithAllOptionsTogether(int hosts) {
-Campaign.play(100, withAllOptions(hosts), "evictions");
+        Campaign.play(100, withAllOptions(hosts), "evictions");
     }
 
     @Test
     void shouldKeepEveryRuleInASampleOfSchedules() {
-Campaign.play(20, withAllOptions(3), "evictions");
+        Campaign.play(20, withAllOptions(3), "evictions");
     }
 
     static Simulation withAllOptions(int hosts) {
@@ -55,12 +55,11 @@ Campaign.play(20, withAllOptions(3), "evictions");
                 .withOperations();
     }
 
-
-
     private static void keepsEveryRule(PoolConfig pool, int schedules) {
-long evictions = Campaign.play(schedules, new Simulation(pool, SimSettings.rough()), "evictions").count("evictions");
-assertTrue(evictions >= Campaign.share(schedules) * 3 / 4, evictions + " evictions");
-}
+        long evictions = Campaign.play(schedules, new Simulation(pool, SimSettings.rough()), "evictions")
+                .count("evictions");
+        assertTrue(evictions >= Campaign.share(schedules) * 3 / 4, evictions + " evictions");
+    }
 
     @Test
     void shouldTellTheSameStoryForTheSameSeed() {

@@ -47,7 +47,7 @@ final class Script {
 
     private String play(List<String> steps, long seed) {
         act("live-moves");
-act("remember-ends");
+        act("remember-ends");
         steps.stream().filter(step -> step.startsWith(FIRST)).forEach(step -> act(step.substring(FIRST.length())));
         int hosts = pool.hosts().size();
         for (SimAction action : Timeline.parse(ScenarioPreamble.lines(hosts, 2), hosts)) {

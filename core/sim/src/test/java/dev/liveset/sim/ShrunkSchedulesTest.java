@@ -1,6 +1,5 @@
 package dev.liveset.sim;
 
-import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -41,6 +41,8 @@ class ShrunkSchedulesTest {
                 .schedule(Long.parseLong(header.group(1)))
                 .withActions(Timeline.parse(lines, hosts));
 
-        assertNull(new ScheduleRunner(schedule, false, pool -> pool.otherHands().rememberEnds()).run().violation());
+        assertNull(new ScheduleRunner(schedule, false, pool -> pool.otherHands().rememberEnds())
+                .run()
+                .violation());
     }
 }

@@ -33,7 +33,7 @@ class SlotReuseTest {
     void shouldAddAndRemoveHostsWithRandomIdsAgainAndAgain() {
         List<String> lines = new ArrayList<>();
         int rounds = Campaign.share(200);
-int at = 12;
+        int at = 12;
         for (int round = 0; round < rounds; round++, at += 20) {
             String host = "h" + (1 + round % 3);
             lines.add(at + " shut-down " + host);

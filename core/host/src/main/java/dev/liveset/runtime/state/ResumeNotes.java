@@ -352,11 +352,11 @@ public final class ResumeNotes {
     }
 
     /** Returns the content of a record's file, or null if it holds none. */
-public static byte[] bytesOf(Path file) throws IOException {
-return Files.isRegularFile(file) && Files.size(file) == SIZE_BYTES ? Files.readAllBytes(file) : null;
-}
+    public static byte[] bytesOf(Path file) throws IOException {
+        return Files.isRegularFile(file) && Files.size(file) == SIZE_BYTES ? Files.readAllBytes(file) : null;
+    }
 
-/** Returns null unless the last agent ran with exactly this configuration. */
+    /** Returns null unless the last agent ran with exactly this configuration. */
     public static LifeNote readIfSameConfig(byte[] noted, PoolConfig pool, UUID bootId) {
         LifeNote former = read(noted, pool, bootId);
         boolean isSame = former != null

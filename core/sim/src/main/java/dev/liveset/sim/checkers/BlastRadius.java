@@ -33,7 +33,7 @@ public final class BlastRadius extends Checker {
     /** From now on, one of {@code hosts} may die, or up to {@code most} if they include one of {@code culprits}. */
     public void begin(long hosts, int most, long culprits) {
         pool.tally().count("faults whose cost was judged");
-watching = true;
+        watching = true;
         mayDie = hosts;
         budget = most;
         among = culprits;

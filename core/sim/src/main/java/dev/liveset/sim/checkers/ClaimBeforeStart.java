@@ -54,9 +54,13 @@ final class ClaimBeforeStart extends Checker {
 
     private void judgeNewClaims(SimHost host, Manifest former, Manifest next) {
         for (Answer answer : next.answers()) {
-if (answer.kind() == Answer.Kind.HALTED && !former.answers().contains(answer) && host.hypervisor().runs(answer.vm())) { arrived.get(host.index()).add(answer.vm()); }
-}
-for (Claim claim : next.claims()) {
+            if (answer.kind() == Answer.Kind.HALTED
+                    && !former.answers().contains(answer)
+                    && host.hypervisor().runs(answer.vm())) {
+                arrived.get(host.index()).add(answer.vm());
+            }
+        }
+        for (Claim claim : next.claims()) {
             // The record of a migration is listed as foreign until the host has read a table with that VM.
             Stream<Claim> records = former.foreign().stream().filter(old -> old.migration() != Claim.Migration.NONE);
             boolean isNew = Stream.concat(former.claims().stream(), records)

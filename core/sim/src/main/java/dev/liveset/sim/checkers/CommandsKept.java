@@ -1,6 +1,5 @@
 package dev.liveset.sim.checkers;
 
-import dev.liveset.sim.world.Exemption;
 import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
@@ -11,6 +10,7 @@ import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
 import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.CommandLedger;
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 
@@ -57,7 +57,8 @@ public final class CommandsKept extends Checker {
 
     /** Called for each action applied to the pool. */
     public void happens(SimAction action) {
-        storageLied |= pool.tally().exempts(Exemption.STORAGE_BROKE_ITS_GUARANTEES, action.verb().endsLiveness());
+        storageLied |= pool.tally()
+                .exempts(Exemption.STORAGE_BROKE_ITS_GUARANTEES, action.verb().endsLiveness());
         isRestored |= action.verb() == Verb.RESTORE_STATEFILE;
         if (action.verb() == Verb.SNAPSHOT_STATEFILE && !isRestored) {
             witnesses = HostSet.EMPTY;
@@ -74,9 +75,9 @@ public final class CommandsKept extends Checker {
     /** Returns an acknowledged command that a restored statefile has undone without a warning so far, or null. */
     String lostInSilence() {
         if (lostInSilence == null || pool.tally().exempts(Exemption.COMMANDS_UNDONE_WITH_A_WARNING, warned)) {
-return null;
-}
-boolean canWarn = pool.hosts().stream()
+            return null;
+        }
+        boolean canWarn = pool.hosts().stream()
                 .filter(host -> !host.isOff() || HostSet.contains(followers, host.index()))
                 .filter(host -> HostSet.contains(witnesses & ~forgetful, host.index()))
                 .anyMatch(host -> host.config().idOf(host.index()).equals(witnessIds[host.index()]));
@@ -130,7 +131,8 @@ boolean canWarn = pool.hosts().stream()
         }
         if (stoodStill) {
             pool.tally().note(Exemption.UNARMED_MASTER_STOOD_STILL);
-stoodStill = false; // Such a master cannot know that it was deposed, and acknowledges one more write (README).
+            stoodStill =
+                    false; // Such a master cannot know that it was deposed, and acknowledges one more write (README).
             ledger.forget();
         } else if (pool.tally().exempts(Exemption.NEWEST_TABLE_DESTROYED, isAnyTableDestroyed())) {
             ledger.forget();

@@ -1,10 +1,10 @@
 package dev.liveset.sim.checkers;
 
-import dev.liveset.sim.world.Exemption;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.sim.world.PublishedState;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
@@ -145,7 +145,9 @@ public final class Convergence {
                     && (pool.bitRot().hasSpoilt(host.index())
                             || pool.statefileSwap().wasRestored())
                     && pool.diskView().hasLostManifestAndTable(host.index());
-            able = pool.tally().exempts(Exemption.HOST_WITHOUT_MANIFEST_AND_TABLE, unable) ? HostSet.without(able, host.index()) : able;
+            able = pool.tally().exempts(Exemption.HOST_WITHOUT_MANIFEST_AND_TABLE, unable)
+                    ? HostSet.without(able, host.index())
+                    : able;
         }
         return able;
     }

@@ -55,9 +55,9 @@ public final class FaultPrices {
      */
     public void judge(SimAction action) {
         Verb verb = action.verb();
-if (verb.isFault()) {
-pool.tally().count("faults");
-}
+        if (verb.isFault()) {
+            pool.tally().count("faults");
+        }
         if (ENDS_HOSTS.contains(verb)) {
             endedNanos = action.atNanos();
             radius.end();

@@ -1,12 +1,12 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.Timings;
 import dev.liveset.agent.Effect;
+import dev.liveset.agent.PoolEvent;
+import dev.liveset.sim.faults.RecoveryTimes;
 import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
-import dev.liveset.Timings;
-import dev.liveset.agent.PoolEvent;
-import dev.liveset.sim.faults.RecoveryTimes;
 
 /**
  * Checks that a host that lost its power is removed only after its watchdog timeout and the whole margin. The others
@@ -55,8 +55,10 @@ final class MarginKept extends Checker {
             return;
         }
         // A fault may have hidden either sign of life from the remover, so the older one counts.
-        long silentNanos = Math.max(pool.queue().now() - writtenNanos[gone.index()], remover.heardAgeNanos(gone.index()));
-        long onFastestClock = silentNanos + silentNanos / 1_000_000 * pool.settings().clockRatePpm() + ROUNDING_NANOS;
+        long silentNanos =
+                Math.max(pool.queue().now() - writtenNanos[gone.index()], remover.heardAgeNanos(gone.index()));
+        long onFastestClock =
+                silentNanos + silentNanos / 1_000_000 * pool.settings().clockRatePpm() + ROUNDING_NANOS;
         Timings timings = gone.timings();
         long watchdogNanos = RecoveryTimes.watchdogNanos(timings);
         long dueNanos = watchdogNanos + RecoveryTimes.marginNanos(timings, watchdogNanos);

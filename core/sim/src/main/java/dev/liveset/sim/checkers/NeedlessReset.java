@@ -1,6 +1,5 @@
 package dev.liveset.sim.checkers;
 
-import dev.liveset.sim.world.Exemption;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
@@ -8,6 +7,7 @@ import dev.liveset.sim.faults.RecoveryTimes;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
 import dev.liveset.sim.world.Checker;
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.util.ArrayList;
@@ -95,11 +95,11 @@ public final class NeedlessReset extends Checker {
             violated(host.name() + " resets itself (" + cause + ") although nothing has happened");
         } else if (open.size() == 1) {
             pool.tally().count("self-resets judged");
-judge(host, open.get(0));
-} else {
-pool.tally().count("self-resets not judged");
-pool.tally().note(Exemption.RESET_AMID_SEVERAL_FAULTS);
-}
+            judge(host, open.get(0));
+        } else {
+            pool.tally().count("self-resets not judged");
+            pool.tally().note(Exemption.RESET_AMID_SEVERAL_FAULTS);
+        }
     }
 
     /**

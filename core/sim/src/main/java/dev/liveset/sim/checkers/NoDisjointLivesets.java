@@ -1,8 +1,8 @@
 package dev.liveset.sim.checkers;
 
-import dev.liveset.sim.faults.RecoveryTimes;
 import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
+import dev.liveset.sim.faults.RecoveryTimes;
 import dev.liveset.sim.parts.StorageLink;
 import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.DisarmState;

@@ -1,11 +1,11 @@
 package dev.liveset.sim.checkers;
 
-import dev.liveset.sim.world.Exemption;
 import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.sim.world.Checker;
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.util.HashMap;

@@ -1,15 +1,15 @@
 package dev.liveset.sim.checkers;
 
-import dev.liveset.agent.Effect;
-import dev.liveset.sim.world.Checker;
-import dev.liveset.sim.world.SimHost;
-import dev.liveset.sim.world.SimPool;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
+import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.sim.world.Checker;
+import dev.liveset.sim.world.SimHost;
+import dev.liveset.sim.world.SimPool;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -58,7 +58,9 @@ final class PermitsOutlastSilence extends Checker {
     private void onPermit(SimHost master, PoolTable table, VmRecord vm, Permit permit) {
         PoolTable last = tables[master.index()];
         VmRecord before = last == null || last.epoch() != table.epoch() ? null : last.find(vm.vm());
-        if (before != null && permit.equals(vm.assignment()) && open.contains(new Given(vm.vm(), before.assignment()))) {
+        if (before != null
+                && permit.equals(vm.assignment())
+                && open.contains(new Given(vm.vm(), before.assignment()))) {
             int former = before.assignment().host();
             boolean isConfirmed = !HostSet.contains(master.config().countedHosts(), former)
                     || table.confirmedDead().stream().anyMatch(word -> word.host() == former);

@@ -1,9 +1,9 @@
 package dev.liveset.sim.checkers;
 
-import dev.liveset.sim.world.Exemption;
 import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
 import dev.liveset.sim.world.Checker;
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 
@@ -42,7 +42,12 @@ final class RemovedIsDead extends Checker {
             pool.tally().count("evictions");
             int life = counted[pair(host, other)];
             boolean anotherLife = life != DOWN && life != other.membership().life();
-            if (other.membership().lives() && !anotherLife && !pool.tally().exempts(Exemption.UNARMED_HOST_REMOVED_ALIVE, other.disarmState().isUnguarded())) {
+            if (other.membership().lives()
+                    && !anotherLife
+                    && !pool.tally()
+                            .exempts(
+                                    Exemption.UNARMED_HOST_REMOVED_ALIVE,
+                                    other.disarmState().isUnguarded())) {
                 violated(host.name() + " removes " + other.name() + ", which is not dead");
             }
         }

@@ -1,9 +1,9 @@
 package dev.liveset.sim.checkers;
 
-import dev.liveset.sim.faults.RecoveryTimes;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
+import dev.liveset.sim.faults.RecoveryTimes;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
 import dev.liveset.sim.parts.Conditions;
@@ -62,7 +62,7 @@ final class ResetPrices {
                             MOVE_VM,
                             HALT_VM,
                             LIVE_MOVES,
-REMEMBER_ENDS,
+                            REMEMBER_ENDS,
                             LAST_RELEASE,
                             MOVE_BY_HAND,
                             STOP_BY_HAND,
@@ -191,7 +191,9 @@ REMEMBER_ENDS,
         long timeout = timings.statefileTimeoutNanos();
         boolean isShort = action.forNanos() < timeout / 2;
         long agreementNanos = 3 * timings.statefileIntervalNanos() + 4 * timings.ioBoundNanos();
-boolean isLong = action.forNanos() > timeout + agreementNanos + timeout / 2;
-        return isShort || isLong && RecoveryTimes.watchdogNanos(timings) > timeout + agreementNanos ? 0 : config.allHosts();
+        boolean isLong = action.forNanos() > timeout + agreementNanos + timeout / 2;
+        return isShort || isLong && RecoveryTimes.watchdogNanos(timings) > timeout + agreementNanos
+                ? 0
+                : config.allHosts();
     }
 }

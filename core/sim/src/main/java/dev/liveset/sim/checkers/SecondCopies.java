@@ -25,7 +25,10 @@ public final class SecondCopies {
                     inside++;
                 } else if (pool.departures().reallyRunsOutside(vm)) {
                     outside++;
-                    pool.tally().exempts(Exemption.MIGRATION_LEFT_NO_TRACE, !host.hypervisor().startedByItself(vm));
+                    pool.tally()
+                            .exempts(
+                                    Exemption.MIGRATION_LEFT_NO_TRACE,
+                                    !host.hypervisor().startedByItself(vm));
                 }
             }
         }

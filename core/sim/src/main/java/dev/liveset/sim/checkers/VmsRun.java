@@ -1,10 +1,10 @@
 package dev.liveset.sim.checkers;
 
-import dev.liveset.sim.world.Exemption;
 import dev.liveset.HostSet;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.sim.world.SimGuests;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
@@ -50,7 +50,11 @@ public final class VmsRun {
                 // The pool cannot stop a VM that left with its host, and only an operator may adopt it again.
                 boolean hasLeftWithHost =
                         vm.gone() && HostSet.contains(pool.editions().removed(), host.index());
-                copies += host.hypervisor().runs(vm.vm()) && !pool.tally().exempts(Exemption.BOOT_COPY_LEFT_RUNNING, unasked) && !pool.tally().exempts(Exemption.VM_LEFT_WITH_ITS_HOST, hasLeftWithHost) ? 1 : 0;
+                copies += host.hypervisor().runs(vm.vm())
+                                && !pool.tally().exempts(Exemption.BOOT_COPY_LEFT_RUNNING, unasked)
+                                && !pool.tally().exempts(Exemption.VM_LEFT_WITH_ITS_HOST, hasLeftWithHost)
+                        ? 1
+                        : 0;
             }
             if (copies > (mayRun(vm) ? 1 : 0)) {
                 return "VM " + vm.name() + (mayRun(vm) ? " runs twice" : " still runs");

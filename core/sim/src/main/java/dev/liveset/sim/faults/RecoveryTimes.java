@@ -19,11 +19,7 @@ public final class RecoveryTimes {
         long besideXhad = config.mode() == PoolConfig.Mode.INTEROP ? 10_000_000_000L + watchdog : 0;
         boolean majority = config.policy() == PoolConfig.Policy.MAJORITY;
         long heardByOthers = majority ? 3 * timings.heartbeatTimeoutNanos() : 0;
-        return heardByOthers
-                + 2 * timeoutNanos(timings)
-                + watchdog
-                + marginNanos(timings, watchdog)
-                + besideXhad;
+        return heardByOthers + 2 * timeoutNanos(timings) + watchdog + marginNanos(timings, watchdog) + besideXhad;
     }
 
     /**
@@ -45,22 +41,22 @@ public final class RecoveryTimes {
     }
 
     /** Returns the margin of the silence rule (PROTOCOL.md §3): a late watchdog, clock drift and one I/O. */
-public static long marginNanos(Timings timings, long watchdogNanos) {
-return timings.watchdogGranularityNanos() + (long) (timings.drift() * watchdogNanos) + timings.ioBoundNanos();
-}
+    public static long marginNanos(Timings timings, long watchdogNanos) {
+        return timings.watchdogGranularityNanos() + (long) (timings.drift() * watchdogNanos) + timings.ioBoundNanos();
+    }
 
-/** Returns the longer of the two configured watchdog timeouts. */
-public static long watchdogNanos(Timings timings) {
-return Math.max(timings.heartbeatWatchdogTimeoutNanos(), timings.statefileWatchdogTimeoutNanos());
-}
+    /** Returns the longer of the two configured watchdog timeouts. */
+    public static long watchdogNanos(Timings timings) {
+        return Math.max(timings.heartbeatWatchdogTimeoutNanos(), timings.statefileWatchdogTimeoutNanos());
+    }
 
-/** Returns the longer of the two timeouts after which a host is missed. */
-public static long timeoutNanos(Timings timings) {
-return Math.max(timings.heartbeatTimeoutNanos(), timings.statefileTimeoutNanos());
-}
+    /** Returns the longer of the two timeouts after which a host is missed. */
+    public static long timeoutNanos(Timings timings) {
+        return Math.max(timings.heartbeatTimeoutNanos(), timings.statefileTimeoutNanos());
+    }
 
-/** Returns how long hosts may wait for each other in a round. */
-public static long rendezvousNanos(Timings timings) {
-return 5 * timeoutNanos(timings) + timings.heartbeatIntervalNanos() + timings.statefileIntervalNanos();
-}
+    /** Returns how long hosts may wait for each other in a round. */
+    public static long rendezvousNanos(Timings timings) {
+        return 5 * timeoutNanos(timings) + timings.heartbeatIntervalNanos() + timings.statefileIntervalNanos();
+    }
 }

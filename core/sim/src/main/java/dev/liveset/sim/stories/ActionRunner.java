@@ -1,10 +1,10 @@
 package dev.liveset.sim.stories;
 
-import dev.liveset.sim.world.Exemption;
 import dev.liveset.HostSet;
 import dev.liveset.sim.checkers.Checkers;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.parts.BitRot;
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.util.List;
@@ -95,7 +95,7 @@ public final class ActionRunner {
             case BREAK_WATCHDOG -> {
                 host(action).watchdog().breakDown();
                 pool.tally().note(Exemption.BROKEN_WATCHDOG);
-pool.claims().claimNothing("a broken watchdog");
+                pool.claims().claimNothing("a broken watchdog");
             }
             case STALL_READ -> host(action).storage().stallNext(false, action.forNanos());
             case STALL_WRITE -> host(action).storage().stallNext(true, action.forNanos());

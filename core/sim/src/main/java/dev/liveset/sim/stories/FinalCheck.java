@@ -1,6 +1,5 @@
 package dev.liveset.sim.stories;
 
-import dev.liveset.sim.world.Exemption;
 import dev.liveset.PoolConfig;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmRecord;
@@ -11,6 +10,7 @@ import dev.liveset.sim.faults.GuestFaults;
 import dev.liveset.sim.faults.RecoveryTimes;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
+import dev.liveset.sim.world.Exemption;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 
@@ -92,7 +92,7 @@ public final class FinalCheck {
             }
             if (hosts.isUnformatted()) {
                 pool.tally().note(Exemption.STATEFILE_DAMAGED_BEFORE_USE);
-pool.claims().claimNothing("the statefile was destroyed before its first use");
+                pool.claims().claimNothing("the statefile was destroyed before its first use");
                 return -1;
             }
             if (changes && pool.editions().isDone()) {
@@ -127,12 +127,12 @@ pool.claims().claimNothing("the statefile was destroyed before its first use");
         boolean isAboutVm = missing.startsWith("VM ");
         if (!isAboutVm && pool.keys().isDroppedUnread() && pool.reports().hasAskedForOldKey()) {
             pool.tally().note(Exemption.OLD_KEY_DROPPED_EARLY);
-pool.claims().claimNothing("the old key was dropped before a host could re-sign its data");
+            pool.claims().claimNothing("the old key was dropped before a host could re-sign its data");
             return;
         }
         if (!hasEndedMaintenance && hosts.isRestoredToMaintenance()) {
             pool.tally().note(Exemption.ALL_RESTORED_TO_MAINTENANCE);
-pool.claims().claimNothing("a restore has put every host back into maintenance");
+            pool.claims().claimNothing("a restore has put every host back into maintenance");
             return;
         }
         String since = complete ? " so long after all hosts came back" : " so long after the last fault";

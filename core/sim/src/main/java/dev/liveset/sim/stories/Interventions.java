@@ -1,10 +1,9 @@
 package dev.liveset.sim.stories;
 
-import dev.liveset.member.Member;
-import dev.liveset.sim.world.Intervention;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.agent.Command;
+import dev.liveset.member.Member;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.sim.checkers.BlastRadius;
@@ -13,6 +12,7 @@ import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
 import dev.liveset.sim.world.HangingMachine;
+import dev.liveset.sim.world.Intervention;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import dev.liveset.statefile.HostSection;
@@ -34,7 +34,7 @@ final class Interventions {
     private final Convergence convergence;
     private final LostTables lostTables;
     private final Set<Member> letIn = new HashSet<>();
-private final Set<VmId> started = new HashSet<>();
+    private final Set<VmId> started = new HashSet<>();
 
     private final Set<Integer> confirmed = new HashSet<>();
     /** The hosts whose local disk has failed or been erased. */
@@ -61,10 +61,10 @@ private final Set<VmId> started = new HashSet<>();
         for (SimHost host : pool.hosts()) {
             host.hanging().forEach(HangingMachine::switchOff);
             if (asksToBeLetIn(host)) {
-letIn(host);
-} else {
-rebootIfNeeded(host);
-}
+                letIn(host);
+            } else {
+                rebootIfNeeded(host);
+            }
             endMaintenanceIfAsked(host);
             startIfAsked(host);
             confirmIfAsked(host);
@@ -172,7 +172,7 @@ rebootIfNeeded(host);
                 || !host.hanging().isEmpty() && pool.statefileSwap().wasRestored();
         if (host.membership().isNewClone() || isInDoubt && pool.reports().takeRequestToConfirm(host.index())) {
             pool.tally().note(Intervention.CONFIRMS_AN_ORIGINAL_OFF);
-Command confirm = new Command.ForPool(new PoolCommand.ConfirmHostDead(host.index()));
+            Command confirm = new Command.ForPool(new PoolCommand.ConfirmHostDead(host.index()));
             pool.operator().giveToAny(confirm);
             pool.operator().giveTo(host.index(), confirm);
         }
@@ -215,13 +215,13 @@ Command confirm = new Command.ForPool(new PoolCommand.ConfirmHostDead(host.index
     }
 
     private static boolean asksToBeLetIn(SimHost host) {
-return host.member() != null && host.member().problem().orElse("").contains("let it in");
-}
+        return host.member() != null && host.member().problem().orElse("").contains("let it in");
+    }
 
-private void letIn(SimHost host) {
-if (!pool.changes().isInMaintenance(host) && letIn.add(host.member())) {
-pool.tally().note(Intervention.ENDS_A_QUARANTINE);
-var unused = host.member().rejoin();
-}
-}
+    private void letIn(SimHost host) {
+        if (!pool.changes().isInMaintenance(host) && letIn.add(host.member())) {
+            pool.tally().note(Intervention.ENDS_A_QUARANTINE);
+            var unused = host.member().rejoin();
+        }
+    }
 }

@@ -1,9 +1,9 @@
 package dev.liveset.sim.stories;
 
-import dev.liveset.sim.world.Intervention;
 import dev.liveset.agent.Command;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.sim.checkers.BlastRadius;
+import dev.liveset.sim.world.Intervention;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 

@@ -71,7 +71,7 @@ final class OperatorActions {
             case HALT_VM -> halt(vm);
             case LIVE_MOVES -> pool.otherHands().moveLive();
             case REMEMBER_ENDS -> pool.otherHands().rememberEnds();
-case MOVE_BY_HAND -> pool.otherHands().move(vm, pool.host(action.host()));
+            case MOVE_BY_HAND -> pool.otherHands().move(vm, pool.host(action.host()));
             case STOP_BY_HAND -> pool.otherHands().stop(vm);
             case PAUSE_VM -> pool.otherHands().pause(vm);
             case ADD_HOST -> pool.editions().add(action.host());

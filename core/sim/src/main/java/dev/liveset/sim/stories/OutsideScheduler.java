@@ -1,6 +1,5 @@
 package dev.liveset.sim.stories;
 
-import dev.liveset.sim.world.Intervention;
 import dev.liveset.VmId;
 import dev.liveset.agent.Command;
 import dev.liveset.observer.Fate;
@@ -13,6 +12,7 @@ import dev.liveset.sim.checkers.OutsideVms;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.parts.SimRandom;
 import dev.liveset.sim.world.HangingMachine;
+import dev.liveset.sim.world.Intervention;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.io.IOException;

@@ -16,7 +16,7 @@ public final class RunSummary {
     private static final Pattern LINE = Pattern.compile(" *([0-9.]+)  (\\S+) +(.*)");
     private static final Pattern PASSING =
             Pattern.compile("^FH|^STARTING|asks (no more )?for the lock|^sees|^booted|^UNKNOWN|^NOT_MASTER"
-+ "|^member ended|^change failed");
+                    + "|^member ended|^change failed");
     private static final Pattern BITS = Pattern.compile("[01]{9,}");
     private static final int MANY = 8;
     private static final double ALIKE_SECONDS = 3;

@@ -1,6 +1,5 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.runtime.HostEnd;
 import dev.liveset.Timings;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Command;
@@ -17,6 +16,7 @@ import dev.liveset.recovery.Probe;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.VmRecovery;
 import dev.liveset.runtime.AsyncHypervisor;
+import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.StartResult;
 import dev.liveset.runtime.StateFiles;
@@ -84,9 +84,9 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
 
     /** Creates a process that runs one agent, without a member. */
     AgentProcess(SimHost host, LivesetHost.Builder settings) {
-this(host, (ApplicationHypervisor) null);
-build(settings.statefiles(statefile::open).heartbeat(channel).watchdog(new WatchdogDevice(host)));
-}
+        this(host, (ApplicationHypervisor) null);
+        build(settings.statefiles(statefile::open).heartbeat(channel).watchdog(new WatchdogDevice(host)));
+    }
 
     /** Creates the process without its host. Call {@link #build} next. */
     AgentProcess(SimHost host, ApplicationHypervisor ofApplication) {
@@ -99,7 +99,6 @@ build(settings.statefiles(statefile::open).heartbeat(channel).watchdog(new Watch
         ofLastRelease = host.givenConfig().isLastRelease();
         host.files().forget(ofLastRelease);
         life = new ProcessState(host, "agent", this::take);
-        
     }
 
     SimChannel channel() {
@@ -107,19 +106,19 @@ build(settings.statefiles(statefile::open).heartbeat(channel).watchdog(new Watch
     }
 
     boolean isOnline() {
-return agent != null && agent.status().online();
-}
+        return agent != null && agent.status().online();
+    }
 
-/** Whether the agent has ended without leaving the pool, so that another can take over. */
-boolean awaitsSuccessor() {
-return stopped == null && host().ended().getNow(null) instanceof HostEnd.Stopped;
-}
+    /** Whether the agent has ended without leaving the pool, so that another can take over. */
+    boolean awaitsSuccessor() {
+        return stopped == null && host().ended().getNow(null) instanceof HostEnd.Stopped;
+    }
 
     boolean hasEndedWith(String sentence) {
-return stopped != null && sentence.equals(stopped.sentence());
-}
+        return stopped != null && sentence.equals(stopped.sentence());
+    }
 
-StatefileVdi openStatefile(String name) {
+    StatefileVdi openStatefile(String name) {
         return statefile.open(name);
     }
 
@@ -193,8 +192,6 @@ StatefileVdi openStatefile(String name) {
                         : virtual.submit(command))
                 .thenAccept(answer);
     }
-
-
 
     @Override
     public void deliver(Event event) {
@@ -499,12 +496,12 @@ StatefileVdi openStatefile(String name) {
     }
 
     @Override
-public byte[] lastResumeRecord() {
-return host.files().noted();
-}
+    public byte[] lastResumeRecord() {
+        return host.files().noted();
+    }
 
-@Override
-public StateFiles stateFiles() {
+    @Override
+    public StateFiles stateFiles() {
         return host.files().open();
     }
 

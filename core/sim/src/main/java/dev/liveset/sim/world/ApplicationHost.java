@@ -1,14 +1,12 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.member.MemberState;
-import org.slf4j.helpers.NOPLogger;
-import org.slf4j.Logger;
-import dev.liveset.codec.PoolKeys;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
+import dev.liveset.codec.PoolKeys;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.member.Member;
+import dev.liveset.member.MemberState;
 import dev.liveset.member.MemberWorld;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.LivesetHost;
@@ -20,6 +18,8 @@ import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * An application's process on a simulated machine. It runs a real {@link Member}, which builds and replaces the agents
@@ -57,24 +57,24 @@ public final class ApplicationHost {
         pool = host.pool();
         hypervisor = new ApplicationHypervisor(host);
         id = pool.config().idOf(host.index());
-host.run(this);
-}
+        host.run(this);
+    }
 
-/** Creates the simulator's own application, which scenarios and random schedules run. */
-ApplicationHost(SimHost host) {
-this.host = host;
-pool = host.pool();
-setUp = member -> pool.births().setUp(host, member);
-await = future -> {
-throw new IllegalStateException("the simulated operator never blocks");
-};
-hypervisor = null;
-id = pool.config().idOf(host.index());
-}
+    /** Creates the simulator's own application, which scenarios and random schedules run. */
+    ApplicationHost(SimHost host) {
+        this.host = host;
+        pool = host.pool();
+        setUp = member -> pool.births().setUp(host, member);
+        await = future -> {
+            throw new IllegalStateException("the simulated operator never blocks");
+        };
+        hypervisor = null;
+        id = pool.config().idOf(host.index());
+    }
 
-private boolean isOwn() {
-return hypervisor == null;
-}
+    private boolean isOwn() {
+        return hypervisor == null;
+    }
 
     public ApplicationHypervisor hypervisor() {
         return hypervisor;
@@ -133,20 +133,20 @@ return hypervisor == null;
 
     private final class Running implements MemberWorld {
         private final PoolKeys keys = pool.keys().readBy(host);
-private final int revision = host.givenConfig().revision();
-private Member member;
+        private final int revision = host.givenConfig().revision();
+        private Member member;
         /** The agent that the member is building, or null. */
         private AgentProcess next;
         /** The agent that the member has built last. */
         private AgentProcess built;
 
         private PoolConfig builtWith;
-/** The configuration of an agent that has ended for a successor, until that starts. Otherwise null. */
-private PoolConfig switchesFrom;
+        /** The configuration of an agent that has ended for a successor, until that starts. Otherwise null. */
+        private PoolConfig switchesFrom;
 
-private long busyUntilNanos;
-private String problem = "";
-private boolean hasEnded;
+        private long busyUntilNanos;
+        private String problem = "";
+        private boolean hasEnded;
 
         AgentProcess nextAgent() {
             if (next == null) {
@@ -163,10 +163,10 @@ private boolean hasEnded;
                 running = null;
                 pool.log().add(host.index(), () -> "member ended: " + stopped.sentence());
                 host.applicationEnded(!isOwn() && stopped.code() == null);
-if (isOwn() && member.state() == MemberState.HANDED_OVER) {
-pool.tally().count("planned restarts");
-host.startNextProcess(0);
-}
+                if (isOwn() && member.state() == MemberState.HANDED_OVER) {
+                    pool.tally().count("planned restarts");
+                    host.startNextProcess(0);
+                }
             }
         }
 
@@ -176,61 +176,63 @@ host.startNextProcess(0);
         }
 
         @Override
-public void schedule(long delayNanos, Runnable task) {
-pool.queue().after(delayNanos, () -> {
-if (running == this) {
-run(task);
-} else if (hasEnded) { // The last tasks of a member complete its futures.
-task.run();
-}
-});
-}
+        public void schedule(long delayNanos, Runnable task) {
+            pool.queue().after(delayNanos, () -> {
+                if (running == this) {
+                    run(task);
+                } else if (hasEnded) { // The last tasks of a member complete its futures.
+                    task.run();
+                }
+            });
+        }
 
-private void run(Runnable task) {
-long now = pool.queue().now();
-if (built != null && host.process() == built && !built.isFrozen() && built.awaitsSuccessor()) {
-switchesFrom = builtWith;
-busyUntilNanos = now + SWITCH_NANOS;
-host.agentMadeWay();
-}
-if (host.standsStill() || now < busyUntilNanos) {
-schedule(Math.max(PAUSED_LOOK_NANOS, busyUntilNanos - now), task);
-return;
-}
-task.run();
-if (running == this && !host.agentRuns() && member.state() == MemberState.JOINING) {
-member.problem().ifPresent(this::onProblem);
-}
-}
+        private void run(Runnable task) {
+            long now = pool.queue().now();
+            if (built != null && host.process() == built && !built.isFrozen() && built.awaitsSuccessor()) {
+                switchesFrom = builtWith;
+                busyUntilNanos = now + SWITCH_NANOS;
+                host.agentMadeWay();
+            }
+            if (host.standsStill() || now < busyUntilNanos) {
+                schedule(Math.max(PAUSED_LOOK_NANOS, busyUntilNanos - now), task);
+                return;
+            }
+            task.run();
+            if (running == this && !host.agentRuns() && member.state() == MemberState.JOINING) {
+                member.problem().ifPresent(this::onProblem);
+            }
+        }
 
-/** A member reads its settings once, so the operator restarts one that cannot join after they have changed. */
-private void onProblem(String sentence) {
-if (!sentence.equals(problem) && (built == null || !built.hasEndedWith(sentence))) {
-pool.log().add(host.index(), () -> "agent cannot be made: " + sentence);
-}
-problem = sentence;
-HostId admitted = admittedId();
-boolean isEdited = !admitted.equals(id) || revision != host.givenConfig().revision() || pool.keys().isNewTo(host);
-if (isOwn() && isEdited) {
-pool.tally().note(Intervention.RESTARTS_A_MEMBER_WITH_NEW_SETTINGS);
-id = admitted;
-kill();
-host.startProcess();
-}
-}
+        /** A member reads its settings once, so the operator restarts one that cannot join after they have changed. */
+        private void onProblem(String sentence) {
+            if (!sentence.equals(problem) && (built == null || !built.hasEndedWith(sentence))) {
+                pool.log().add(host.index(), () -> "agent cannot be made: " + sentence);
+            }
+            problem = sentence;
+            HostId admitted = admittedId();
+            boolean isEdited = !admitted.equals(id)
+                    || revision != host.givenConfig().revision()
+                    || pool.keys().isNewTo(host);
+            if (isOwn() && isEdited) {
+                pool.tally().note(Intervention.RESTARTS_A_MEMBER_WITH_NEW_SETTINGS);
+                id = admitted;
+                kill();
+                host.startProcess();
+            }
+        }
 
-private HostId admittedId() {
-PoolConfig found = member.hosts().isEmpty() ? null : member.config();
-if (found == null || host.index() >= found.hostCount()) {
-return id;
-}
-return (found.edition().number() == 0 ? pool.config() : found).idOf(host.index());
-}
+        private HostId admittedId() {
+            PoolConfig found = member.hosts().isEmpty() ? null : member.config();
+            if (found == null || host.index() >= found.hostCount()) {
+                return id;
+            }
+            return (found.edition().number() == 0 ? pool.config() : found).idOf(host.index());
+        }
 
-@Override
-public Logger log() {
-return NOPLogger.NOP_LOGGER;
-}
+        @Override
+        public Logger log() {
+            return NOPLogger.NOP_LOGGER;
+        }
 
         @Override
         public void await(CompletableFuture<?> future) {
@@ -270,13 +272,13 @@ return NOPLogger.NOP_LOGGER;
         public LivesetHost build(LivesetHost.Builder settings, PoolConfig config) {
             try {
                 if (isAgreed(config)) {
-host.givenConfig().buildNext();
-}
-built = nextAgent();
-builtWith = config;
-if (isOwn()) {
-settings.statefiles(built::openStatefile);
-}
+                    host.givenConfig().buildNext();
+                }
+                built = nextAgent();
+                builtWith = config;
+                if (isOwn()) {
+                    settings.statefiles(built::openStatefile);
+                }
                 LivesetHost agent = built.build(pool.births().equip(settings));
                 if (!agent.managesVms()) {
                     pool.births().useOwnScheduler();
@@ -290,18 +292,18 @@ settings.statefiles(built::openStatefile);
         @Override
         public CompletableFuture<StartResult> start(LivesetHost agent) {
             if (isAgreed(builtWith)) {
-pool.tally().count("agents that took on a change of the pool");
-}
-pool.configs().onStart(host, builtWith, isAgreed(builtWith));
-pool.editions().onStart(host, builtWith);
-switchesFrom = null;
-host.adopt(built);
-return built.started();
-}
+                pool.tally().count("agents that took on a change of the pool");
+            }
+            pool.configs().onStart(host, builtWith, isAgreed(builtWith));
+            pool.editions().onStart(host, builtWith);
+            switchesFrom = null;
+            host.adopt(built);
+            return built.started();
+        }
 
-private boolean isAgreed(PoolConfig config) {
-return switchesFrom != null && switchesFrom != config;
-}
+        private boolean isAgreed(PoolConfig config) {
+            return switchesFrom != null && switchesFrom != config;
+        }
 
         @Override
         public void close() {}

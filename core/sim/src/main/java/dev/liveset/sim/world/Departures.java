@@ -1,7 +1,5 @@
 package dev.liveset.sim.world;
 
-import java.util.HashSet;
-import java.util.Set;
 import dev.liveset.VmId;
 import dev.liveset.codec.HighWaterCodec;
 import dev.liveset.recovery.Claim;
@@ -11,7 +9,9 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The VMs that run outside the pool after a migration. If faults have left the pool no trace of a migration
@@ -39,25 +39,25 @@ public final class Departures {
     private final Map<VmId, Departure> departures = new HashMap<>();
 
     /** The VMs that really run outside the pool, whether or not it can know that. */
-private final Set<VmId> outside = new HashSet<>();
+    private final Set<VmId> outside = new HashSet<>();
 
-public boolean reallyRunsOutside(VmId vm) {
-return outside.contains(vm);
-}
+    public boolean reallyRunsOutside(VmId vm) {
+        return outside.contains(vm);
+    }
 
-public boolean runsOutside(VmId vm) {
+    public boolean runsOutside(VmId vm) {
         Departure departure = departures.get(vm);
         return departure != null && (departure.isReported || departure.isKnown);
     }
 
     void add(VmId vm, SimHost source) {
         departures.put(vm, new Departure(source));
-outside.add(vm);
+        outside.add(vm);
     }
 
     void stop(VmId vm) {
         departures.remove(vm);
-outside.remove(vm);
+        outside.remove(vm);
     }
 
     void manifestShown(SimHost host, Manifest manifest) {
@@ -82,8 +82,8 @@ outside.remove(vm);
     /** Once the pool has begun to start a VM, it is too late for a host to remember the migration. */
     void startBegins(VmId vm) {
         if (!runsOutside(vm)) {
-departures.remove(vm);
-}
+            departures.remove(vm);
+        }
     }
 
     void snapshotTaken() {
@@ -100,9 +100,9 @@ departures.remove(vm);
     }
 
     void hypervisorForgets(SimHost host) {
-departures.values().removeIf(departure -> departure.source == host && !departure.wasRecorded);
-departures.values().forEach(departure -> departure.isReported &= departure.source != host);
-}
+        departures.values().removeIf(departure -> departure.source == host && !departure.wasRecorded);
+        departures.values().forEach(departure -> departure.isReported &= departure.source != host);
+    }
 
     private static boolean remembers(SimHost host, VmId vm) {
         Manifest manifest = mark(host, "high-water").manifest();

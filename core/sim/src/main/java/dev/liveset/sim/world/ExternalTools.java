@@ -30,7 +30,7 @@ public final class ExternalTools {
     private record Move(SimHost from, SimHost to) {}
 
     private boolean movesLive;
-private boolean remembersEnds;
+    private boolean remembersEnds;
 
     ExternalTools(SimPool pool) {
         this.pool = pool;
@@ -42,18 +42,18 @@ private boolean remembersEnds;
     }
 
     public void rememberEnds() {
-remembersEnds = true;
-}
+        remembersEnds = true;
+    }
 
-/** Called when a new process starts on the host. */
-void onNewProcess(SimHost host) {
-if (!remembersEnds) {
-host.hypervisor().forgetEnds();
-pool.departures().hypervisorForgets(host);
-}
-}
+    /** Called when a new process starts on the host. */
+    void onNewProcess(SimHost host) {
+        if (!remembersEnds) {
+            host.hypervisor().forgetEnds();
+            pool.departures().hypervisorForgets(host);
+        }
+    }
 
-public void moveLive() {
+    public void moveLive() {
         movesLive = true;
     }
 

@@ -34,25 +34,25 @@ public final class GivenConfig {
     /** Switches the configuration to another fencing policy. */
     public void changePolicy() {
         otherPolicy = true;
-onEdited();
+        onEdited();
     }
 
     /** Starts ({@code +1}) or ends ({@code -1}) a fault in which the host list lacks the host itself. */
     public void misconfigure(int change) {
         misconfigured += change;
-onEdited();
+        onEdited();
     }
 
     /** Starts or ends a fault in which the host list has one host too few or too many. */
     public void changeHosts(int change) {
         otherHosts += change;
-onEdited();
+        onEdited();
     }
 
     /** Starts or ends a fault in which the timings differ from the pool's. */
     public void changeTimings(int change) {
         otherTimings += change;
-onEdited();
+        onEdited();
     }
 
     /** Installs the previous release ({@code +1}), or the current one again ({@code -1}). */
@@ -98,11 +98,11 @@ onEdited();
     /** Returns a number that changes whenever an administrator edits the configuration. */
     int revision() {
         return revision;
-}
+    }
 
-void onEdited() {
-revision++;
-}
+    void onEdited() {
+        revision++;
+    }
 
     /** Returns the configuration for a process that starts now. A wrong one fails to build or lacks the host. */
     public PoolConfig config() {

@@ -19,7 +19,6 @@ public interface HostProcess {
     /** Submits an operator's command to the agent. It does not apply to an xhad model. */
     void command(Command command, Consumer<CommandResult> answer);
 
-
     /** Delivers a datagram. */
     void receive(byte[] bytes, int length, int from);
 

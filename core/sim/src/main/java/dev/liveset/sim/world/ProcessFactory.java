@@ -1,11 +1,11 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.member.Member;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.HostAgent;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.fencing.FencingPolicy;
+import dev.liveset.member.Member;
 import dev.liveset.quorum.QuorumRules;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.LivesetOnlyRecovery;
@@ -93,7 +93,8 @@ public final class ProcessFactory {
      * application that ignores changes of the pool.
      */
     boolean runsBareAgent(SimHost host) {
-        return pool.config().mode() == PoolConfig.Mode.INTEROP || pool.editions().keepsConfig(host);
+        return pool.config().mode() == PoolConfig.Mode.INTEROP
+                || pool.editions().keepsConfig(host);
     }
 
     /** Creates a process without a member. Throws if its configuration is wrong. */
@@ -127,8 +128,7 @@ public final class ProcessFactory {
     LivesetHost.Builder equip(LivesetHost.Builder builder) {
         PlaceholderPorts ports = new PlaceholderPorts(false, null);
         if (!keepsProductionSettings) {
-            builder.vmDeadlines(VmDeadlines.ofAll(pool.settings().callDeadline()))
-                    ;
+            builder.vmDeadlines(VmDeadlines.ofAll(pool.settings().callDeadline()));
         }
         if (looksAfterManagement) {
             builder.health(ports, SimHealth.SETTINGS);

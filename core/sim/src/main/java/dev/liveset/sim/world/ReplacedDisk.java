@@ -36,7 +36,7 @@ final class ReplacedDisk {
                 && !isAnyOnline()
                 && watchedNanos < given.timings().bootJoinTimeoutNanos() / 4) {
             pool.tally().note(Exemption.REINSTALLED_ON_A_REPLACED_STATEFILE);
-pool.claims().claimNothing("a reinstalled host starts alone on a statefile that was replaced");
+            pool.claims().claimNothing("a reinstalled host starts alone on a statefile that was replaced");
         }
     }
 

@@ -1,66 +1,66 @@
 package dev.liveset.sim.world;
 
-import java.util.Locale;
 import dev.liveset.HostSet;
 import dev.liveset.RuleTally;
 import dev.liveset.VmId;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 
 /** The statistics of one run: event counts, the hosts that died, and VM starts. */
 public final class RunTally {
     private static final Map<Enum<?>, String> RUNS = counterNames();
 
-private final Map<String, Long> counts = new HashMap<>();
+    private final Map<String, Long> counts = new HashMap<>();
     private final RuleTally branches = new RuleTally();
     private final Map<VmId, Integer> vmStarts = new HashMap<>();
     private long steps;
     private long died;
 
     /** A report also lists the exemptions and interventions that never applied. */
-RunTally() {
-RUNS.values().forEach(name -> counts.put(name, 0L));
-}
+    RunTally() {
+        RUNS.values().forEach(name -> counts.put(name, 0L));
+    }
 
-private static Map<Enum<?>, String> counterNames() {
-Map<Enum<?>, String> names = new HashMap<>();
-for (Exemption exemption : Exemption.values()) {
-names.put(exemption, "runs with the exemption: " + words(exemption));
-}
-for (Intervention intervention : Intervention.values()) {
-names.put(intervention, "runs in which the operator " + words(intervention));
-}
-return names;
-}
+    private static Map<Enum<?>, String> counterNames() {
+        Map<Enum<?>, String> names = new HashMap<>();
+        for (Exemption exemption : Exemption.values()) {
+            names.put(exemption, "runs with the exemption: " + words(exemption));
+        }
+        for (Intervention intervention : Intervention.values()) {
+            names.put(intervention, "runs in which the operator " + words(intervention));
+        }
+        return names;
+    }
 
-private static String words(Enum<?> constant) {
-return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ').replace("vm", "VM");
-}
+    private static String words(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ').replace("vm", "VM");
+    }
 
-public void count(String what) {
-add(what, 1);
-}
+    public void count(String what) {
+        add(what, 1);
+    }
 
-public void add(String what, long amount) {
-counts.merge(what, amount, Long::sum);
-}
+    public void add(String what, long amount) {
+        counts.merge(what, amount, Long::sum);
+    }
 
-public void note(Intervention intervention) {
-counts.put(RUNS.get(intervention), 1L);
-}
+    public void note(Intervention intervention) {
+        counts.put(RUNS.get(intervention), 1L);
+    }
 
-public void note(Exemption exemption) {
-counts.put(RUNS.get(exemption), 1L);
-}
+    public void note(Exemption exemption) {
+        counts.put(RUNS.get(exemption), 1L);
+    }
 
-/** Returns {@code applies}, and notes the exemption if it does. */
-public boolean exempts(Exemption exemption, boolean applies) {
-if (applies) {
-note(exemption);
-}
-return applies;
-}
+    /** Returns {@code applies}, and notes the exemption if it does. */
+    public boolean exempts(Exemption exemption, boolean applies) {
+        if (applies) {
+            note(exemption);
+        }
+        return applies;
+    }
 
     /** Returns how often each thing has happened so far. */
     public Map<String, Long> counts() {

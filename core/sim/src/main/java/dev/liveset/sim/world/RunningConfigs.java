@@ -1,10 +1,10 @@
 package dev.liveset.sim.world;
 
-import java.util.Arrays;
 import dev.liveset.Edition;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
+import java.util.Arrays;
 
 /** Records the configurations that the members give their agents, so that the checkers can follow the pool. */
 public final class RunningConfigs {
@@ -22,8 +22,8 @@ public final class RunningConfigs {
         PoolConfig all = pool.config();
         first = later == 0 ? all : all.withHosts(all.hosts().subList(0, all.hostCount() - HostSet.size(later)));
         newest = first;
-Arrays.fill(running, first);
-}
+        Arrays.fill(running, first);
+    }
 
     /** @param isAgreed whether the agent takes over from one that has ended for this configuration */
     void onStart(SimHost host, PoolConfig config, boolean isAgreed) {

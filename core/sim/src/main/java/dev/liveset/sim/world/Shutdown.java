@@ -1,8 +1,8 @@
 package dev.liveset.sim.world;
 
-import java.util.concurrent.CompletableFuture;
-import dev.liveset.member.Member;
 import dev.liveset.agent.Command;
+import dev.liveset.member.Member;
+import java.util.concurrent.CompletableFuture;
 
 /** The orderly shutdown of one machine: its service manager asks the host to leave, and waits for a limited time. */
 public final class Shutdown {
@@ -13,10 +13,10 @@ public final class Shutdown {
     private final int life;
     private final long limitNanos;
     private final boolean bootsAgain;
-/** The member that was asked last, and its answer. A process that replaces it is asked again. */
-private Member asked;
+    /** The member that was asked last, and its answer. A process that replaces it is asked again. */
+    private Member asked;
 
-private CompletableFuture<?> answer;
+    private CompletableFuture<?> answer;
 
     private Shutdown(SimHost host, boolean bootsAgain) {
         this.host = host;
@@ -26,42 +26,44 @@ private CompletableFuture<?> answer;
     }
 
     public static void begin(SimHost host, boolean bootsAgain) {
-if (host.isUp()) {
-host.pool().changes().shutdownBegins();
-new Shutdown(host, bootsAgain).look();
-}
-}
+        if (host.isUp()) {
+            host.pool().changes().shutdownBegins();
+            new Shutdown(host, bootsAgain).look();
+        }
+    }
 
     /** Asks the host to leave if that is still to do, and returns whether the machine waits for it. */
-private boolean isLeaving() {
-Member member = host.member();
-if (member == null) {
-stopVmsAndLeave();
-return host.agentRuns();
-}
-host.disarmState().command(new Command.Leave(false));
-if (member != asked) {
-asked = member;
-answer = member.leaveForReboot().thenRun(this::onLeft);
-}
-if (answer.isCompletedExceptionally() && host.pool().births().hasOwnScheduler()) {
-stopVmsAndLeave();
-return host.agentRuns();
-}
-return !answer.isDone();
-}
+    private boolean isLeaving() {
+        Member member = host.member();
+        if (member == null) {
+            stopVmsAndLeave();
+            return host.agentRuns();
+        }
+        host.disarmState().command(new Command.Leave(false));
+        if (member != asked) {
+            asked = member;
+            answer = member.leaveForReboot().thenRun(this::onLeft);
+        }
+        if (answer.isCompletedExceptionally() && host.pool().births().hasOwnScheduler()) {
+            stopVmsAndLeave();
+            return host.agentRuns();
+        }
+        return !answer.isDone();
+    }
 
-/** What an application does that has no member, or whose own VMs keep the member from leaving. */
-private void stopVmsAndLeave() {
-host.pool().operator().giveTo(host.index(), new Command.Leave(false, true));
-}
+    /** What an application does that has no member, or whose own VMs keep the member from leaving. */
+    private void stopVmsAndLeave() {
+        host.pool().operator().giveTo(host.index(), new Command.Leave(false, true));
+    }
 
-private void onLeft() {
-host.pool().tally().count("hosts that left for a reboot");
-if (host.isOnline()) {
-host.pool().claims().violated("LeftBeforeReboot", host.name() + " allows its reboot while it is in the pool");
-}
-}
+    private void onLeft() {
+        host.pool().tally().count("hosts that left for a reboot");
+        if (host.isOnline()) {
+            host.pool()
+                    .claims()
+                    .violated("LeftBeforeReboot", host.name() + " allows its reboot while it is in the pool");
+        }
+    }
 
     private void look() {
         boolean isSameBoot = host.life() == life;

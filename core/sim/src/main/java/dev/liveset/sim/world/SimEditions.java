@@ -1,24 +1,24 @@
 package dev.liveset.sim.world;
 
-import java.util.HashMap;
-import java.util.Map;
-import dev.liveset.LivesetException;
-import dev.liveset.member.Member;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.HostSet;
+import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolSteps;
 import dev.liveset.StatefilePlace;
 import dev.liveset.Timings;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
+import dev.liveset.member.Member;
 import dev.liveset.sim.parts.SimRandom;
 import dev.liveset.sim.parts.SimVdi;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -62,8 +62,6 @@ public final class SimEditions {
 
     private int asked;
 
-
-
     private record Request(SimHost host, Member member, CompletableFuture<Void> answer) {
         /** A process that dies gives no answer. */
         boolean isOpen() {
@@ -79,13 +77,6 @@ public final class SimEditions {
         wanted = first;
         inFiles = first;
     }
-
-
-
-
-
-
-
 
     private boolean changes() {
         return wanted != first;
@@ -112,19 +103,10 @@ public final class SimEditions {
         }
     }
 
-
     /** Makes the host ignore newer configurations for this long. */
     public void keepConfig(int host, long nanos) {
         keepsNanos[host] = pool.queue().now() + nanos;
     }
-
-
-
-
-
-
-
-
 
     void onReinstall(SimHost host) {
         if (replacedDisk != null) {
@@ -192,14 +174,15 @@ public final class SimEditions {
     /** Fails the pool's disk for this duration, during which the operator replaces it. */
     public void loseStatefile(long nanos) {
         String name = pool.configs().statefile().disk();
-        
+
         pool.disk().lose(name, 1);
         pool.queue().after(nanos, () -> pool.disk().lose(name, -1));
         want(wanted.withStatefile(StatefilePlace.GIVEN)); // Any disk will do.
     }
 
     private CompletableFuture<Void> replace(SimHost host, PoolConfig now) {
-        StatefilePlace place = format(Math.max(SimPool.MAX_VMS, now.edition().statefile().maxVms()));
+        StatefilePlace place =
+                format(Math.max(SimPool.MAX_VMS, now.edition().statefile().maxVms()));
         offered.put(place, now);
         return host.member().replaceStatefile(place, false).whenComplete((done, failure) -> {
             String detail = failure == null ? "" : failure.getMessage();
@@ -219,8 +202,8 @@ public final class SimEditions {
 
     private String outcome(Throwable failure) {
         if (failure instanceof LivesetException e) {
-return e.isOutcomeUnknown() ? "UNKNOWN" : "REFUSED";
-} else if (failure != null) {
+            return e.isOutcomeUnknown() ? "UNKNOWN" : "REFUSED";
+        } else if (failure != null) {
             pool.claims().violated("NothingThrown", "a change of the pool failed with " + failure);
         }
         return "DONE";
@@ -229,12 +212,11 @@ return e.isOutcomeUnknown() ? "UNKNOWN" : "REFUSED";
     /** Records the replacement of a lost statefile in the hosts' files. Hosts that were out of the pool need this. */
     public void nameNewDiskInFiles() {
         if (replaced != null && inFiles != replaced) {
-inFiles = replaced;
-pool.tally().note(Intervention.NAMES_THE_NEW_DISK);
-pool.hosts().forEach(host -> host.givenConfig().onEdited());
-}
+            inFiles = replaced;
+            pool.tally().note(Intervention.NAMES_THE_NEW_DISK);
+            pool.hosts().forEach(host -> host.givenConfig().onEdited());
+        }
     }
-
 
     /** Requests a move of the statefile to a new disk with room for this many more VMs. */
     public void moveStatefile(int moreVms) {
@@ -298,7 +280,6 @@ pool.hosts().forEach(host -> host.givenConfig().onEdited());
         return replacedHosts == HostSet.EMPTY ? wanted : now.withoutHost(now.idOf(HostSet.lowest(replacedHosts)));
     }
 
-
     /**
      * Handles requests that the pool rightly refuses. If a host to be removed stays online, the operator keeps it. If
      * the new disk was formatted with a key that has since been dropped, or for fewer VMs than the pool now has room
@@ -336,7 +317,6 @@ pool.hosts().forEach(host -> host.givenConfig().onEdited());
         }
         return any || !changes();
     }
-
 
     private boolean isWanted(PoolConfig config) {
         return isWanted.computeIfAbsent(

@@ -1,7 +1,5 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.member.MemberState;
-import dev.liveset.member.Member;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
@@ -9,6 +7,8 @@ import dev.liveset.Timings;
 import dev.liveset.agent.Command;
 import dev.liveset.agent.Event;
 import dev.liveset.fencing.VerdictCode;
+import dev.liveset.member.Member;
+import dev.liveset.member.MemberState;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.sim.parts.Conditions;
@@ -76,7 +76,7 @@ public final class SimHost {
 
     private final int[] heardInItsLife = new int[HostSet.MAX_HOSTS];
     private HostProcess process;
-    
+
     private ApplicationHost application;
 
     SimHost(SimPool pool, int index) {
@@ -97,7 +97,7 @@ public final class SimHost {
                 () -> die("watchdog"));
         disarmState = new DisarmState(watchdog, hypervisor);
         clock = new HostClock(pool.queue(), random, settings.clockRatePpm());
-application = new ApplicationHost(this);
+        application = new ApplicationHost(this);
     }
 
     public SimPool pool() {
@@ -198,11 +198,11 @@ application = new ApplicationHost(this);
     }
 
     /** Returns the member, or null if none is running. */
-public Member member() {
-return application.member();
-}
+    public Member member() {
+        return application.member();
+    }
 
-/** Returns the agent, or null if none is running. */
+    /** Returns the agent, or null if none is running. */
     public HostProcess process() {
         return process;
     }
@@ -429,7 +429,7 @@ return application.member();
 
     /** Called by the process when its agent has ended without a fence. */
     void agentStopped(LivesetException.Code code) {
-        
+
         lastEnd = code == null ? "LEFT" : code.name();
         hasEnded = true;
         endProcess(false);
@@ -438,9 +438,9 @@ return application.member();
                 && !disarmState.rests()
                 && !hypervisor.running().isEmpty();
         if (askedToLeave) {
-leftByWish = true;
-application.kill();
-} else if (member() == null && !waitsForPeople) {
+            leftByWish = true;
+            application.kill();
+        } else if (member() == null && !waitsForPeople) {
             planAgentStart();
         }
     }
@@ -482,14 +482,15 @@ application.kill();
     }
 
     public boolean waitsInMaintenance() {
-return member() != null && member().state() == MemberState.IN_MAINTENANCE;
-}
+        return member() != null && member().state() == MemberState.IN_MAINTENANCE;
+    }
 
     /** Returns whether the machine is up and its last agent reported that it needs a reboot. */
     public boolean wantsReboot() {
         return up
                 && hasEnded
-                && !waitsInMaintenance() && lastEnd.equals(LivesetException.Code.INVALID_LOCALHOST_STATE.name());
+                && !waitsInMaintenance()
+                && lastEnd.equals(LivesetException.Code.INVALID_LOCALHOST_STATE.name());
     }
 
     public void die(String cause) {
@@ -503,7 +504,7 @@ return member() != null && member().state() == MemberState.IN_MAINTENANCE;
         watchdog.disarm();
         pool.otherHands().hostDies(this);
         pool.departures().hypervisorForgets(this);
-        
+
         hypervisor.die();
         manifest = null;
         pool.changes().hostDied(this, cause);
@@ -562,7 +563,6 @@ return member() != null && member().state() == MemberState.IN_MAINTENANCE;
         application = given;
     }
 
-
     /** Called when the application has ended by itself. Unless it has failed, it stays down until a power-on. */
     void applicationEnded(boolean onPurpose) {
         if (process != null) {
@@ -573,27 +573,27 @@ return member() != null && member().state() == MemberState.IN_MAINTENANCE;
     }
 
     /** Called when the agent has ended so that another can take over. */
-void agentMadeWay() {
-pool.log().add(index, () -> "agent ended, another one follows");
-endProcess(false);
-}
+    void agentMadeWay() {
+        pool.log().add(index, () -> "agent ended, another one follows");
+        endProcess(false);
+    }
 
-/** Starts an agent that the member has built. */
-void adopt(HostProcess agent) {
-if (process != null) {
-endProcess(false);
-}
-forgetLastAgent();
-process = agent;
-process.start();
-}
+    /** Starts an agent that the member has built. */
+    void adopt(HostProcess agent) {
+        if (process != null) {
+            endProcess(false);
+        }
+        forgetLastAgent();
+        process = agent;
+        process.start();
+    }
 
-/** A new process reads the host's configuration, and has seen no VM end. */
-void onNewProcess() {
-hasEnded = false;
-pool.otherHands().onNewProcess(this);
-startedWrong = givenConfig.isWrong();
-}
+    /** A new process reads the host's configuration, and has seen no VM end. */
+    void onNewProcess() {
+        hasEnded = false;
+        pool.otherHands().onNewProcess(this);
+        startedWrong = givenConfig.isWrong();
+    }
 
     private void forgetLastAgent() {
         askedToLeave = false;
@@ -603,15 +603,15 @@ startedWrong = givenConfig.isWrong();
     }
 
     void startProcess() {
-if (member() != null || !pool.births().runsBareAgent(this)) {
-leftByWish = false;
-application.start();
+        if (member() != null || !pool.births().runsBareAgent(this)) {
+            leftByWish = false;
+            application.start();
             return;
         }
         forgetLastAgent();
         try {
-onNewProcess();
-process = pool.births().bareAgent(this);
+            onNewProcess();
+            process = pool.births().bareAgent(this);
         } catch (LivesetException e) {
             String why = e.code() + " " + e.getMessage();
             pool.log().add(index, () -> "agent cannot be made: " + why);

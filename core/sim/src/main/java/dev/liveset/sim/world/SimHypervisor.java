@@ -155,11 +155,11 @@ public final class SimHypervisor implements AsyncHypervisor {
     }
 
     /** Like libvirt's, the events that tell how a VM has ended reach only a process that is running. */
-void forgetEnds() {
-ended.clear();
-}
+    void forgetEnds() {
+        ended.clear();
+    }
 
-public void runForeign(VmId vm) {
+    public void runForeign(VmId vm) {
         foreign.add(vm);
     }
 

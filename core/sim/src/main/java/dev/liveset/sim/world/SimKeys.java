@@ -1,7 +1,7 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.member.MemberState;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.member.MemberState;
 import java.util.Arrays;
 import java.util.List;
 
@@ -61,11 +61,11 @@ public final class SimKeys {
     }
 
     /** Whether the key file has changed since the host last read it. */
-boolean isNewTo(SimHost host) {
-return started[host.index()] < stage;
-}
+    boolean isNewTo(SimHost host) {
+        return started[host.index()] < stage;
+    }
 
-/** Called when the host's agent has read the statefile. */
+    /** Called when the host's agent has read the statefile. */
     void statefileReadBy(SimHost host) {
         reads[host.index()] += started[host.index()] >= SIGNING_STAGE ? 1 : 0;
     }
@@ -116,6 +116,7 @@ return started[host.index()] < stage;
     }
 
     private static boolean isSteady(SimHost host) {
-return !host.isUp() || host.agentRuns() && host.member() != null && host.member().state() != MemberState.HANDING_OVER;
-}
+        return !host.isUp()
+                || host.agentRuns() && host.member() != null && host.member().state() != MemberState.HANDING_OVER;
+    }
 }

@@ -114,11 +114,11 @@ public final class SimOperator {
         }
         if (state == PoolState.INVALID && online() != 0) {
             pool.tally().note(Intervention.RESETS_THE_POOL_STATE);
-giveToAny(new Command.SetPoolState(PoolState.ACTIVE));
+            giveToAny(new Command.SetPoolState(PoolState.ACTIVE));
         } else if ((state == PoolState.INVALID || state == PoolState.NONE) && online() == 0) {
             pool.log().add(-1, () -> "an offline tool makes the pool INIT");
             pool.tally().note(Intervention.RESETS_THE_POOL_STATE);
-pool.diskView().setPoolState(PoolState.INIT, pool.keys().current());
+            pool.diskView().setPoolState(PoolState.INIT, pool.keys().current());
         }
     }
 

@@ -71,7 +71,7 @@ public final class SimPool implements AutoCloseable {
             PoolConfig config, Conditions settings, long seed, boolean keepLog, PoolComposition makeup, long later) {
         this.config = config;
         configs = new RunningConfigs(this, later);
-editions = new SimEditions(this, new SimRandom(seed + 3));
+        editions = new SimEditions(this, new SimRandom(seed + 3));
         this.makeup = makeup;
         this.settings = settings;
         random = new SimRandom(seed);
@@ -112,8 +112,8 @@ editions = new SimEditions(this, new SimRandom(seed + 3));
     }
 
     public RunningConfigs configs() {
-return configs;
-}
+        return configs;
+    }
 
     public SimEditions editions() {
         return editions;

@@ -1,7 +1,7 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.fencing.VerdictCode;
 import dev.liveset.LivesetException;
+import dev.liveset.fencing.VerdictCode;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.sim.parts.HostClock;
 
@@ -15,13 +15,13 @@ final class WatchdogDevice implements Watchdog {
     private boolean isTakenUp;
 
     WatchdogDevice(SimHost host) {
-this.host = host;
-}
+        this.host = host;
+    }
 
-/** Whether the agent keeps running, in which case a disarm means that HA is off. */
-private boolean isOnline() {
-return host.process() instanceof AgentProcess agent && agent.isOnline();
-}
+    /** Whether the agent keeps running, in which case a disarm means that HA is off. */
+    private boolean isOnline() {
+        return host.process() instanceof AgentProcess agent && agent.isOnline();
+    }
 
     @Override
     public long arm(long timeoutNanos) {
@@ -95,10 +95,10 @@ return host.process() instanceof AgentProcess agent && agent.isOnline();
     @Override
     public void reset(String reason) {
         if (host.process() instanceof AgentProcess agent) {
-agent.reset(reason);
-} else {
-host.fence(VerdictCode.AGENT_FAILED);
-}
+            agent.reset(reason);
+        } else {
+            host.fence(VerdictCode.AGENT_FAILED);
+        }
     }
 
     @Override

@@ -1,15 +1,14 @@
 package dev.liveset.sim.models;
 
-import dev.liveset.sim.faults.RecoveryTimes;
-import java.util.Objects;
-import dev.liveset.Timings;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.Timings;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.roles.QuorumView;
+import dev.liveset.sim.faults.RecoveryTimes;
 import dev.liveset.sim.models.Lines.Wide;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.SectionStatus;
@@ -17,6 +16,7 @@ import dev.liveset.statefile.StatefileSnapshot;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The actions of silence.pml and departure.pml: the agent feeds its own watchdog, and removes other hosts. */
 final class SilenceMapping implements Mapping {
@@ -49,8 +49,8 @@ final class SilenceMapping implements Mapping {
         PoolConfig pool = config.pool();
         timeoutMicros = micros(pool.timings().statefileWatchdogTimeoutNanos());
         Timings others = Objects.requireNonNullElse(pool.edition().others(), pool.timings());
-long watchdogNanos = Math.max(RecoveryTimes.watchdogNanos(pool.timings()), RecoveryTimes.watchdogNanos(others));
-waitMicros = micros(watchdogNanos + RecoveryTimes.marginNanos(pool.timings(), watchdogNanos));
+        long watchdogNanos = Math.max(RecoveryTimes.watchdogNanos(pool.timings()), RecoveryTimes.watchdogNanos(others));
+        waitMicros = micros(watchdogNanos + RecoveryTimes.marginNanos(pool.timings(), watchdogNanos));
     }
 
     @Override
