@@ -187,7 +187,8 @@ public final class VmCommand implements Runnable {
             @Parameters(paramLabel = "FILE", description = "The output of 'vm export'.") Path file)
             throws IOException {
         List<String> request = new ArrayList<>(List.of("vm", "import-list", file.toString()));
-        TextFile.read(file).lines().forEach(line -> request.add(line.replace('\t', ' ')));
+        // A list of 10,000 VMs is larger than a file that is written by hand.
+        TextFile.read(file, 8 << 20, 1 << 20).lines().forEach(line -> request.add(line.replace('\t', ' ')));
         Reply reply = host.reply(request.toArray(String[]::new));
         return host.printPlain(reply);
     }

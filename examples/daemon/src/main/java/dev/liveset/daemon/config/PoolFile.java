@@ -7,6 +7,7 @@ import dev.liveset.StatefilePlace;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 
 /**
  * A pool's settings, read from a properties file that is the same on every host. The host options of a {@link HostFile}
@@ -64,5 +65,14 @@ public record PoolFile(PoolConfig pool, Path statefile, int maxVms, InetSocketAd
                             + "); give the path of a readable one.",
                     e);
         }
+    }
+
+    /** Tells an operator which ports the heartbeats need. */
+    public String firewallAdvice() {
+        return pool.hosts().stream()
+                .flatMap(host -> host.addresses().stream())
+                .map(address -> String.valueOf(address.getPort()))
+                .distinct()
+                .collect(Collectors.joining(", ", "A firewall between the hosts must allow UDP port ", "."));
     }
 }

@@ -140,6 +140,7 @@ public final class Checkup {
         }
         Path disk = file.with(pool).statefile();
         findings.add(Finding.ok("The statefile " + StatefileDisk.words(disk) + " is readable."));
+        PathCheck.of(disk, pool.timings()).ifPresent(findings::add);
         if (!StatefileDisk.isEtcd(disk)) {
             storage.add(StatefileDisk.locate(disk));
         }

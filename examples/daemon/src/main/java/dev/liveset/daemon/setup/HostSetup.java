@@ -86,6 +86,9 @@ final class HostSetup {
     }
 
     String name() throws IOException {
+        if (name != null && name.startsWith("-")) {
+            throw Settings.invalid("The host name '" + name + "' would be taken for an option; give another one.");
+        }
         return name == null ? ThisMachine.name() : name;
     }
 

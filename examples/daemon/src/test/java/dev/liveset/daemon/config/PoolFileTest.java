@@ -141,4 +141,11 @@ class PoolFileTest {
         }
         assertTrue(said.toString(StandardCharsets.UTF_8).contains("line 1: the whole of 'Rack #1' is the value"));
     }
+
+    @Test
+    void namesEachHeartbeatPortOnce() throws IOException {
+        PoolFile file =
+                read("statefile = sf\ntimings = fast\nhost.h2 = 00000000-0000-4000-8000-000000000002 127.0.0.2:21694");
+        assertEquals("A firewall between the hosts must allow UDP port 21694.", file.firewallAdvice());
+    }
 }
