@@ -54,7 +54,6 @@ class EtcdPoolIT {
             await(other, "vm list", "web +running");
             boot(host);
             await(other, "status", "3 of 3 hosts online");
-            
         }
         assertEquals("", pool.type("grep -i 'fences itself' *.log").text());
     }
@@ -88,7 +87,8 @@ class EtcdPoolIT {
                     etcd --name %1$s --data-dir %1$s --listen-client-urls %2$s --advertise-client-urls %2$s \
                       --listen-peer-urls %3$s --initial-advertise-peer-urls %3$s --initial-cluster %4$s >%1$s.out 2>&1 &
                     echo $! >%1$s.pid
-                    """.formatted("etcd" + member, endpoints.get(member), peers.get(member), String.join(",", cluster)));
+                    """.formatted(
+                            "etcd" + member, endpoints.get(member), peers.get(member), String.join(",", cluster)));
         }
         leader();
     }
@@ -97,7 +97,8 @@ class EtcdPoolIT {
     private int leader() throws Exception {
         String ask = "for url in " + String.join(" ", endpoints)
                 + "; do curl -s --noproxy '*' -m 2 $url/metrics | grep -q '^etcd_server_is_leader 1' && echo $url; done";
-        return endpoints.indexOf(pool.await(ask, text -> endpoints.contains(text.strip())).strip());
+        return endpoints.indexOf(
+                pool.await(ask, text -> endpoints.contains(text.strip())).strip());
     }
 
     private void startPool(String policy, List<String> hosts) throws Exception {
@@ -110,7 +111,8 @@ class EtcdPoolIT {
                 "timings = balanced"));
         int port = freePort();
         for (int n = 1; n <= hosts.size(); n++) {
-            lines.add("host." + hosts.get(n - 1) + " = 00000000-0000-4000-8000-00000000000" + n + " 127.0.0." + n + ":" + port);
+            lines.add("host." + hosts.get(n - 1) + " = 00000000-0000-4000-8000-00000000000" + n + " 127.0.0." + n + ":"
+                    + port);
         }
         Files.write(directory.resolve("pool.conf"), lines);
         pool.done("liveset format --pool pool.conf");
@@ -123,7 +125,9 @@ class EtcdPoolIT {
     }
 
     private void boot(String host) throws Exception {
-        pool.done("liveset host --config pool.conf --name %1$s --state-dir %1$s >>%1$s.log 2>&1 </dev/null & echo $! >%1$s.pid".formatted(host));
+        pool.done(
+                "liveset host --config pool.conf --name %1$s --state-dir %1$s >>%1$s.log 2>&1 </dev/null & echo $! >%1$s.pid"
+                        .formatted(host));
     }
 
     private void powerOff(String host) throws Exception {

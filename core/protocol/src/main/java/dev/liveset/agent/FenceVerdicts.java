@@ -142,7 +142,9 @@ final class FenceVerdicts {
     Verdict removed(int host, long nowNanos) {
         if (quorum.saidGoodbye(host)) {
             return new Verdict(
-                    VerdictCode.LEFT, host, List.of(new Evidence(pool.host(host).name(), "said so")));
+                    VerdictCode.LEFT,
+                    host,
+                    List.of(new Evidence(pool.host(host).name(), "said so"), lastSeen(host, nowNanos)));
         }
         VerdictCode code = quorum.restarted(host)
                 ? VerdictCode.HOST_RESTARTED

@@ -17,7 +17,6 @@ import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;
-import dev.liveset.daemon.status.Troubles;
 import dev.liveset.daemon.support.Names;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.member.Member;
@@ -70,7 +69,7 @@ public final class ConfigChanges {
                 case "add" -> add(pool, rest);
                 case "remove" -> remove(pool, rest.get(0));
                 case "replace" -> replace(pool, rest);
-                case "policy" -> policy(pool, rest.get(0));
+                case "policy" -> policy(rest.get(0));
                 case "disk" -> disk(rest);
                 default -> timings(rest.get(0));
             };
@@ -145,13 +144,11 @@ public final class ConfigChanges {
         return edit(now -> now.withTimings(timings), "All hosts use the timings " + name + " now.");
     }
 
-    private Reply policy(PoolConfig pool, String name) throws InterruptedException {
+    private Reply policy(String name) throws InterruptedException {
         for (PoolConfig.Policy policy : PoolConfig.Policy.values()) {
             if (policy.name().equalsIgnoreCase(name)) {
-                PoolConfig wanted = pool.withPolicy(policy);
-                return edit(
-                        now -> now.withPolicy(policy),
-                        "All hosts use the policy " + name + " now." + Troubles.byMajority(wanted));
+
+                return edit(now -> now.withPolicy(policy), "All hosts use the policy " + name + " now.");
             }
         }
         throw invalid("There is no policy '" + name + "'. The policies are xenserver and majority.");

@@ -1,12 +1,10 @@
 package dev.liveset.daemon.status;
 
-import dev.liveset.PoolConfig;
 import dev.liveset.ShellWords;
 import dev.liveset.Timings;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.daemon.status.PoolPicture.VmState;
 import dev.liveset.daemon.support.TextTable;
-import dev.liveset.daemon.support.TimeText;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.VmRecord;
@@ -132,19 +130,10 @@ public final class Troubles {
                         nowMillis - Math.max(unheard, unseen),
                         picture.name(host) + what,
                         "Check its power, network and storage. If this continues, a host will be fenced and its"
-                                + " VMs restarted." + byMajority(picture.pool())));
+                                + " VMs restarted."));
             }
         }
         return silent;
-    }
-
-    /** Returns a sentence on how much later VMs restart under the majority policy; empty for other policies. */
-    public static String byMajority(PoolConfig pool) {
-        long longerMillis = 3 * pool.timings().heartbeatTimeoutNanos() / 1_000_000;
-        return pool.policy() == PoolConfig.Policy.MAJORITY
-                ? " Under the majority policy, the VMs of a failed host restart " + TimeText.duration(longerMillis)
-                        + " later than under xenserver."
-                : "";
     }
 
     private void network() {
