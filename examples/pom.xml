@@ -116,9 +116,17 @@
                         <configuration>
                             <deb>${project.build.directory}/liveset.deb</deb>
                             <attach>false</attach>
-                            <!-- Nearly all of the package is the jar, which is compressed already. -->
-                            <compression>none</compression>
                             <dataSet>
+                                <data>
+                                    <type>directory</type>
+                                    <src>${project.build.directory}/deb/share</src>
+                                    <mapper>
+                                        <type>perm</type>
+                                        <prefix>/usr/share</prefix>
+                                        <filemode>644</filemode>
+                                        <dirmode>755</dirmode>
+                                    </mapper>
+                                </data>
                                 <data>
                                     <type>file</type>
                                     <src>${project.build.directory}/liveset.jar</src>
