@@ -220,9 +220,9 @@ public final class LivesetHost implements AutoCloseable {
 
     /**
      * Asks the host to leave the pool cleanly: it disarms its watchdog and stops its agent. Refused while protected VMs
-     * may be running on this host.
+     * may be running on this host, or if the watchdog cannot be disarmed within 30 s; the host then stays.
      */
-    public CompletableFuture<CommandResult> leave() {
+ public CompletableFuture<CommandResult> leave() {
         return submit(new Command.Leave(false));
     }
 
@@ -408,15 +408,14 @@ public final class LivesetHost implements AutoCloseable {
             return;
         }
         try {
-            CommandResult left = leave().get(LEAVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            CommandResult left = leave().get(COMMAND_PATIENCE.plusSeconds(2).toMillis(), TimeUnit.MILLISECONDS);
             if (left.status() == CommandResult.Status.REFUSED) {
                 throw new LivesetException(Code.INVALID_LOCALHOST_STATE, left.sentence());
             }
             ended().get(LEAVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            throw new LivesetException(
-                    Code.INVALID_LOCALHOST_STATE, "The host could not leave in time; it is still in the pool.", e);
-        } catch (InterruptedException e) {
+            throw LivesetException.outcomeUnknown("The host has not left the pool in time, but may still do so.");
+} catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }

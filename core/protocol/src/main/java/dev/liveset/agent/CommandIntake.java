@@ -33,6 +33,8 @@ final class CommandIntake implements Command.Taker {
     private long nowNanos;
 
     private long id;
+/** The deadline of the current command, or null. */
+private Long untilNanos;
     /** When this host competes for the master lock again, or null. */
     private Long yieldsUntilNanos;
 
@@ -49,6 +51,7 @@ final class CommandIntake implements Command.Taker {
     void take(long now, Event.CommandGiven given) {
         nowNanos = now;
         id = given.commandId();
+untilNanos = given.untilNanos();
         given.command().giveTo(this);
     }
 
@@ -169,7 +172,8 @@ final class CommandIntake implements Command.Taker {
     public void take(Command.Leave leave) {
         boolean armed = parts.arming.armed();
         if (mayLeave()) {
-            leave(null, "");
+            lifecycle.answerAtTheEnd(id);
+lifecycle.leaveBy(untilNanos);
         } else if (leave.withVms()) {
             lifecycle.answerAtTheEnd(id);
             duties.evacuate();

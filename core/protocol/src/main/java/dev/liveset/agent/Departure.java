@@ -22,7 +22,11 @@ final class Departure {
     private static final String LOST_WITHOUT_HA =
             "This host lost the pool while HA was off, so only its agent stopped; its VMs run on. Start the agent again.";
 
-    private final Timings timings;
+    private static final String OVERDUE = "The watchdog could not be disarmed in time, so the host stays in the pool."
+ + " Check its access to the statefile, and try again.";
+private static final String VM_ARRIVED = "A VM was moved to this host before it had left, so it stays; move the VM away and try again.";
+
+private final Timings timings;
     private final Arming arming;
     private final List<Effect> effects;
     private Stage stage = Stage.DISARMING;
@@ -32,6 +36,8 @@ final class Departure {
     private long commandId = -1;
     private long sinceNanos = Long.MIN_VALUE;
     private long goodbyeNanos;
+/** When the leave is called off if the watchdog still runs; null for never. */
+private Long untilNanos;
 
     Departure(Timings timings, Arming arming, List<Effect> effects) {
         this.timings = timings;
@@ -49,6 +55,7 @@ final class Departure {
     /** Starts a clean leave, once no VM runs here. {@code why} is null if the operator asked for it. */
     void leave(Code why, String words) {
         clean = true;
+untilNanos = null;
         code = why;
         sentence = words;
     }
@@ -58,15 +65,15 @@ final class Departure {
         commandId = id;
     }
 
-    /** Cancels the leave, because another tool moved a VM here before the watchdog was disarmed. */
-    void callOff() {
-        if (commandId >= 0) {
-            effects.add(new Effect.AnswerCommand(
-                    commandId,
-                    CommandResult.refused(
-                            "A VM was moved to this host before it had left, so it stays; move the VM away"
-                                    + " and try again.")));
-            commandId = -1;
+    void limit(Long nanos) { untilNanos = nanos; }
+
+boolean isOverdue(long nowNanos) { return untilNanos != null && nowNanos - untilNanos >= 0; }
+
+/** Cancels the leave, because it is overdue or another tool moved a VM here before the watchdog was disarmed. */
+void callOff(long nowNanos) {
+if (commandId >= 0) {
+effects.add(new Effect.AnswerCommand(commandId, CommandResult.refused(isOverdue(nowNanos) ? OVERDUE : VM_ARRIVED)));
+commandId = -1;
         }
         sinceNanos = Long.MIN_VALUE;
     }

@@ -55,6 +55,13 @@ final class Lifecycle {
         state = AgentState.DEPARTING;
     }
 
+    /** Starts the leave that an operator asked for. A member stays if it is still armed at the deadline, if there is one. */
+void leaveBy(Long untilNanos) {
+boolean canStay = state == AgentState.RUNNING && parts.quorum.online();
+leave(null, "");
+departure.limit(canStay ? untilNanos : null);
+}
+
     /** Sets the command to answer once the host has left. */
     void answerAtTheEnd(long commandId) {
         departure.answers(commandId);
@@ -62,8 +69,7 @@ final class Lifecycle {
 
     /** Continues a departure. */
     RuleBranch depart(long nowNanos) {
-        if (departure.isClean() && arming.armed() && parts.recovery.hostsPoolVms()) {
-            departure.callOff();
+        if (departure.isClean() && arming.armed() && (parts.recovery.hostsPoolVms() || departure.isOverdue(nowNanos))) { departure.callOff(nowNanos);
             parts.publisher.excluded = false;
             state = AgentState.RUNNING;
             return RuleBranch.LEAVE_CALLED_OFF;

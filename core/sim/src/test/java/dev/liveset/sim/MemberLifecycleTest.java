@@ -147,6 +147,17 @@ class MemberLifecycleTest {
         pool.play("40 expect-died none");
     }
 
+        @Test
+    void shouldNotLeaveLaterWhenALeaveHasFailed() {
+        pool.play("hang-all-storage for 60").run(Duration.ofSeconds(20));
+
+        assertFails(false, "stays in the pool", pool.member("h2").leave());
+
+        assertUntouched();
+        assertTrue(pool.member("h2").status().orElseThrow().armed());
+    }
+
+
     @Test
     void shouldCancelACallOnlyBeforeItHasAnEffect() {
         CompletableFuture<Void> begun = first.change(now -> now.withPolicy(PoolConfig.Policy.MAJORITY));
