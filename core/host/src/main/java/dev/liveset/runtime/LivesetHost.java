@@ -222,7 +222,7 @@ public final class LivesetHost implements AutoCloseable {
      * Asks the host to leave the pool cleanly: it disarms its watchdog and stops its agent. Refused while protected VMs
      * may be running on this host, or if the watchdog cannot be disarmed within 30 s; the host then stays.
      */
- public CompletableFuture<CommandResult> leave() {
+    public CompletableFuture<CommandResult> leave() {
         return submit(new Command.Leave(false));
     }
 
@@ -415,7 +415,7 @@ public final class LivesetHost implements AutoCloseable {
             ended().get(LEAVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
             throw LivesetException.outcomeUnknown("The host has not left the pool in time, but may still do so.");
-} catch (InterruptedException e) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }

@@ -108,10 +108,9 @@ public final class Member implements AutoCloseable {
      * has thrown within the last minute, with their causes.
      */
     public Optional<String> problem() {
-        Optional<String> start = Optional.ofNullable(supervisor.failure()).map(LivesetException::withCauses);
         Optional<String> thrown = Optional.ofNullable(supervisor.agent())
                 .flatMap(agent -> agent.host().problem());
-        return Stream.concat(start.stream(), thrown.stream()).reduce((first, second) -> first + " " + second);
+        return Stream.concat(supervisor.problems(), thrown.stream()).reduce((first, second) -> first + " " + second);
     }
 
     /** Returns all hosts of the pool, whether they are running or not. It is empty until the statefile has been read. */
@@ -665,7 +664,41 @@ public final class Member implements AutoCloseable {
             // A simulated world replaces some of the application's settings on purpose.
             List<String> warnings = world == null ? contradictions.warnings() : List.of();
             Consumer<LivesetHost.Builder> all = custom.andThen(host -> warnings.forEach(host::warning));
-            MemberSettings settings = new MemberSettings(
+            MemberSettings settings =
+                    settings(shadow ? all.andThen(host -> host.shadow().acceptsUnarmed(true)) : all);
+            MemberWorld used = world == null ? new RealWorld() : world;
+            Member member = new Member(settings, used, hooks == null ? new RetryPolicy(self, used.log()) : hooks);
+            if (!keys.isPresent()
+                    && self != null
+                    && self.addresses().stream()
+                            .anyMatch(own -> !own.getAddress().isLoopbackAddress())) {
+                member.world
+                        .log()
+                        .warn("This pool has no key, so anyone on its network can forge heartbeats and commands."
+                                + " Set keys(...) on all hosts.");
+            }
+            member.supervisor.start();
+            if (joinTimeout != null) {
+                member.giveUpAfter(joinTimeout);
+            }
+            return member;
+        }
+
+        /**
+         * Checks that a member with these settings could take over from the one that is running here: it can write its
+         * directories, and open the pool's statefile with its keys. Call this before {@link Member#handOver}, in either
+         * process, if the settings change. It blocks, and does not disturb the running member.
+         *
+         * @throws LivesetException with the reason, if it could not
+         */
+        public void checkTakeover() {
+            require(place != null, "statefile(...)");
+            require(directory != null, "directory(...)");
+            TakeoverCheck.run(settings(custom));
+        }
+
+        private MemberSettings settings(Consumer<LivesetHost.Builder> forEachAgent) {
+            return new MemberSettings(
                     place,
                     opener,
                     self,
@@ -677,14 +710,7 @@ public final class Member implements AutoCloseable {
                     watchdog,
                     heartbeat,
                     hasVms,
-                    shadow ? all.andThen(host -> host.shadow().acceptsUnarmed(true)) : all);
-            MemberWorld used = world == null ? new RealWorld() : world;
-            Member member = new Member(settings, used, hooks == null ? new RetryPolicy(self, used.log()) : hooks);
-            member.supervisor.start();
-            if (joinTimeout != null) {
-                member.giveUpAfter(joinTimeout);
-            }
-            return member;
+                    forEachAgent);
         }
 
         /** Starts the member, and returns its {@link Member#joined} future. Cancelling the future ends the member. */

@@ -183,7 +183,15 @@ final class PoolEditor {
 
     private List<PoolConfig> plan(Agent agent, UnaryOperator<PoolConfig> edit) throws IOException {
         PoolConfig now = agent.pool();
-        PoolConfig wanted = edit.apply(now);
+        PoolConfig wanted;
+        try {
+            wanted = edit.apply(now);
+        } catch (RuntimeException e) {
+            if (!(e instanceof LivesetException)) {
+                supervisor.report("The application's change of the pool has failed", e);
+            }
+            throw e;
+        }
         if (!agent.host().status().statefileAccess()) {
             throw new LivesetException(
                     Code.CANNOT_ACCESS_STATEFILE,

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * configuration of the last agent, so that a new process can resume while the statefile is unavailable.
  */
 final class PoolLocator {
-    private static final String FILE = "edition";
+    static final String FILE = "edition";
     private static final long FIRST_READ_NANOS = 2_000_000_000L;
     private static final long WRITE_NANOS = 500_000_000L;
 

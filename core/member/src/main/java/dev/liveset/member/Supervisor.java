@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Runs one agent after another: the next one at once when the pool's configuration has changed, and a second later when
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
 final class Supervisor {
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long FATE_NANOS = 5_000_000_000L;
+    private static final long REPORT_NANOS = 60_000_000_000L;
     private static final HostEnd STOPPED_WHILE_OUT =
             new HostEnd.Stopped(null, "The member has stopped while it was out of the pool.");
 
@@ -57,6 +59,9 @@ final class Supervisor {
     /** The last look at the statefile of a host that stays out. */
     private volatile CompletableFuture<?> search = CompletableFuture.completedFuture(null);
 
+    private record Reported(String sentence, long untilNanos) {}
+
+    private volatile Reported reported;
     private volatile LivesetException failure;
     private volatile String whyNotSwitched = "";
 
@@ -171,6 +176,7 @@ final class Supervisor {
         } else if (thrown instanceof UncheckedIOException || thrown instanceof RuntimeException && joined.isDone()) {
             onFailed(new LivesetException(Code.INVALID_LOCALHOST_STATE, "The host cannot start: " + thrown, thrown));
         } else {
+            report("The host cannot start", thrown);
             fail(thrown);
         }
     }
@@ -344,8 +350,18 @@ final class Supervisor {
 
     /** Reports an exception from the application's code. */
     void report(String what, Throwable thrown) {
-        failure = new LivesetException(Code.INVALID_LOCALHOST_STATE, what + ": " + thrown, thrown);
+        String cause = thrown.getCause() == null ? "" : ", caused by " + thrown.getCause();
+        reported = new Reported(what + ": " + thrown + cause + ".", world.nanoTime() + REPORT_NANOS);
         world.log().warn("{}.", what, thrown);
+    }
+
+    /** Returns why the last start has failed, and what was reported within the last minute. */
+    Stream<String> problems() {
+        return Stream.concat(
+                Stream.ofNullable(failure).map(LivesetException::getMessage),
+                Stream.ofNullable(reported)
+                        .filter(last -> world.nanoTime() - last.untilNanos < 0)
+                        .map(Reported::sentence));
     }
 
     Lifecycle lifecycle() {
@@ -434,11 +450,6 @@ final class Supervisor {
 
     HostId self() {
         return self;
-    }
-
-    /** Returns why the last start failed, or null if the host has joined since. */
-    LivesetException failure() {
-        return failure;
     }
 
     /** Returns the error from the last failed attempt to build an agent after a change. */

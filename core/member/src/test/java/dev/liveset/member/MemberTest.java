@@ -179,6 +179,20 @@ class MemberTest {
     }
 
     @Test
+    void shouldFindMistakesInTheSettingsOfTheNextProcessWhileTheOldOneRuns() {
+        TestMachine a = machine("a", 1);
+        Member old = start(creating(a)).joined().join();
+
+        creating(a).checkTakeover();
+        assertThrows(LivesetException.class, creating(a).keys(PoolKeys.of(new byte[16]))::checkTakeover);
+        assertThrows(LivesetException.class, creating(a).runDirectory(root.resolve("other"))::checkTakeover);
+        assertThrows(LivesetException.class, creating(a).directory(root.resolve("statefile"))::checkTakeover);
+        assertThrows(LivesetException.class, creating(a).statefile(root + "/missing")::checkTakeover);
+
+        assertEquals(MemberState.ONLINE, old.state());
+    }
+
+    @Test
     void shouldJoinOnceAWrongAddressIsCorrected() throws IOException {
         TestMachine a = machine("a", 1);
         try (DatagramSocket taken = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {

@@ -33,8 +33,8 @@ final class CommandIntake implements Command.Taker {
     private long nowNanos;
 
     private long id;
-/** The deadline of the current command, or null. */
-private Long untilNanos;
+    /** The deadline of the current command, or null. */
+    private Long untilNanos;
     /** When this host competes for the master lock again, or null. */
     private Long yieldsUntilNanos;
 
@@ -51,7 +51,7 @@ private Long untilNanos;
     void take(long now, Event.CommandGiven given) {
         nowNanos = now;
         id = given.commandId();
-untilNanos = given.untilNanos();
+        untilNanos = given.untilNanos();
         given.command().giveTo(this);
     }
 
@@ -173,7 +173,7 @@ untilNanos = given.untilNanos();
         boolean armed = parts.arming.armed();
         if (mayLeave()) {
             lifecycle.answerAtTheEnd(id);
-lifecycle.leaveBy(untilNanos);
+            lifecycle.leaveBy(untilNanos);
         } else if (leave.withVms()) {
             lifecycle.answerAtTheEnd(id);
             duties.evacuate();

@@ -23,10 +23,11 @@ final class Departure {
             "This host lost the pool while HA was off, so only its agent stopped; its VMs run on. Start the agent again.";
 
     private static final String OVERDUE = "The watchdog could not be disarmed in time, so the host stays in the pool."
- + " Check its access to the statefile, and try again.";
-private static final String VM_ARRIVED = "A VM was moved to this host before it had left, so it stays; move the VM away and try again.";
+            + " Check its access to the statefile, and try again.";
+    private static final String VM_ARRIVED =
+            "A VM was moved to this host before it had left, so it stays; move the VM away and try again.";
 
-private final Timings timings;
+    private final Timings timings;
     private final Arming arming;
     private final List<Effect> effects;
     private Stage stage = Stage.DISARMING;
@@ -36,8 +37,8 @@ private final Timings timings;
     private long commandId = -1;
     private long sinceNanos = Long.MIN_VALUE;
     private long goodbyeNanos;
-/** When the leave is called off if the watchdog still runs; null for never. */
-private Long untilNanos;
+    /** When the leave is called off if the watchdog still runs; null for never. */
+    private Long untilNanos;
 
     Departure(Timings timings, Arming arming, List<Effect> effects) {
         this.timings = timings;
@@ -55,7 +56,7 @@ private Long untilNanos;
     /** Starts a clean leave, once no VM runs here. {@code why} is null if the operator asked for it. */
     void leave(Code why, String words) {
         clean = true;
-untilNanos = null;
+        untilNanos = null;
         code = why;
         sentence = words;
     }
@@ -65,15 +66,20 @@ untilNanos = null;
         commandId = id;
     }
 
-    void limit(Long nanos) { untilNanos = nanos; }
+    void limit(Long nanos) {
+        untilNanos = nanos;
+    }
 
-boolean isOverdue(long nowNanos) { return untilNanos != null && nowNanos - untilNanos >= 0; }
+    boolean isOverdue(long nowNanos) {
+        return untilNanos != null && nowNanos - untilNanos >= 0;
+    }
 
-/** Cancels the leave, because it is overdue or another tool moved a VM here before the watchdog was disarmed. */
-void callOff(long nowNanos) {
-if (commandId >= 0) {
-effects.add(new Effect.AnswerCommand(commandId, CommandResult.refused(isOverdue(nowNanos) ? OVERDUE : VM_ARRIVED)));
-commandId = -1;
+    /** Cancels the leave, because it is overdue or another tool moved a VM here before the watchdog was disarmed. */
+    void callOff(long nowNanos) {
+        if (commandId >= 0) {
+            effects.add(new Effect.AnswerCommand(
+                    commandId, CommandResult.refused(isOverdue(nowNanos) ? OVERDUE : VM_ARRIVED)));
+            commandId = -1;
         }
         sinceNanos = Long.MIN_VALUE;
     }

@@ -56,11 +56,11 @@ final class Lifecycle {
     }
 
     /** Starts the leave that an operator asked for. A member stays if it is still armed at the deadline, if there is one. */
-void leaveBy(Long untilNanos) {
-boolean canStay = state == AgentState.RUNNING && parts.quorum.online();
-leave(null, "");
-departure.limit(canStay ? untilNanos : null);
-}
+    void leaveBy(Long untilNanos) {
+        boolean canStay = state == AgentState.RUNNING && parts.quorum.online();
+        leave(null, "");
+        departure.limit(canStay ? untilNanos : null);
+    }
 
     /** Sets the command to answer once the host has left. */
     void answerAtTheEnd(long commandId) {
@@ -69,7 +69,8 @@ departure.limit(canStay ? untilNanos : null);
 
     /** Continues a departure. */
     RuleBranch depart(long nowNanos) {
-        if (departure.isClean() && arming.armed() && (parts.recovery.hostsPoolVms() || departure.isOverdue(nowNanos))) { departure.callOff(nowNanos);
+        if (departure.isClean() && arming.armed() && (parts.recovery.hostsPoolVms() || departure.isOverdue(nowNanos))) {
+            departure.callOff(nowNanos);
             parts.publisher.excluded = false;
             state = AgentState.RUNNING;
             return RuleBranch.LEAVE_CALLED_OFF;

@@ -147,7 +147,7 @@ class MemberLifecycleTest {
         pool.play("40 expect-died none");
     }
 
-        @Test
+    @Test
     void shouldNotLeaveLaterWhenALeaveHasFailed() {
         pool.play("hang-all-storage for 60").run(Duration.ofSeconds(20));
 
@@ -156,7 +156,6 @@ class MemberLifecycleTest {
         assertUntouched();
         assertTrue(pool.member("h2").status().orElseThrow().armed());
     }
-
 
     @Test
     void shouldCancelACallOnlyBeforeItHasAnEffect() {

@@ -38,6 +38,7 @@ import dev.liveset.daemon.vms.VmBackend;
 import dev.liveset.daemon.watchdog.WatchdogOptions;
 import dev.liveset.daemon.watchdog.WatchdogSetup;
 import dev.liveset.io.HardwareWatchdogConfig;
+import dev.liveset.member.Member;
 import dev.liveset.replay.HostRecorder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -365,7 +366,8 @@ public final class HostCommand implements Callable<Integer> {
         boolean tookOver = !inLab
                 && Predecessor.end(stateDirectory, current, () -> {
                     options.check();
-                    HostRun.inspect(options);
+                    HostProcess.inPool(Member.builder().directory(stateDirectory), options.file(), options.keys())
+                            .checkTakeover();
                     WarmUp.run();
                 });
         if (!tookOver && !inLab) {

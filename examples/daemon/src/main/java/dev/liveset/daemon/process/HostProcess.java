@@ -65,14 +65,18 @@ final class HostProcess implements MemberHooks {
         changes = new ConfigChanges(member::join, () -> host, given, keys);
     }
 
+    static Member.Builder inPool(Member.Builder builder, PoolFile file, PoolKeys keys) {
+        return builder.pool(file.pool())
+                .statefile(StatefileDisk.words(file.statefile()))
+                .statefiles(name -> StatefileDisk.open(Path.of(name)))
+                .keys(keys);
+    }
+
     /** Returns the exit code when the host has left the pool or has given up. */
     int run(Member.Builder builder, Preparation first) throws Exception {
         preparation = first;
-        member.complete(builder.pool(given.pool())
-                .statefile(StatefileDisk.words(given.statefile()))
-                .statefiles(name -> StatefileDisk.open(Path.of(name)))
+        member.complete(inPool(builder, given, keys)
                 .watchdog(() -> run.openWatchdog())
-                .keys(keys)
                 .heartbeat(pool -> run.openChannel())
                 .customize(this::configure)
                 .hooks(this)

@@ -4,7 +4,6 @@ import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolAddresses;
 import dev.liveset.PoolConfig;
-import dev.liveset.StatefilePlace;
 import dev.liveset.agent.Command;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
@@ -46,11 +45,9 @@ import dev.liveset.runtime.UdpHeartbeatChannel;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -377,7 +374,7 @@ final class HostRun {
     }
 
     /** Throws when the statefile does not fit the pool. Trying again would not help. */
-    static void inspect(Options options) throws IOException {
+    private static void inspect(Options options) throws IOException {
         try (StatefileVdi vdi = StatefileDisk.open(options.file().statefile())) {
             StatefileFormat.inspect(vdi, options.file().pool(), options.keys());
         }
@@ -425,21 +422,6 @@ final class HostRun {
                 : failure;
     }
 
-    /** Throws if something that the next agent needs of this daemon is missing. The library checks the rest. */
-    private void dryRun(PoolConfig next) {
-        options.check();
-        for (StatefilePlace place :
-                Arrays.asList(next.edition().statefile(), next.edition().mirror())) {
-            if (place != null) { // The next agent opens every disk again, by its name.
-                try (StatefileVdi vdi = StatefileDisk.open(given.disk(place.disk()))) {
-                    StatefileFormat.inspect(vdi, options.file().pool(), options.keys());
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }
-        }
-    }
-
     Watchdog openWatchdog() {
         return watchdog.open();
     }
@@ -464,7 +446,7 @@ final class HostRun {
                 .vmDeadlines(options.vms().deadlines())
                 .maxVms(file.maxVms())
                 .recorder(options.reporting().recorder())
-                .dryRun(this::dryRun)
+                .dryRun(next -> options.check())
                 .listener(pageSource.before(timestamps));
         if (hypervisor == null) {
             builder.livesetOnly();
