@@ -273,6 +273,7 @@ class AgentStartTest {
         fixture.settle();
         assertEquals(List.of(new Claim(ONE, PERMIT, ClaimState.UNKNOWN)), fixture.own.claims());
         comeOnline(fixture);
+        assertEquals(List.of(VmStop.Reason.SHUTDOWN), fixture.stopReasons);
         assertEquals(ONE, fixture.stops.get(0).vm());
         fixture.running = Set.of();
         fixture.stopped(fixture.stops.get(0), CallOutcome.DONE);

@@ -34,6 +34,7 @@ final class RecoveryFixture implements RecoveryActions {
     final Map<Long, CommandResult> answers = new LinkedHashMap<>();
     final List<Call> starts = new ArrayList<>();
     final List<Call> stops = new ArrayList<>();
+    final List<VmStop.Reason> stopReasons = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
     final List<String> failures = new ArrayList<>();
     final List<Boolean> overcommitted = new ArrayList<>();
@@ -420,6 +421,12 @@ final class RecoveryFixture implements RecoveryActions {
     @Override
     public void stopVm(VmId vm, Permit permit, long callId) {
         stops.add(new Call(vm, permit, callId));
+    }
+
+    @Override
+    public void stopVm(VmId vm, Permit permit, long callId, VmStop.Reason reason, int next) {
+        stopReasons.add(reason);
+        stopVm(vm, permit, callId);
     }
 
     @Override

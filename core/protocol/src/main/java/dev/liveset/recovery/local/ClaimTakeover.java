@@ -12,6 +12,7 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
+import dev.liveset.recovery.VmStop;
 import dev.liveset.recovery.regions.KnownManifest;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -190,7 +191,9 @@ final class ClaimTakeover {
             }
             // The permit is still valid, so the VM could start again while the previous agent's start is in progress.
             boolean inDoubt = settings.goesOn() && state == ClaimState.UNKNOWN && !taken.isFound();
-            if (claim.state() == ClaimState.STOPPING || inDoubt) {
+            if (claim.state() == ClaimState.STOPPING && !taken.isFound()) {
+                taken.stop.begin(VmStop.Reason.SHUTDOWN, -1); // The guest may be in the middle of a clean shutdown.
+            } else if (claim.state() == ClaimState.STOPPING || inDoubt) {
                 taken.stop.begin();
             }
             own.add(taken);
