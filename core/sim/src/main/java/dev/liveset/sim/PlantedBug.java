@@ -297,10 +297,7 @@ public enum PlantedBug {
      * When a VM is moved, the destination host starts the VM at once. It should wait until the source host has given up
      * the VM.
      */
-    MOVED_BEFORE_THE_SOURCE_LETS_GO(edit(
-            "recovery/master/MoveDriver",
-            "table.put(leaving(record, view).withAssignment(move));",
-            "assign(record, view);")),
+    MOVED_BEFORE_THE_SOURCE_LETS_GO(edit("recovery/master/MoveDriver", "turn(record, view);", "assign(record, view);")),
     /**
      * An agent that restarts without a reboot forgets which VMs the previous agent process was responsible for. It
      * should take those VMs over, because they may still be running.

@@ -99,7 +99,10 @@ public final class ClaimLedger {
         boolean mayClaim = !own.evacuates() && isArmedOrNeedNotBe(own.isArmed());
         long foreignMib = 0;
         for (LocalClaim claim : own.claimArray()) {
-            if (!claim.call.isInProgress()) {
+            if (claim.isMigrating()) {
+                claim.move.timeDeparture(view.nowNanos);
+                list.listWithin(view.timings.heartbeatIntervalNanos());
+            } else if (!claim.call.isInProgress()) {
                 rules.hit(advance(claim, view, usable, mayClaim, actions));
             }
             monitor.publish(claim, table.find(claim.vm));
@@ -233,7 +236,11 @@ public final class ClaimLedger {
         // A VM that is recorded as gone is found again and adopted instead.
         if (claim.listing.isHere() && (record == null || !record.gone())) {
             claim.onUnwantedArrival(answer);
-            calls.stop(claim, VmStop.Reason.UNDO, -1, view, actions);
+            if (isStillMoved(claim, record)) {
+                stop(claim, record, view, actions); // The migration has completed, so this is the working guest.
+            } else {
+                calls.stop(claim, VmStop.Reason.UNDO, -1, view, actions);
+            }
         } else {
             calls.end(claim, answer);
         }

@@ -131,7 +131,7 @@ final class DepartedVms {
             wake.at(view.nowNanos);
             return null;
         }
-        if (isGivenUp || there >= 0 && locator.isAccountedFor(claim, view, table.table())) {
+        if (isGivenUp || there >= 0 && locator.isAccountedFor(claim, view, table.table(), actions)) {
             calls.end(claim, Answer.Kind.STOPPED);
             return null;
         }

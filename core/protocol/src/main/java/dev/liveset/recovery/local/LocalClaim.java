@@ -292,6 +292,9 @@ public final class LocalClaim {
      * @param ranUnseen whether a run began and ended since the previous listing
      */
     void onListing(long number, boolean isListed, VmSight sight, boolean ranUnseen) {
+        if (isMigrating() && listing.counts(number)) {
+            move.onListingDuringCall(isListed);
+        }
         if (call.isInProgress() || !listing.counts(number)) {
             // Too early to say where the VM is, but it may be the only listing that shows this run.
             if (!presence.trustsMigrations() && (ranUnseen || isListed && state == ClaimState.UNKNOWN)) {
@@ -427,6 +430,11 @@ public final class LocalClaim {
     /** Whether the VM was found running instead of being started under a permit from the pool. */
     boolean isFound() {
         return permit.epoch() == 0;
+    }
+
+    /** Whether the call in progress is a live migration. */
+    boolean isMigrating() {
+        return call.isInProgress() && move.hasBegun() && !stop.hasBegun();
     }
 
     boolean isPermitDurable() {

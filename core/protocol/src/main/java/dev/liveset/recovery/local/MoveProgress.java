@@ -14,7 +14,16 @@ final class MoveProgress {
         LEFT_UNCONFIRMED
     }
 
+    /** What the listings during the call have shown. A call may return long after the VM has left. */
+    private enum Witnessed {
+        NOTHING,
+        BEGINNING,
+        DEPARTURE
+    }
+
     private State state = State.NONE;
+    private Witnessed witnessed = Witnessed.NOTHING;
+    private long departedNanos;
     private Permit destination;
     private long endedNanos;
     private Permit refused;
@@ -22,6 +31,22 @@ final class MoveProgress {
     void begin(Permit move) {
         state = State.MIGRATING;
         destination = move;
+    }
+
+    void onListingDuringCall(boolean isListed) {
+        if (isListed) {
+            witnessed = Witnessed.BEGINNING;
+            departedNanos = 0;
+        } else if (witnessed == Witnessed.BEGINNING) {
+            witnessed = Witnessed.DEPARTURE;
+        }
+    }
+
+    /** Listings carry no time, so each pass supplies it. */
+    void timeDeparture(long nowNanos) {
+        if (witnessed == Witnessed.DEPARTURE && departedNanos == 0) {
+            departedNanos = nowNanos;
+        }
     }
 
     void onLeft() {
@@ -40,6 +65,8 @@ final class MoveProgress {
     void abandon() {
         state = State.NONE;
         destination = null;
+        witnessed = Witnessed.NOTHING;
+        departedNanos = 0;
         endedNanos = 0;
     }
 
@@ -71,5 +98,15 @@ final class MoveProgress {
 
     long endedNanos() {
         return endedNanos;
+    }
+
+    /** Whether the VM was still here after the call had begun, so that no other tool had migrated it first. */
+    boolean sawBeginning() {
+        return witnessed != Witnessed.NOTHING;
+    }
+
+    /** Returns the earliest time by which the VM is known to have left. */
+    long departedNanos() {
+        return departedNanos == 0 ? endedNanos : departedNanos;
     }
 }

@@ -27,7 +27,10 @@ public final class RunningList {
     private final WakeTime wake;
     private long lists;
     private boolean underWay;
-    private boolean isUrgent;
+
+    /** The time from the last listing to the next. */
+    private long pauseNanos = LIST_NANOS;
+
     private long askedNanos;
     /**
      * For each VM whose claim has ended: the number of the last listing requested by then. Only a later listing says
@@ -128,8 +131,8 @@ public final class RunningList {
         if (underWay) {
             return;
         }
-        if (lists > 0 && !isUrgent && view.nowNanos - askedNanos < LIST_NANOS) {
-            wake.at(askedNanos + LIST_NANOS);
+        if (lists > 0 && view.nowNanos - askedNanos < pauseNanos) {
+            wake.at(askedNanos + pauseNanos);
             return;
         }
         ask(view, actions);
@@ -160,7 +163,7 @@ public final class RunningList {
 
     private void ask(RecoveryView view, RecoveryActions actions) {
         underWay = true;
-        isUrgent = false;
+        pauseNanos = LIST_NANOS;
         askedNanos = view.nowNanos;
         lists++;
         actions.listVms();
@@ -255,12 +258,21 @@ public final class RunningList {
      */
     boolean asksHowVmsEnded() {
         // A listing without an ended VM does not show whether the hypervisor reports ends.
-        isUrgent = (reportsEnds || settings.movesRunningVms()) && !silence.isReported();
-        return isUrgent;
+        boolean asks = (reportsEnds || settings.movesRunningVms()) && !silence.isReported();
+        pauseNanos = asks ? 0 : pauseNanos;
+        return asks;
     }
 
     /** Whether the hypervisor has been unresponsive for long enough to be reported. */
     boolean isSilent() {
         return silence.isReported();
+    }
+
+    /** Requests the next listing at most this long after the last one. */
+    void listWithin(long nanos) {
+        pauseNanos = Math.min(pauseNanos, nanos);
+        if (!underWay) {
+            wake.at(askedNanos + pauseNanos);
+        }
     }
 }

@@ -91,6 +91,8 @@ public final class VmCalls {
     RuleBranch move(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
         if (!claim.move.hasBegun()) {
             claim.move.begin(record.assignment());
+            awaitListing(claim);
+            list.listWithin(0);
             claim.call.begin(++calls);
             actions.moveVm(
                     record, claim.permit(), claim.call.id(), record.assignment().host());

@@ -128,26 +128,29 @@ public final class VmLocator {
      * Whether the destination is certain to claim the moved VM if the VM is running there. A later incarnation of the
      * destination may have received the VM, and knows that only once it has listed its VMs (E6).
      */
-    boolean isAccountedFor(LocalClaim claim, RecoveryView view, PoolTable table) {
+    boolean isAccountedFor(LocalClaim claim, RecoveryView view, PoolTable table, RecoveryActions actions) {
         int host = claim.move.destination().host();
         boolean isKnown = view.incarnation[host] == claim.move.destination().incarnation()
-                ? hadNoTimeToBoot(host, claim.move.endedNanos(), view)
+                ? hadNoTimeToBoot(host, claim.move.departedNanos(), view)
                 : HostSet.contains(view.liveset, host) && view.listedNanos[host] - claim.move.endedNanos() >= 0;
         if (isKnown || hasRecordedArrival(claim) || isConfirmedOff(host, table, view)) {
             return true;
+        }
+        if (!HostSet.contains(view.liveset, host) && !regionCache.isReadSinceLeft(host, view)) {
+            regionCache.wantManifest(host, view, actions);
         }
         wake.at(view.nowNanos + LOOK_AGAIN_NANOS);
         return false;
     }
 
     /**
-     * Locates a VM after a move with an unknown outcome. Returns the destination if it has seen the VM, or runs a
-     * release that cannot report arrivals. Otherwise returns {@link #OUTSIDE}, even if the destination was lost before
-     * it could tell. Returns {@link #UNKNOWN} until its manifest is up to date.
+     * Locates a VM after a move with an unknown outcome. Returns the destination if it has seen the VM, was lost just
+     * as it received the VM, or runs a release that cannot report arrivals. Otherwise returns {@link #OUTSIDE}, or
+     * {@link #UNKNOWN} until its manifest is up to date.
      */
     int ofMoved(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
         int host = claim.move.destination().host();
-        if (hasRecordedArrival(claim)) {
+        if (hasRecordedArrival(claim) || claim.move.sawBeginning() && wasLostAtHandover(claim.move, view)) {
             return host;
         }
         boolean isMember = HostSet.contains(view.liveset, host);
@@ -172,6 +175,21 @@ public final class VmLocator {
                 : OUTSIDE;
     }
 
+    /** Whether the destination lived long enough to receive the VM, but not to list it. */
+    private static boolean wasLostAtHandover(MoveProgress move, RecoveryView view) {
+        int host = move.destination().host();
+        if (view.incarnation[host] != move.destination().incarnation()) {
+            return true;
+        }
+        return !HostSet.contains(view.liveset, host)
+                && view.listedNanos[host] - move.endedNanos() < 0
+                && wasHeardShortlyBefore(host, move.departedNanos(), view);
+    }
+
+    private static boolean wasHeardShortlyBefore(int host, long nanos, RecoveryView view) {
+        return nanos - view.aliveNanos[host] <= BEATS_TO_BE_HEARD * view.timings.heartbeatIntervalNanos();
+    }
+
     /** Whether to stop waiting for a lost host's manifest. The search may begin long after the loss, so one read must end. */
     private boolean staysUnread(int host, long sinceNanos, RecoveryView view) {
         return view.nowNanos - sinceNanos >= ARRIVAL_NANOS && regionCache.isManifestAnswered(host, sinceNanos);
@@ -188,10 +206,8 @@ public final class VmLocator {
     }
 
     private static boolean hadNoTimeToBoot(int host, long untilNanos, RecoveryView view) {
-        long unheardNanos = untilNanos - view.aliveNanos[host];
-        return unheardNanos <= FASTEST_BOOT_NANOS
-                || HostSet.contains(view.silentHosts, host)
-                        && unheardNanos <= BEATS_TO_BE_HEARD * view.timings.heartbeatIntervalNanos();
+        return untilNanos - view.aliveNanos[host] <= FASTEST_BOOT_NANOS
+                || HostSet.contains(view.silentHosts, host) && wasHeardShortlyBefore(host, untilNanos, view);
     }
 
     /**

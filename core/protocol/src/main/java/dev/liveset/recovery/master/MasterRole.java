@@ -78,7 +78,7 @@ public final class MasterRole {
         unreadableManifests = new UnreadableManifestWatch(settings, assignmentFacts);
         migrations = new MigrationWatch(settings, table, assignmentFacts);
         vacantSlots = new SlotClearing(table, assignmentFacts);
-        moves = new MoveDriver(settings, rules, table, assignmentFacts, needs);
+        moves = new MoveDriver(settings, rules, table, assignmentFacts, failures);
         restarts = new RestartPlanner(
                 settings,
                 planning,
@@ -135,7 +135,6 @@ public final class MasterRole {
             epochAcquisition.reset();
             commandQueue.lose(view, actions);
             planning.clear();
-            migrations.clear();
             restarts.clear();
             evacuation.clear();
             failback.clear();

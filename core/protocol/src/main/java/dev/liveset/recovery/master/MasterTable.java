@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * The pool table that this host edits while it is master. {@link OwnTable} writes it.
@@ -35,6 +36,8 @@ public final class MasterTable {
 
     /** More than the sum of the leaps of all masters whose tables could not be read. */
     private static final long UNKNOWN_LEAP = 1L << 40;
+
+    private static final Pattern SOURCE = Pattern.compile("([1-5]?[0-9]|6[0-3]):.*");
 
     private final RecoverySettings settings;
     private final OwnTable region;
@@ -147,6 +150,9 @@ public final class MasterTable {
     }
 
     void put(VmRecord record) {
+        if (record.move() == null && !record.hold().isMoving()) {
+            notes(VmNote.FROM).remove(record.vm());
+        }
         Integer place = places.get(record.vm());
         if (place == null) {
             append(record);
@@ -156,6 +162,24 @@ public final class MasterTable {
             unsettled.set(place);
         }
         change();
+    }
+
+    /** Assigns the VM to the destination of its move, and records the source until the move is over. */
+    void turnMove(VmRecord record) {
+        put(record.withAssignment(record.move()));
+        note(VmNote.FROM, record.vm(), record.assignment().host() + idOf(record.move()));
+    }
+
+    /** Returns the source of the VM's move, or -1. A master of an older release records none, and keeps outdated ones. */
+    int sourceOfMove(VmRecord record) {
+        String note = notes(VmNote.FROM).getOrDefault(record.vm(), "");
+        boolean isCurrent =
+                SOURCE.matcher(note).matches() && (record.move() == null || note.endsWith(idOf(record.move())));
+        return isCurrent ? Integer.parseInt(note.substring(0, note.indexOf(':'))) : -1;
+    }
+
+    private static String idOf(Permit move) {
+        return ":" + move.epoch() + ":" + move.sequence();
     }
 
     private void append(VmRecord record) {

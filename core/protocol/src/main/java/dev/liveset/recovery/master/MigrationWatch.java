@@ -1,7 +1,6 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
-import dev.liveset.VmId;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
@@ -12,8 +11,6 @@ import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.SuggestedCommands;
 import dev.liveset.recovery.VmRecord;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Marks a VM as gone when another tool has migrated it out of the pool, or when its host was removed while the VM may
@@ -25,18 +22,10 @@ final class MigrationWatch {
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
 
-    /** The source of each move that has turned, which the table no longer names. */
-    private final Map<VmId, Integer> sources = new HashMap<>();
-
     MigrationWatch(RecoverySettings settings, MasterTable table, AssignmentFacts assignmentFacts) {
         this.settings = settings;
         this.table = table;
         this.assignmentFacts = assignmentFacts;
-    }
-
-    /** Called when this host's term as master has ended. */
-    void clear() {
-        sources.clear();
     }
 
     void advance(RecoveryView view, RecoveryActions actions) {
@@ -65,10 +54,6 @@ final class MigrationWatch {
         if (source < 0) {
             markIfGoneDuringItsMove(record, view, actions);
             return;
-        } else if (record.hasMoveTurned()) {
-            sources.put(record.vm(), source);
-        } else {
-            sources.remove(record.vm());
         }
         boolean isMember = HostSet.contains(view.liveset, source);
         Claim claim = isMember
@@ -162,15 +147,16 @@ final class MigrationWatch {
         if (assignmentFacts.mayHaveArrived(record, view)) {
             return;
         }
-        Integer known = sources.get(record.vm());
-        long candidates =
-                known == null ? HostSet.without(view.countedHosts() | view.vacant, destination) : HostSet.of(known);
+        int source = table.sourceOfMove(record);
+        long candidates = HostSet.without(view.countedHosts() | view.vacant, destination);
         for (long rest = candidates & ~view.liveset; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             Claim claim = assignmentFacts.lastClaim(host, record.vm(), view);
             if (claim == null
-                    || known == null
-                            && assignmentFacts.lastPromise(host) < record.move().epoch()) {
+                    || host != source
+                            && (source >= 0 && claim.permit().epoch() > 0
+                                    || assignmentFacts.lastPromise(host)
+                                            < record.move().epoch())) {
                 continue; // That claim is from an earlier run of the VM.
             }
             if (claim.permit().epoch() > 0 && assignmentFacts.isClaimedByRemovedHost(host, record.vm(), view)) {

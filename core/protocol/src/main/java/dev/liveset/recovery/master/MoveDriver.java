@@ -18,7 +18,7 @@ import dev.liveset.recovery.VmRecord;
 final class MoveDriver {
     private final RecoverySettings settings;
     private final RecoveryRules rules;
-    private final PendingStarts needs;
+    private final FailureRecords failures;
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
 
@@ -27,9 +27,9 @@ final class MoveDriver {
             RecoveryRules rules,
             MasterTable table,
             AssignmentFacts assignmentFacts,
-            PendingStarts needs) {
+            FailureRecords failures) {
         this.settings = settings;
-        this.needs = needs;
+        this.failures = failures;
         this.rules = rules;
         this.table = table;
         this.assignmentFacts = assignmentFacts;
@@ -54,14 +54,13 @@ final class MoveDriver {
                 && claim.permit().equals(given);
     }
 
-    /** Marks a VM that its source is about to stop, so that the pool follows the move until the VM runs again. */
-    private VmRecord leaving(VmRecord record, RecoveryView view) {
-        boolean restarts = !settings.movesRunningVms() && record.hold() == VmRecord.Hold.NONE;
-        VmRecord marked = restarts ? record.withHold(VmRecord.Hold.MOVING) : record;
-        if (marked.hold().isMoving()) {
-            needs.leaves(marked, view);
+    /** A VM that its source must stop is marked, so that the pool follows the move until the VM runs again. */
+    private void turn(VmRecord record, RecoveryView view) {
+        if (record.hold() == VmRecord.Hold.RESCUE) {
+            failures.open(record.vm()).onFailure(record.assignment().host(), view.nowNanos);
         }
-        return marked;
+        boolean restarts = !settings.movesRunningVms() && record.hold() == VmRecord.Hold.NONE;
+        table.turnMove(restarts ? record.withHold(VmRecord.Hold.MOVING) : record);
     }
 
     private RuleBranch begin(VmRecord record, RecoveryView view) {
@@ -87,7 +86,7 @@ final class MoveDriver {
         // The source may not have received the permit yet. It must then not be replaced before it is answered (E4).
         boolean taken = source != null && source.permit().equals(record.assignment());
         if (taken && destination != null && destination.permit().equals(move)) {
-            table.put(leaving(record, view).withAssignment(move));
+            turn(record, view);
             return RuleBranch.E6_SOURCE_TOLD_TO_LET_GO;
         }
         return null;

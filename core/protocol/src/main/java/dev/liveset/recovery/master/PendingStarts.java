@@ -10,8 +10,6 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.master.AssignmentRule.Judgement;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.support.WakeTime;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Finds the VMs that need a host now. These are VMs with a start or resume command, protected VMs that should be
@@ -27,7 +25,6 @@ final class PendingStarts {
     private final AssignmentFacts assignmentFacts;
     private final WakeTime wake;
     private final FailureRecords failures;
-    private final Map<VmId, Integer> cameFrom = new HashMap<>();
 
     PendingStarts(
             RecoverySettings settings,
@@ -42,28 +39,14 @@ final class PendingStarts {
         this.wake = wake;
     }
 
-    void clear() {
-        cameFrom.clear();
-    }
-
     /** Forgets a VM that should no longer run. */
     void forget(VmId vm) {
         failures.forget(vm);
-        cameFrom.remove(vm);
     }
 
     /** Records that the VM is running. Its failures still count for a while, because it may end again soon. */
     void runs(VmId vm, RecoveryView view) {
         failures.of(vm).onRunning(view.nowNanos);
-    }
-
-    /** Records the source of a move that restarts the VM. */
-    void leaves(VmRecord record, RecoveryView view) {
-        int source = record.assignment().host();
-        cameFrom.put(record.vm(), source);
-        if (record.hold() == VmRecord.Hold.RESCUE) {
-            failures.open(record.vm()).onFailure(source, view.nowNanos);
-        }
     }
 
     boolean isNeeded(VmRecord record, RecoveryView view) {
@@ -192,15 +175,15 @@ final class PendingStarts {
     }
 
     /**
-     * Returns the host that a VM can go back to after its move has failed, or -1. A master that did not order the move
-     * assumes that the VM came from a host that is entering maintenance.
+     * Returns the host that a VM can go back to after its move has failed, or -1. If the source is not recorded, the VM
+     * is assumed to have come from a host that is entering maintenance.
      */
     int wayBack(VmRecord record, RecoveryView view) {
         if (!record.hold().isMoving() || record.hold() == VmRecord.Hold.RESCUE) {
             return -1;
         }
-        Integer source = cameFrom.get(record.vm());
-        long hosts = source == null ? table.intent().maintenance() : HostSet.of(source);
+        int source = table.sourceOfMove(record);
+        long hosts = source < 0 ? table.intent().maintenance() : HostSet.of(source);
         hosts &= record.allowedHosts() & open(record, view) & ~table.intent().rebooting();
         for (long rest = hosts; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);

@@ -106,7 +106,6 @@ final class RestartPlanner {
         heeded.clear();
         placer.clear();
         pacer.clear();
-        needs.clear();
         news.clear();
     }
 

@@ -6,7 +6,9 @@ import dev.liveset.recovery.VmRecord;
 /** A fact about a VM that a master leaves for the next one. It is stored among the VM's attributes, but is no setting. */
 public enum VmNote {
     /** Where the VM has failed. */
-    FAILED("failed");
+    FAILED("failed"),
+    /** The source of a move, which the assignment no longer names once the move has turned. */
+    FROM("from");
 
     private final String prefix;
 
