@@ -2,6 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.recovery.LivesetOnlyRecovery;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.util.ArrayDeque;
@@ -21,7 +22,7 @@ public final class ChangePart {
     public ChangePart(
             PoolConfig pool, int self, LifeNote former, LongSupplier clock, Consumer<Effect.AnswerCommand> runtime) {
         changes = new PoolChanges(
-                new AgentConfig(pool, self, 7, true, null, 0, 0, 0, 0, former), new Arming(pool.timings()), effects);
+                new AgentConfig(pool, self, 7, true, null, 0, 0, 0, 0, former), new Arming(pool.timings()), new LivesetOnlyRecovery(0), effects);
         this.clock = clock;
         this.runtime = runtime;
         changes.onStep(clock.getAsLong());

@@ -70,6 +70,6 @@ final class AgentParts {
         reporter = new Reporter(config, quorum, beats, health, intake);
         packets = new PacketIntake(config, quorum, lease, reporter, eviction, verdicts, link.view, machineCheck);
         confirmations = new StartConfirmations(this);
-        changes = new PoolChanges(config, arming, effects);
+        changes = new PoolChanges(config, arming, recovery, effects);
     }
 }

@@ -6,6 +6,7 @@ import dev.liveset.PoolSteps;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.EditionVote;
 import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.VmRecovery;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.StatefileSnapshot;
@@ -27,7 +28,7 @@ final class PoolChanges {
 
     private final PoolConfig running;
     private final int self;
-    private final FateLink fates;
+    private final FateLink fates; private final VmRecovery recovery;
     private final List<Effect> effects;
     private final EditionVote vote;
     private final EditionSwitch switcher;
@@ -67,7 +68,7 @@ final class PoolChanges {
     private ChangeInput.Prepared prepared;
     private ChangeAction.Prepare nextWork;
 
-    PoolChanges(AgentConfig config, Arming arming, List<Effect> effects) {
+    PoolChanges(AgentConfig config, Arming arming, VmRecovery recovery, List<Effect> effects) { this.recovery = recovery;
         running = config.pool();
         self = config.self();
         fates = config.fates();
@@ -243,7 +244,7 @@ final class PoolChanges {
         String refusal = PoolSteps.refusal(running, next, running.allHosts() & ~liveset);
         refusal = refusal == null ? handover.refusal(next, read) : refusal;
         if (refusal == null && status != null && facts.hasTable()) {
-            refusal = RemovalCheck.refusal(running, next, status.table(), read);
+            refusal = RemovalCheck.refusal(running, next, status.table(), read, recovery);
         }
         if (refusal == null && !facts.watchdogRuns()) {
             refusal = vote.refusalOfRestart(next, liveset);

@@ -5,6 +5,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.ShellWords;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecovery;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
@@ -19,10 +20,10 @@ final class RemovalCheck {
     private RemovalCheck() {}
 
     /** Returns why a host that {@code next} removes must first be confirmed off, or null. */
-    static String refusal(PoolConfig running, PoolConfig next, PoolTable table, StatefileSnapshot read) {
+    static String refusal(PoolConfig running, PoolConfig next, PoolTable table, StatefileSnapshot read, VmRecovery recovery) {
         for (long rest = running.countedHosts() & ~next.countedHosts(); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            String doubt = doubt(host, table, read);
+            String doubt = doubt(host, table, read, recovery);
             if (doubt != null) {
                 String name = running.host(host).name();
                 return "Host " + name + doubt + ", so VMs may still run there."
@@ -33,7 +34,7 @@ final class RemovalCheck {
         return null;
     }
 
-    private static String doubt(int host, PoolTable table, StatefileSnapshot read) {
+    private static String doubt(int host, PoolTable table, StatefileSnapshot read, VmRecovery recovery) {
         HostSection last = read.section[host];
         if (read.status[host] != SectionStatus.VALID
                 || last.excluded
@@ -41,7 +42,8 @@ final class RemovalCheck {
                         .anyMatch(word -> word.host() == host && word.incarnation() >= last.incarnation)) {
             return null;
         }
-        if (last.watchdogTimeoutMillis == 0) {
+        // The section shows a disarm only afterwards. The manifest announces it (E7).
+if (last.watchdogTimeoutMillis == 0 || recovery.mayRunVmsUnarmed(host)) {
             // This agent may have read no table yet, because the master is waiting for the same host.
             // Another tool may have migrated any VM to a member, which gets no permit while it is unarmed.
             boolean wasMember = HostSet.contains(last.currentLiveset, host);

@@ -86,7 +86,15 @@ public interface VmRecovery {
         return false;
     }
 
-    /** Called with the outcome of a request to stop or move a VM. */
+    /**
+ * Returns whether another host's newest manifest is known, and says that VMs may run there without a watchdog.
+ *
+ * @hidden
+ */
+@Internal
+default boolean mayRunVmsUnarmed(int host) { return false; }
+
+/** Called with the outcome of a request to stop or move a VM. */
     void onVmStopped(VmId vm, long callId, CallOutcome outcome, String why);
 
     /**
