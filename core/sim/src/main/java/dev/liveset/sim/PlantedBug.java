@@ -594,7 +594,7 @@ public enum PlantedBug {
      * host may only have paused.
      */
     PERMIT_EXPIRES_UNARMED(
-            edit("recovery/AssignmentRule", "MAY_STILL_CLAIM(true, false,", "MAY_STILL_CLAIM(true, true,")),
+            edit("recovery/master/AssignmentRule", "MAY_STILL_CLAIM(true, false,", "MAY_STILL_CLAIM(true, true,")),
     /** A member allows a reboot once the master has accepted it. It should wait until its host has left the pool. */
     REBOOT_BEFORE_LEAVING(edit(
             "member/Drain",
