@@ -22,7 +22,10 @@ public final class ChangePart {
     public ChangePart(
             PoolConfig pool, int self, LifeNote former, LongSupplier clock, Consumer<Effect.AnswerCommand> runtime) {
         changes = new PoolChanges(
-                new AgentConfig(pool, self, 7, true, null, 0, 0, 0, 0, former), new Arming(pool.timings()), new LivesetOnlyRecovery(0), effects);
+                new AgentConfig(pool, self, 7, true, null, 0, 0, 0, 0, former),
+                new Arming(pool.timings()),
+                new LivesetOnlyRecovery(0),
+                effects);
         this.clock = clock;
         this.runtime = runtime;
         changes.onStep(clock.getAsLong());

@@ -38,8 +38,4 @@ final class LocalFiles implements StateFiles {
 
     @Override
     public void close() {}
-
-    static void sync(Path path) throws IOException {
-        AtomicFiles.sync(path);
-    }
 }

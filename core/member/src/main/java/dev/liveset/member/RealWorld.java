@@ -7,6 +7,7 @@ import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.StartResult;
 import dev.liveset.runtime.StateFiles;
 import dev.liveset.runtime.UdpHeartbeatChannel;
+import dev.liveset.runtime.files.AtomicFiles;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -75,7 +76,7 @@ final class RealWorld implements MemberWorld {
                 formatter.format(disk);
             }
             Files.createLink(file, draft);
-            LocalFiles.sync(file.getParent());
+            AtomicFiles.sync(file.getParent());
         } catch (FileAlreadyExistsException e) {
             // Another host has created the pool meanwhile.
         } finally {

@@ -28,7 +28,8 @@ final class PoolChanges {
 
     private final PoolConfig running;
     private final int self;
-    private final FateLink fates; private final VmRecovery recovery;
+    private final FateLink fates;
+    private final VmRecovery recovery;
     private final List<Effect> effects;
     private final EditionVote vote;
     private final EditionSwitch switcher;
@@ -68,7 +69,8 @@ final class PoolChanges {
     private ChangeInput.Prepared prepared;
     private ChangeAction.Prepare nextWork;
 
-    PoolChanges(AgentConfig config, Arming arming, VmRecovery recovery, List<Effect> effects) { this.recovery = recovery;
+    PoolChanges(AgentConfig config, Arming arming, VmRecovery recovery, List<Effect> effects) {
+        this.recovery = recovery;
         running = config.pool();
         self = config.self();
         fates = config.fates();

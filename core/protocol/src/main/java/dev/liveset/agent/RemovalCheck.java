@@ -20,7 +20,8 @@ final class RemovalCheck {
     private RemovalCheck() {}
 
     /** Returns why a host that {@code next} removes must first be confirmed off, or null. */
-    static String refusal(PoolConfig running, PoolConfig next, PoolTable table, StatefileSnapshot read, VmRecovery recovery) {
+    static String refusal(
+            PoolConfig running, PoolConfig next, PoolTable table, StatefileSnapshot read, VmRecovery recovery) {
         for (long rest = running.countedHosts() & ~next.countedHosts(); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             String doubt = doubt(host, table, read, recovery);
@@ -43,7 +44,7 @@ final class RemovalCheck {
             return null;
         }
         // The section shows a disarm only afterwards. The manifest announces it (E7).
-if (last.watchdogTimeoutMillis == 0 || recovery.mayRunVmsUnarmed(host)) {
+        if (last.watchdogTimeoutMillis == 0 || recovery.mayRunVmsUnarmed(host)) {
             // This agent may have read no table yet, because the master is waiting for the same host.
             // Another tool may have migrated any VM to a member, which gets no permit while it is unarmed.
             boolean wasMember = HostSet.contains(last.currentLiveset, host);

@@ -302,9 +302,14 @@ public final class TableRecovery implements VmRecovery {
         return host == settings.self() ? restores.isOlderThanMark(known) : regionCache.isOlderThanTrailer(known, host);
     }
 
-    @Override public boolean mayRunVmsUnarmed(int host) { KnownManifest known = regionCache.manifest(host); Manifest last = known == null ? null : known.manifest(); return last != null && !last.armed() && (!last.claims().isEmpty() || last.haOff() && last.mayClaim()); }
+    @Override
+    public boolean mayRunVmsUnarmed(int host) {
+        KnownManifest known = regionCache.manifest(host);
+        Manifest last = known == null ? null : known.manifest();
+        return last != null && !last.armed() && (!last.claims().isEmpty() || last.haOff() && last.mayClaim());
+    }
 
-@Override
+    @Override
     public boolean recordsArming() {
         return true;
     }

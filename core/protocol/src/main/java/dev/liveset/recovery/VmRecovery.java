@@ -87,14 +87,16 @@ public interface VmRecovery {
     }
 
     /**
- * Returns whether another host's newest manifest is known, and says that VMs may run there without a watchdog.
- *
- * @hidden
- */
-@Internal
-default boolean mayRunVmsUnarmed(int host) { return false; }
+     * Returns whether another host's newest manifest is known, and says that VMs may run there without a watchdog.
+     *
+     * @hidden
+     */
+    @Internal
+    default boolean mayRunVmsUnarmed(int host) {
+        return false;
+    }
 
-/** Called with the outcome of a request to stop or move a VM. */
+    /** Called with the outcome of a request to stop or move a VM. */
     void onVmStopped(VmId vm, long callId, CallOutcome outcome, String why);
 
     /**
