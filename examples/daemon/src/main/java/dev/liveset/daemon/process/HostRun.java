@@ -25,6 +25,7 @@ import dev.liveset.daemon.page.HostPage;
 import dev.liveset.daemon.page.PageServer;
 import dev.liveset.daemon.status.AlertProgram;
 import dev.liveset.daemon.status.AlertWatch;
+import dev.liveset.daemon.status.FreeSpace;
 import dev.liveset.daemon.status.HistoryWatch;
 import dev.liveset.daemon.status.StatefileReader;
 import dev.liveset.daemon.status.StatusTimestamps;
@@ -203,6 +204,7 @@ final class HostRun {
                 ? new AlertProgram(options.reporting().alertProgram(), output::warning)
                 : previous.alertProgram;
         timestamps.watch(alertProgram::troubles);
+        timestamps.watch(new FreeSpace(options.stateDirectory())::troubles);
         disk = new StatefileReader(file, self, options.keys());
         pageSource = new HostPage(file.pool(), options.self(), () -> host, disk, timestamps);
         pendingStarts = new LegacyStartList(file.pool(), options.stateDirectory());
@@ -415,6 +417,10 @@ final class HostRun {
                 && options.stateDirectory().resolve("new-disk-vote").toFile().length() > 0) {
             return failure + " This host has voted to replace a lost statefile, and does not know the outcome. Check"
                     + " that it reaches the new disk, or see EDITIONS.md, 'Replacing a lost statefile'.";
+        }
+        if (code == LivesetException.Code.BOOTJOIN_TIMEOUT
+                || code == LivesetException.Code.CANNOT_JOIN_EXISTING_LIVESET) {
+            return failure + " " + options.file().firewallAdvice();
         }
         return code == LivesetException.Code.INVALID_CONFIG && hasStarted
                 ? failure + " If the pool has moved to another statefile, update this host's configuration file. To"
