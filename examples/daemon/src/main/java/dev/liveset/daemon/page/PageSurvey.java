@@ -79,7 +79,7 @@ record PageSurvey(
     String version() {
         int states = 0;
         for (PoolPicture.Vm vm : vms) {
-            states = 31 * states + Objects.hash(vm.state().ordinal(), vm.host());
+            states = 31 * states + Objects.hash(picture.stateWord(vm), vm.host());
         }
         return PageJson.version(picture.table(), picture.status().liveset()) + "." + Integer.toHexString(states);
     }

@@ -4,10 +4,12 @@ import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.control.Reply;
+import dev.liveset.daemon.support.Backoff;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.io.libvirt.LibvirtDomains;
 import dev.liveset.io.libvirt.LibvirtDomains.Domain;
 import dev.liveset.io.libvirt.StartProblem;
+import dev.liveset.recovery.Attribute;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,11 +17,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Hands a libvirt domain over to the pool, or back. Every step can be repeated, so an interrupted run can be too. */
 public final class VmAdoption {
-    private final Settings settings;
+    private static final long REPORTS_NANOS = 3_000_000_000L;
+
+private final Settings settings;
     private final Function<List<String>, Reply> pool;
     private final Duration patience;
 
@@ -164,20 +170,33 @@ public final class VmAdoption {
         return list.text().contains("\"" + vm + "\"");
     }
 
-    private String summary(Domain domain, String name, String here) {
+    private String summary(Domain domain, String name, String here) throws InterruptedException {
         StringBuilder text = new StringBuilder(
                 domain.runsHere()
                         ? name + " is protected, and keeps running on " + here + "."
                         : name + " is protected. If it is stopped, start it: "
                                 + ShellWords.command("vm", "start", name));
         text.append(lines("Warning: ", domain.problems()));
+failingHosts(domain.id()).ifPresent(hosts -> text.append("\nWarning: it cannot start on ").append(PlainText.of(hosts)).append(". To see what is missing: liveset doctor"));
         if (ask("pool", "get", "ha-enabled").text().equals("false")) {
             text.append("\nHA is off, so the VM is not restarted after a failure. To turn it on: liveset ha on");
         }
         return text.toString();
     }
 
-    private Reply ask(String... words) {
+    /** Gives the other hosts a moment to check the VM. Only those that fail the check say anything. */
+private Optional<String> failingHosts(VmId vm) throws InterruptedException {
+Pattern report = Pattern.compile("(?m)^" + vm + " .*? " + Attribute.CANNOT_START_ON.key() + "=(\\S+).* name=");
+long limitNanos = ask("host", "names").text().lines().count() > 1 ? REPORTS_NANOS : 0;
+Backoff backoff = new Backoff();
+for (long begun = System.nanoTime(); System.nanoTime() - begun < limitNanos; backoff.pause()) {
+Matcher found = report.matcher(ask("vm", "export").text());
+if (found.find()) { return Optional.of(found.group(1)); }
+}
+return Optional.empty();
+}
+
+private Reply ask(String... words) {
         return pool.apply(List.of(words));
     }
 }

@@ -15,7 +15,10 @@ final class Inspections {
     /** Shorter, because an operator who has fixed the problem is waiting. */
     private static final long FAILED_NANOS = 10_000_000_000L;
 
-    private record Result(List<Object> versions, long untilNanos, VmDefinition definition) {}
+    /** A result that nobody has renewed for this long is of a VM that has left the pool. */
+private static final long FORGOTTEN_NANOS = 3_600_000_000_000L;
+
+private record Result(List<Object> versions, long untilNanos, VmDefinition definition) {}
 
     private final LibvirtHost host;
     private final Map<VmId, Result> results = new ConcurrentHashMap<>();
@@ -28,7 +31,9 @@ final class Inspections {
         List<Object> versions = host.files.versions(vm.vm());
         Result result = results.get(vm.vm());
         if (result == null || !result.versions.equals(versions) || System.nanoTime() - result.untilNanos > 0) {
-            results.values().removeIf(old -> System.nanoTime() - old.untilNanos > 0);
+            if (result == null) {
+results.values().removeIf(old -> System.nanoTime() - old.untilNanos > FORGOTTEN_NANOS);
+}
             VmDefinition found = inspect(vm);
             result = new Result(
                     versions, System.nanoTime() + (found.obstacle().isEmpty() ? PASSED_NANOS : FAILED_NANOS), found);

@@ -26,6 +26,10 @@ case $operation in
     restore) is_fresh "$permits/$uuid.home" 1 && announce; exit 0 ;;
 esac
 
+# An offline migration starts nothing. It only writes a definition after its note.
+if [ -e "$permits/$uuid.once" ] && [ -n "$(find "/etc/libvirt/qemu/$name.xml" -newer "$permits/$uuid.once" 2>/dev/null)" ]; then
+    rm -f "$permits/$uuid.once"
+fi
 use_up "$permits/$uuid.once" 1 && exit 0
 # A running domain starts again when it reverts to a snapshot, or reboots on Xen.
 if [ -e "$permits/$uuid.starting" ] || [ -e "$permits/$uuid.running" ]; then
