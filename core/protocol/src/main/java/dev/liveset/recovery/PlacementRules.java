@@ -39,19 +39,20 @@ public final class PlacementRules {
      */
     public static int toleranceLimit(List<VmRecord> vms, PlannerPool pool) {
         long alive = HostSet.EMPTY;
-long enabled = HostSet.EMPTY;
-for (int host = 0; host < pool.hostCount(); host++) {
-alive |= pool.host(host).alive() ? HostSet.of(host) : HostSet.EMPTY;
-enabled |= pool.host(host).enabled() ? HostSet.of(host) : HostSet.EMPTY;
-}
+        long enabled = HostSet.EMPTY;
+        for (int host = 0; host < pool.hostCount(); host++) {
+            alive |= pool.host(host).alive() ? HostSet.of(host) : HostSet.EMPTY;
+            enabled |= pool.host(host).enabled() ? HostSet.of(host) : HostSet.EMPTY;
+        }
         int limit = Integer.MAX_VALUE;
         for (int place = 0; place < vms.size(); place++) {
             PlannerVm vm = pool.vm(place);
             long fit = alive & fitHosts(vms.get(place));
-if (vm.protection() == Protection.PROTECTED && fit != (alive & vms.get(place).allowedHosts())) {
-long own = vm.host() == PlannerVm.NO_HOST ? HostSet.EMPTY : HostSet.of(vm.host());
-limit = Math.min(limit, HostSet.size(own | (fit & enabled)) - 1);
-}
+            if (vm.protection() == Protection.PROTECTED
+                    && fit != (alive & vms.get(place).allowedHosts())) {
+                long own = vm.host() == PlannerVm.NO_HOST ? HostSet.EMPTY : HostSet.of(vm.host());
+                limit = Math.min(limit, HostSet.size(own | (fit & enabled)) - 1);
+            }
         }
         return limit;
     }

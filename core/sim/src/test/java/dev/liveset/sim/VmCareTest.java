@@ -1,8 +1,10 @@
 package dev.liveset.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.HostId;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.recovery.Attribute;
@@ -170,6 +172,23 @@ class VmCareTest {
 
         assertEquals(CommandResult.OK, pool.await(orders().stop(db).done()));
         assertEquals(Duration.ofMinutes(15), shutdowns.get(1));
+    }
+
+    @Test
+    void aReleasedVmKeepsRunningAndCanBeAddedAgain() {
+        // The master repeats a recent shutdown if it finds the VM running.
+        pool.await(orders().stop(db).done());
+        pool.await(orders().start(db, HostId.of(pool.host("h2").id())).done());
+
+        assertEquals(CommandResult.OK, pool.await(orders().release(db)));
+
+        pool.run(Duration.ofSeconds(10));
+        assertNull(record());
+        assertEquals(List.of(), status("h2").claims());
+        pool.await(orders().define(VmSpec.builder(db, "db").memoryMib(1024).build()));
+        assertEquals(CommandResult.OK, pool.await(orders().start(db).done()));
+        assertEquals(List.of("h2", "h2"), starts);
+        assertEquals(1, shutdowns.size());
     }
 
     @Test

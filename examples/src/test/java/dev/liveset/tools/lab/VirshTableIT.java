@@ -395,8 +395,9 @@ class VirshTableIT {
         pair.host(there).close();
         try {
             assertHookRefuses(there, "create @xml");
-virsh("migrate VM --offline --persistent --p2p " + pair.machines.uri(there) + " --migrateuri " + pair.machines.memoryUri(there));
-assertHookRefuses(there, "start VM");
+            virsh("migrate VM --offline --persistent --p2p " + pair.machines.uri(there) + " --migrateuri "
+                    + pair.machines.memoryUri(there));
+            assertHookRefuses(there, "start VM");
             assertHookRefuses(there, "define @xml; desc VM --config stray; start VM");
             Files.createFile(pair.root(there).resolve("run/libvirt/liveset-allow-" + vm.name()));
             at(there, "start VM --paused; destroy VM");

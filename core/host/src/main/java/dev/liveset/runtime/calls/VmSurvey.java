@@ -92,7 +92,10 @@ public final class VmSurvey {
         if (status == null || !status.online() || begun - nextPassNanos < 0) {
             return;
         }
-        if (!known.isEmpty()) { known.keySet().retainAll(status.table().vms().stream().map(VmRecord::vm).collect(Collectors.toSet())); }
+        if (!known.isEmpty()) {
+            known.keySet()
+                    .retainAll(status.table().vms().stream().map(VmRecord::vm).collect(Collectors.toSet()));
+        }
         for (VmRecord record : status.table().vms()) {
             inspect(record).ifPresent(found -> compare(record, found, status, statuses));
         }

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 public final class VmAdoption {
     private static final long REPORTS_NANOS = 3_000_000_000L;
 
-private final Settings settings;
+    private final Settings settings;
     private final Function<List<String>, Reply> pool;
     private final Duration patience;
 
@@ -177,7 +177,10 @@ private final Settings settings;
                         : name + " is protected. If it is stopped, start it: "
                                 + ShellWords.command("vm", "start", name));
         text.append(lines("Warning: ", domain.problems()));
-failingHosts(domain.id()).ifPresent(hosts -> text.append("\nWarning: it cannot start on ").append(PlainText.of(hosts)).append(". To see what is missing: liveset doctor"));
+        failingHosts(domain.id())
+                .ifPresent(hosts -> text.append("\nWarning: it cannot start on ")
+                        .append(PlainText.of(hosts))
+                        .append(". To see what is missing: liveset doctor"));
         if (ask("pool", "get", "ha-enabled").text().equals("false")) {
             text.append("\nHA is off, so the VM is not restarted after a failure. To turn it on: liveset ha on");
         }
@@ -185,18 +188,20 @@ failingHosts(domain.id()).ifPresent(hosts -> text.append("\nWarning: it cannot s
     }
 
     /** Gives the other hosts a moment to check the VM. Only those that fail the check say anything. */
-private Optional<String> failingHosts(VmId vm) throws InterruptedException {
-Pattern report = Pattern.compile("(?m)^" + vm + " .*? " + Attribute.CANNOT_START_ON.key() + "=(\\S+).* name=");
-long limitNanos = ask("host", "names").text().lines().count() > 1 ? REPORTS_NANOS : 0;
-Backoff backoff = new Backoff();
-for (long begun = System.nanoTime(); System.nanoTime() - begun < limitNanos; backoff.pause()) {
-Matcher found = report.matcher(ask("vm", "export").text());
-if (found.find()) { return Optional.of(found.group(1)); }
-}
-return Optional.empty();
-}
+    private Optional<String> failingHosts(VmId vm) throws InterruptedException {
+        Pattern report = Pattern.compile("(?m)^" + vm + " .*? " + Attribute.CANNOT_START_ON.key() + "=(\\S+).* name=");
+        long limitNanos = ask("host", "names").text().lines().count() > 1 ? REPORTS_NANOS : 0;
+        Backoff backoff = new Backoff();
+        for (long begun = System.nanoTime(); System.nanoTime() - begun < limitNanos; backoff.pause()) {
+            Matcher found = report.matcher(ask("vm", "export").text());
+            if (found.find()) {
+                return Optional.of(found.group(1));
+            }
+        }
+        return Optional.empty();
+    }
 
-private Reply ask(String... words) {
+    private Reply ask(String... words) {
         return pool.apply(List.of(words));
     }
 }

@@ -16,8 +16,9 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Checks whether this host can reach a domain's disks, without locking or changing them. */
 final class DiskAccess {
     private static final int CONNECT_MILLIS = 3_000;
-    private static final Map<String, Integer> DEFAULT_PORTS =
-            Map.of("nbd", 10809, "iscsi", 3260, "rbd", 6789, "gluster", 24007, "nfs", 2049, "http", 80, "https", 443);
+    private static final Map<String, Integer> DEFAULT_PORTS = Map.of(
+            "nbd", 10809, "iscsi", 3260, "rbd", 6789, "gluster", 24007, "nfs", 2049, "http", 80, "https", 443, "ssh",
+            22, "ftp", 21);
 
     private DiskAccess() {}
 

@@ -16,9 +16,9 @@ final class Inspections {
     private static final long FAILED_NANOS = 10_000_000_000L;
 
     /** A result that nobody has renewed for this long is of a VM that has left the pool. */
-private static final long FORGOTTEN_NANOS = 3_600_000_000_000L;
+    private static final long FORGOTTEN_NANOS = 3_600_000_000_000L;
 
-private record Result(List<Object> versions, long untilNanos, VmDefinition definition) {}
+    private record Result(List<Object> versions, long untilNanos, VmDefinition definition) {}
 
     private final LibvirtHost host;
     private final Map<VmId, Result> results = new ConcurrentHashMap<>();
@@ -32,8 +32,8 @@ private record Result(List<Object> versions, long untilNanos, VmDefinition defin
         Result result = results.get(vm.vm());
         if (result == null || !result.versions.equals(versions) || System.nanoTime() - result.untilNanos > 0) {
             if (result == null) {
-results.values().removeIf(old -> System.nanoTime() - old.untilNanos > FORGOTTEN_NANOS);
-}
+                results.values().removeIf(old -> System.nanoTime() - old.untilNanos > FORGOTTEN_NANOS);
+            }
             VmDefinition found = inspect(vm);
             result = new Result(
                     versions, System.nanoTime() + (found.obstacle().isEmpty() ? PASSED_NANOS : FAILED_NANOS), found);

@@ -78,7 +78,9 @@ final class StartCheck {
     }
 
     private void lacks(String what, String fix) {
-        problems.add(new StartProblem(Effect.NOT_HERE, what, fix));
+        // libvirt's mock driver, on which the pool can be tried out, starts any domain.
+        problems.add(
+                new StartProblem(domain.attribute("type").equals("test") ? Effect.RISK : Effect.NOT_HERE, what, fix));
     }
 
     /** A lookup also finds nothing if the connection broke, which must not count as an answer. */
