@@ -109,9 +109,9 @@ class DocumentedCodeTest {
     /** The examples get fewer schedules, and the observer asks a silent port of this test. */
     @Tag("slow")
     @ParameterizedTest
-    @ValueSource(strings = {"SIMULATING.md", "OBSERVING.md", "STORAGE.md"})
+    @ValueSource(strings = {"SIMULATING", "OBSERVING", "STORAGE"})
     void shouldRun(String name) throws Exception {
-        Path page = Path.of("..", "core", "docs", name);
+        Path page = Path.of("..", "core", "docs", name + ".md");
         Path key = Files.writeString(directory.resolve("key"), "00".repeat(16));
         try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
                 URLClassLoader loader = new URLClassLoader(

@@ -22,9 +22,9 @@ class DocumentedCommandsTest {
     private static final Pattern SHOWN_FILE = Pattern.compile("(?m)^ {4}\\$ cat (\\S+)\n([^$]*)\n");
 
     @ParameterizedTest
-    @ValueSource(strings = {"SIMULATING.md", "CAPACITY.md"})
+    @ValueSource(strings = {"SIMULATING", "CAPACITY"})
     void theCommandsSucceed(String name, @TempDir Path directory) throws IOException {
-        String page = Files.readString(Path.of("../core/docs", name));
+        String page = Files.readString(Path.of("../core/docs", name + ".md"));
         Files.writeString(directory.resolve("liveset.conf"), HostFile.EXAMPLE);
         for (MatchResult shown : SHOWN_FILE.matcher(page).results().toList()) {
             Path file = directory.resolve(shown.group(1));
