@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
@@ -115,6 +116,7 @@ public final class PairMatrix {
      * @param threads how many pairs run at once, each with its own call of your set-up
      * @param progress receives the number of finished pairs and of all pairs, on the calling thread
      * @throws LivesetException if no pair is selected
+     * @throws AssertionError if a pool cannot be set up
      */
     public PairReport run(int threads, BiConsumer<Integer, Integer> progress) {
         List<Pair> pairs = pairs();
@@ -129,6 +131,9 @@ public final class PairMatrix {
                 progress.accept(outcomes.size(), pairs.size());
             }
             return new PairReport(outcomes, Limit.table(), List.of());
+        } catch (CompletionException e) {
+            throw new AssertionError(
+                    "The set-up, which must work for two hosts and for three, failed: " + e.getCause(), e.getCause());
         } finally {
             workers.shutdownNow();
         }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** The quarantine of hosts that keep resetting themselves. */
 class RepeatedResetsTest {
     private static UUID resetFiveTimes(TestPool pool, String... fault) {
-        pool.allowExtraResets().world().births().keepProductionSettings();
+        pool.allowExtraResets();
         UUID vm = pool.startVm("db1", "h2");
         TestHost host = pool.host("h2");
         for (int reset = 0; reset < 5; reset++) {
