@@ -19,9 +19,13 @@ class XenHostsE2E extends XenMachinesTest {
     }
 
     @Order(1)
-    @ParameterizedTest
-    @EnumSource(names = {"POWER_CUT", "NETWORK_CABLE_PULLED", "STORAGE_PULLED"})
-    void shouldRestartTheGuestOnTheOtherHost(Fault fault) {
+    @Test
+void shouldRestartTheGuestAfterAPowerCut() { survive(Fault.POWER_CUT, guestHost()); }
+
+@Order(1)
+@ParameterizedTest
+@EnumSource(names = {"NETWORK_CABLE_PULLED", "STORAGE_PULLED"})
+void shouldSurviveAPulledCable(Fault fault) {
         survive(fault, guestHost());
     }
 
