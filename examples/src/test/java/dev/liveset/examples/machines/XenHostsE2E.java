@@ -20,12 +20,14 @@ class XenHostsE2E extends XenMachinesTest {
 
     @Order(1)
     @Test
-void shouldRestartTheGuestAfterAPowerCut() { survive(Fault.POWER_CUT, guestHost()); }
+    void shouldRestartTheGuestAfterAPowerCut() {
+        survive(Fault.POWER_CUT, guestHost());
+    }
 
-@Order(1)
-@ParameterizedTest
-@EnumSource(names = {"NETWORK_CABLE_PULLED", "STORAGE_PULLED"})
-void shouldSurviveAPulledCable(Fault fault) {
+    @Order(1)
+    @ParameterizedTest
+    @EnumSource(names = {"NETWORK_CABLE_PULLED", "STORAGE_PULLED"})
+    void shouldSurviveAPulledCable(Fault fault) {
         survive(fault, guestHost());
     }
 
