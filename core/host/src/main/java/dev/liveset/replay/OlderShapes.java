@@ -6,6 +6,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.LifeNote;
+import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolCommand;
@@ -29,6 +30,7 @@ final class OlderShapes {
      */
     private static final Map<Class<?>, List<String>> ADDED = Map.ofEntries(
             entry(Opening.class, List.of("policy")),
+            entry(HeartbeatMessage.class, List.of("goodbye")),
             entry(PoolConfig.class, List.of("countedHosts")),
             entry(AgentConfig.class, List.of("fates", "firstOfBoot")),
             entry(Event.CommandGiven.class, List.of("change", "packet", "untilNanos")),
