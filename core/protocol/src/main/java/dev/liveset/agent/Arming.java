@@ -21,6 +21,23 @@ final class Arming {
         DISARMING
     }
 
+    /** Whether the peers can rely on the watchdog's deadline. */
+    private enum Trust {
+        /** The dead-man switch has not run in this incarnation. */
+        NOT_STARTED,
+        /** A host that hangs right after arming runs for a full timeout, however old its last sign of life is. */
+        AWAITS_WRITE,
+        /** A sign of life has followed the arming, or will before the host joins. The manifest may say <i>armed</i>. */
+        TRUSTED
+    }
+
+    private enum Ha {
+        ON,
+        OFF,
+        /** The device cannot be stopped, so it keeps running. */
+        OFF_BUT_UNSTOPPABLE
+    }
+
     private static final long MILLI = 1_000_000L;
     private static final long SECOND = 1_000 * MILLI;
     private static final long RETRY_NANOS = 60 * SECOND;
@@ -37,14 +54,7 @@ final class Arming {
      */
     private long reserveNanos;
 
-    /** Whether the dead-man switch has already been started in this incarnation. */
-    private boolean ranBefore;
-    /**
-     * Whether this host has read back a write that started after the watchdog was armed. Only then does the manifest
-     * say <i>armed</i>: a host that hangs right after arming runs for a full timeout, however old its last sign of life
-     * is.
-     */
-    private boolean shown;
+    private Trust trust = Trust.NOT_STARTED;
 
     private long armedNanos;
     /**
@@ -55,9 +65,7 @@ final class Arming {
     /** Whether this host is running without the statefile, and so cannot read the previous agent's state. */
     private boolean inOutage;
 
-    private boolean rests;
-    /** Whether the device cannot be stopped, and so keeps running while HA is off. */
-    private boolean neverStops;
+    private Ha ha = Ha.ON;
 
     private String trouble;
     private long againNanos = Long.MIN_VALUE / 4;
@@ -86,7 +94,7 @@ final class Arming {
 
     /** Whether the watchdog is running and only needs to be fed. */
     boolean isSteady() {
-        return state == State.ARMED && !rests && !unwanted && !unproven && trouble == null;
+        return state == State.ARMED && ha == Ha.ON && !unwanted && !unproven && trouble == null;
     }
 
     /** Returns a sentence that explains why the watchdog could not be armed, or null. */
@@ -108,7 +116,7 @@ final class Arming {
 
     /** Returns the timeout to publish in the manifest. It is also 0 if a reset would not stop every VM. */
     int trustedTimeoutMillis() {
-        return guaranteesAllVms && armed() && shown && !unwanted && !rests ? timeoutMillis : 0;
+        return guaranteesAllVms && armed() && trust == Trust.TRUSTED && !unwanted && ha == Ha.ON ? timeoutMillis : 0;
     }
 
     /**
@@ -126,8 +134,7 @@ final class Arming {
      */
     void goOn(long nowNanos, LifeNote note) {
         state = State.ARMED;
-        ranBefore = true;
-        shown = true;
+        trust = Trust.TRUSTED;
         unproven = true;
         setUp(nowNanos, note.watchdogGranularityNanos, note.endsEveryVm);
         deadMan.goOn(note.deadlineNanos);
@@ -150,18 +157,21 @@ final class Arming {
 
     /** Whether the watchdog should be off, because an operator asked for that or because HA is off. */
     boolean isUnwanted() {
-        return unwanted || rests && !neverStops;
+        return unwanted || ha == Ha.OFF;
     }
 
     /** Records whether HA is off. */
     void rest(boolean haIsOff) {
-        neverStops &= rests == haIsOff;
-        rests = haIsOff;
+        if (!haIsOff) {
+            ha = Ha.ON;
+        } else if (ha == Ha.ON) {
+            ha = Ha.OFF;
+        }
     }
 
     /** Whether the watchdog is disarmed because HA is off. The agent then exits instead of resetting the host. */
     boolean rests() {
-        return rests && off();
+        return ha != Ha.ON && off();
     }
 
     /** Whether the watchdog is running, or may still be running, and so can reset the machine. */
@@ -171,7 +181,7 @@ final class Arming {
 
     /** Arms the watchdog when HA is on again. A failure is reported to the operator and retried. */
     void armAgain(long nowNanos, List<Effect> effects) {
-        if (off() && !rests && !unwanted && nowNanos >= againNanos) {
+        if (off() && ha == Ha.ON && !unwanted && nowNanos >= againNanos) {
             arm(effects);
         }
         if (trouble != null) {
@@ -186,7 +196,9 @@ final class Arming {
 
     /** Called when this host has read back one of its writes, which started at the given time. */
     void onShown(long beganNanos) {
-        shown |= beganNanos >= armedNanos;
+        if (trust == Trust.AWAITS_WRITE && beganNanos >= armedNanos) {
+            trust = Trust.TRUSTED;
+        }
     }
 
     /** Continues the disarming that {@link #doWithout} or {@link #rest} started. */
@@ -205,9 +217,9 @@ final class Arming {
      * disarmed, so that the new agent does not reset a machine with running VMs.
      */
     void begin(long nowNanos, boolean haWasOff, List<Effect> effects) {
-        rests = haWasOff;
+        rest(haWasOff);
         if (haWasOff) {
-            ranBefore = true;
+            trust = Trust.AWAITS_WRITE;
             deadMan.arm(nowNanos, nowNanos + timings.watchdogTimeoutNanos());
         } else {
             arm(effects);
@@ -220,6 +232,7 @@ final class Arming {
     }
 
     void onArmed(long nowNanos, Event.WatchdogArmed event) {
+        boolean ranBefore = trust != Trust.NOT_STARTED;
         if (event.timeoutNanos() <= 0) {
             state = State.OFF;
             failure = ranBefore ? null : event.why();
@@ -234,13 +247,12 @@ final class Arming {
         }
         state = State.ARMED;
         setUp(nowNanos, event.granularityNanos(), event.guaranteesAllVms());
-        shown = !ranBefore;
+        trust = ranBefore ? Trust.AWAITS_WRITE : Trust.TRUSTED;
         if (ranBefore) {
             deadMan.fed(nowNanos + event.timeoutNanos()); // Arming does not renew the evidence.
         } else {
             deadMan.arm(nowNanos, nowNanos + event.timeoutNanos());
         }
-        ranBefore = true;
     }
 
     private void setUp(long nowNanos, long granularityNanos, boolean endsEveryVm) {
@@ -273,8 +285,9 @@ final class Arming {
 
     void onDisarmed(boolean ok) {
         state = ok ? State.OFF : State.ARMED;
-        neverStops = !ok;
-        if (ok && !rests) {
+        if (ha != Ha.ON) {
+            ha = ok ? Ha.OFF : Ha.OFF_BUT_UNSTOPPABLE;
+        } else if (ok) {
             deadMan.disarm();
         }
     }

@@ -160,7 +160,7 @@ final class CommandIntake implements Command.Taker {
             link.answer(id, CommandResult.refused(VMS_RUN_HERE));
             return;
         }
-        parts.publisher.excluded = set.excluded();
+        parts.publisher.setExcluded(set.excluded());
         if (set.excluded()) {
             leave(Order.EXCLUDED.code, Order.EXCLUDED.whenLeft);
         } else {

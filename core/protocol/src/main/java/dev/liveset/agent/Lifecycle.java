@@ -71,13 +71,13 @@ final class Lifecycle {
     RuleBranch depart(long nowNanos) {
         if (departure.isClean() && arming.armed() && (parts.recovery.hostsPoolVms() || departure.isOverdue(nowNanos))) {
             departure.callOff(nowNanos);
-            parts.publisher.excluded = false;
+            parts.publisher.setExcluded(false);
             state = AgentState.RUNNING;
             return RuleBranch.LEAVE_CALLED_OFF;
         }
         endIf(departure.advance(nowNanos, parts.recovery.durablyDisarmed() && parts.proof.mayDisarm()));
         if (departure.saysGoodbye()) {
-            parts.publisher.excluded = true;
+            parts.publisher.setExcluded(true);
             parts.quorum.sayGoodbye();
         }
         return null;

@@ -36,7 +36,7 @@ final class OnlineDuties {
     RuleBranch advance(long nowNanos) {
         if (!wasOnline) {
             wasOnline = true;
-            parts.publisher.excluded = false;
+            parts.publisher.setExcluded(false);
         }
         parts.confirmations.passOn();
         if (evacuates || parts.recovery.isDrained() || parts.orders.isGiven(parts.intake.poolState())) {

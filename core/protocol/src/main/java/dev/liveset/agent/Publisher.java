@@ -38,7 +38,7 @@ final class Publisher {
     /** The highest region sequence number that a previous agent of this incarnation published. */
     private long formerRegionSequence;
 
-    boolean excluded;
+    private boolean excluded;
     private boolean saidRule2;
     private boolean saidExcluded;
 
@@ -92,6 +92,15 @@ final class Publisher {
         return proof.manifest.isInUse()
                 ? proof.manifest.armedSequence()
                 : Math.max(formerRegionSequence, recovery.durableRegionSequence());
+    }
+
+    /** Sets the excluded flag for the sections that are filled from now on. */
+    void setExcluded(boolean flag) {
+        excluded = flag;
+    }
+
+    boolean isExcluded() {
+        return excluded;
     }
 
     /** Whether the last heartbeat reported that rule 2 is in effect. */

@@ -160,7 +160,7 @@ final class Startup {
         } else if ((parts.arming.armed() || parts.arming.rests()) && !configCheck.isUnsure(nowNanos)) {
             lifecycle.enter(AgentState.RUNNING);
             parts.statefile.startWriting();
-            quorum.begin(nowNanos, parts.publisher.excluded);
+            quorum.begin(nowNanos, parts.publisher.isExcluded());
         }
     }
 

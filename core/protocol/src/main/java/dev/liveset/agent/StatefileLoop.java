@@ -17,6 +17,14 @@ import java.util.List;
  * the loop, and the watchdog is no longer fed.
  */
 final class StatefileLoop {
+    private enum Stage {
+        IDLE,
+        WRITE_DUE,
+        READ_DUE,
+        /** The disk has not answered yet. */
+        BUSY
+    }
+
     /** The number of cycles per t2 during an election. */
     private static final int RUSH = 6;
 
@@ -33,9 +41,7 @@ final class StatefileLoop {
     private final Deque<Effect> requests = new ArrayDeque<>();
     private final Effect.WriteSection write = new Effect.WriteSection();
     private boolean writing;
-    private boolean busy;
-    private boolean writeDue;
-    private boolean readDue;
+    private Stage stage = Stage.IDLE;
     private boolean readable;
     private boolean wroteInCycle;
     private boolean failed;
@@ -91,30 +97,27 @@ final class StatefileLoop {
 
     void onRead(boolean ok) {
         reads++;
-        busy = false;
         failed = !ok;
         readable = ok;
-        writeDue = ok && writing && !wroteInCycle;
+        stage = ok && writing && !wroteInCycle ? Stage.WRITE_DUE : Stage.IDLE;
     }
 
     void onWritten(boolean ok) {
-        busy = false;
         failed |= !ok;
         wroteInCycle = true;
-        readDue = true;
+        stage = Stage.READ_DUE;
     }
 
     void onRequestDone() {
-        busy = false;
+        stage = Stage.IDLE;
     }
 
     /** Returns the section write that is due, which the caller must fill in and issue, or null if none is due. */
     Effect.WriteSection takeWrite() {
-        if (busy || !writeDue) {
+        if (stage != Stage.WRITE_DUE) {
             return null;
         }
-        busy = true;
-        writeDue = false;
+        stage = Stage.BUSY;
         return write;
     }
 
@@ -129,7 +132,7 @@ final class StatefileLoop {
     }
 
     void beginWhenDue(long nowNanos, boolean accelerate) {
-        boolean idle = !busy && !writeDue && !readDue && (served || requests.isEmpty());
+        boolean idle = stage == Stage.IDLE && (served || requests.isEmpty());
         boolean rushes = nowNanos < rushUntilNanos && requests.isEmpty();
         if (idle && (isAwaited || nowNanos - cycleNanos >= (rushes ? intervalNanos / RUSH : interval(accelerate)))) {
             isAwaited = false;
@@ -138,27 +141,22 @@ final class StatefileLoop {
             usualNanos = drawInterval();
             served = false;
             wroteInCycle = false;
-            writeDue = writing && readable;
-            readDue = !writeDue;
+            stage = writing && readable ? Stage.WRITE_DUE : Stage.READ_DUE;
         }
     }
 
     /** Whether {@link #advance} would issue the read of a cycle. */
     boolean isReadDue() {
-        return readDue && !busy && !writeDue;
+        return stage == Stage.READ_DUE;
     }
 
     /** Issues the next request if one is due and none is in progress. */
     void advance(List<Effect> effects) {
-        if (busy || writeDue) {
-            return;
-        }
-        if (readDue) {
-            readDue = false;
-            busy = true;
+        if (stage == Stage.READ_DUE) {
+            stage = Stage.BUSY;
             effects.add(Effect.ReadStatefile.INSTANCE);
-        } else if (!requests.isEmpty()) {
-            busy = true;
+        } else if (stage == Stage.IDLE && !requests.isEmpty()) {
+            stage = Stage.BUSY;
             served = true;
             effects.add(requests.remove());
         }

@@ -75,8 +75,8 @@ public enum PlantedBug {
                     "readBack.written(beganNanos);",
                     "readBack.written(beganNanos); deadMan.sectionWritten(beganNanos);"),
             edit("agent/Lease", "boolean shown = readBack.isShownBy(snapshot);", "boolean shown = true;"),
-            edit("agent/StatefileLoop", "readDue = true;", "readDue = false;"),
-            edit("agent/StatefileLoop", "writeDue = writing && readable;", "writeDue = false;")),
+            edit("agent/StatefileLoop", "stage = Stage.READ_DUE;", "stage = Stage.IDLE;"),
+            edit("agent/StatefileLoop", "stage = writing && readable ?", "stage = false ?")),
     /**
      * In a pool that may include XenServer's HA daemon, a host keeps feeding its watchdog however long the hosts take
      * to agree on who survives a fault. The host should stop feeding after a time limit.
