@@ -53,6 +53,6 @@ record ReadmeImage(MachineImage linux, Path files, String classPath, Path archiv
     @Override
     public MachineHardware host(Path directory, int number, int port) throws Exception {
         MachineHardware host = linux.host(directory, number, port);
-        return new MachineHardware(directory, number, host.memoryMib(), "readme", host.devices());
+        return new MachineHardware(directory, number, 2 * host.memoryMib(), "readme", host.devices());
     }
 }
