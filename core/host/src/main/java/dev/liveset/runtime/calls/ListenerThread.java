@@ -56,6 +56,7 @@ public final class ListenerThread implements AutoCloseable {
         waiting.addLast(event);
         if (!busy && !thread.isShutdown()) {
             busy = true;
+            noted = false; // The idle time before this event does not count.
             thread.execute(this::run);
         }
     }

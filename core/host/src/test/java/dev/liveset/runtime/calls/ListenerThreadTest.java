@@ -31,6 +31,25 @@ class ListenerThreadTest {
     }
 
     @Test
+    void shouldNotCountIdleTimeAgainstTheListener() {
+        List<String> warnings = new ArrayList<>();
+        BoundedLog warningLog = BoundedLog.unread((text, thrown) -> warnings.add(text));
+        CompletableFuture<Void> scheduled = new CompletableFuture<>();
+        var threads = DaemonThreads.pool("lab1", 1, 1);
+        threads.execute(scheduled::join);
+        try (ListenerThread thread = new ListenerThread(event -> {}, news -> {}, 1_000, warningLog, threads)) {
+            thread.check(0);
+            thread.tell(new PoolEvent.HostJoined(1));
+            thread.check(5_000);
+            assertEquals(List.of(), warnings);
+            thread.check(7_000);
+            assertEquals(1, warnings.size());
+        } finally {
+            scheduled.complete(null);
+        }
+    }
+
+    @Test
     void shouldTellEventsInOrderAndGoOnAfterAListenerThatThrows() throws Exception {
         PoolListener listener = event -> {
             heard.add(host(event));
