@@ -1,5 +1,6 @@
 package dev.liveset.replay;
 
+import dev.liveset.recovery.PoolTable;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.HostAgent;
@@ -68,7 +69,8 @@ final class SegmentWriter {
         int hosts = subject.config().pool().hostCount();
         decisions = new DecisionDigest(hosts);
         mostBytes = (8 << 10) + hosts * (768 + 2 * Integer.BYTES * hosts);
-        int bytes = Math.max(SHEET_BYTES, subject.settings().maxVms() * SHEET_BYTES_OF_A_VM)
+        int vms = Math.min(subject.settings().maxVms(), PoolTable.SUPPORTED_VMS);
+        int bytes = Math.max(SHEET_BYTES, vms * SHEET_BYTES_OF_A_VM)
                 + hosts * SHEET_BYTES_OF_A_HOST;
         segment = new Segment(hosts, bytes);
         other = new Segment(hosts, bytes);
