@@ -109,7 +109,9 @@ class ArchitectureTest {
                             "runtime.verdicts",
                             "runtime.changes")),
             Map.entry("member", and(A_HOST, "runtime.files")),
-            Map.entry("io", Set.of("", "statefile", "fencing", "recovery", "codec", "runtime", "runtime.files")),
+            Map.entry(
+                    "io",
+                    Set.of("", "statefile", "fencing", "recovery", "codec", "runtime", "runtime.files", "member")),
             Map.entry("io.libvirt", Set.of("", "recovery", "io", "runtime.files")),
             Map.entry("sim.xhad", Set.of("")),
             Map.entry("sim.parts", A_HOST),
@@ -229,7 +231,7 @@ class ArchitectureTest {
             "net.openhft.",
             Set.of("codec"),
             "org.slf4j.",
-            Set.of("runtime", "codec", "member"),
+            Set.of("runtime", "codec", "member", "io"),
             "jdk.jfr.",
             Set.of("runtime"));
 

@@ -1,9 +1,9 @@
 package dev.liveset.replay;
 
-import dev.liveset.recovery.PoolTable;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.HostAgent;
+import dev.liveset.recovery.PoolTable;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -70,8 +70,7 @@ final class SegmentWriter {
         decisions = new DecisionDigest(hosts);
         mostBytes = (8 << 10) + hosts * (768 + 2 * Integer.BYTES * hosts);
         int vms = Math.min(subject.settings().maxVms(), PoolTable.SUPPORTED_VMS);
-        int bytes = Math.max(SHEET_BYTES, vms * SHEET_BYTES_OF_A_VM)
-                + hosts * SHEET_BYTES_OF_A_HOST;
+        int bytes = Math.max(SHEET_BYTES, vms * SHEET_BYTES_OF_A_VM) + hosts * SHEET_BYTES_OF_A_HOST;
         segment = new Segment(hosts, bytes);
         other = new Segment(hosts, bytes);
     }

@@ -31,15 +31,17 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
         if (former != null
                 && former.mayGoOn(self, spec.clock().getAsLong())
                 && incarnations.isLast(process, bootId)
-                && takeUp(spec, former)) {
+                && takeUp(spec, files, former)) {
             start = incarnations.goOn(former.incarnation, process + 1, bootId);
         } else {
             if (!spec.letIn() && spec.pool().mode() == PoolConfig.Mode.STRICT) {
                 Quarantine.check(files, self, spec.pool().idsOf(spec.pool().allHosts()), machine.wallClockMillis());
             }
-            if (former != null && former.mayBeDisarmed(self) && takeUp(spec, former)) {
+            if (former != null && former.mayBeDisarmed(self) && takeUp(spec, files, former)) {
                 spec.watchdog().disarm();
-            } else if (former != null && former.awaitsReset(self, spec.clock().getAsLong()) && endsEveryVm(spec)) {
+            } else if (former != null
+                    && former.awaitsReset(self, spec.clock().getAsLong())
+                    && endsEveryVm(spec, files)) {
                 // The other hosts would treat a new incarnation as proof of a reset that has not happened. The manifest
                 // may not show the watchdog as armed yet, so the resume record decides.
                 throw new LivesetException(
@@ -47,7 +49,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
                         "The former agent of this host ended with the watchdog armed and the machine has not been reset"
                                 + " since; nobody may feed that watchdog now, so let it reset the machine, or reboot it.");
             } else if (spec.bootId() == null
-                    && endsOnlyProcesses(spec)
+                    && endsOnlyProcesses(spec, files)
                     && ResumeNotes.deadlineNanos(files, bootId) != 0) {
                 // A new incarnation would overwrite the record by which a later start recognizes the fence.
                 throw new LivesetException(
@@ -79,7 +81,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
 
     /** Returns whether the watchdog of an earlier process has stopped every VM, without a reboot. */
     static boolean wasFenced(HostSpec spec, HostFiles files, UUID bootId) {
-        long deadlineNanos = endsOnlyProcesses(spec) ? ResumeNotes.deadlineNanos(files, bootId) : 0;
+        long deadlineNanos = endsOnlyProcesses(spec, files) ? ResumeNotes.deadlineNanos(files, bootId) : 0;
         return deadlineNanos != 0
                 && spec.clock().getAsLong() - deadlineNanos
                         > spec.watchdog().granularityNanos()
@@ -87,24 +89,24 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
                 && !spec.watchdog().hasSurvivors();
     }
 
-    private static boolean endsOnlyProcesses(HostSpec spec) {
-        return endsEveryVm(spec) && !spec.watchdog().resetsMachine();
+    private static boolean endsOnlyProcesses(HostSpec spec, HostFiles files) {
+        return endsEveryVm(spec, files) && !spec.watchdog().resetsMachine();
     }
 
-    private static boolean takeUp(HostSpec spec, LifeNote former) {
+    private static boolean takeUp(HostSpec spec, HostFiles files, LifeNote former) {
         if (spec.watchdog() == null
                 || !spec.watchdog().takeUp(spec.pool().timings().watchdogTimeoutNanos())) {
             return false;
         }
-        former.endsEveryVm = endsEveryVm(spec);
+        former.endsEveryVm = endsEveryVm(spec, files);
         former.watchdogGranularityNanos = spec.watchdog().granularityNanos();
         return true;
     }
 
-    private static boolean endsEveryVm(HostSpec spec) {
+    private static boolean endsEveryVm(HostSpec spec, HostFiles files) {
         return spec.watchdog() != null
                 && spec.watchdog().guaranteesAllVms()
-                && (spec.hypervisor().runsVmsAsChildren() || spec.watchdog().reachesOtherProcesses());
+                && (spec.watchdog().reachesOtherProcesses() || ChildVms.areChildren(spec.hypervisor(), files));
     }
 
     boolean goesOn() {

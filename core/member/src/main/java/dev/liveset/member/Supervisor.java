@@ -318,6 +318,10 @@ final class Supervisor {
     }
 
     private synchronized void fail(Throwable thrown) {
+        if (!(thrown instanceof LivesetException)) {
+            failure = new LivesetException(Code.INVALID_LOCALHOST_STATE, "The member has ended: " + thrown, thrown);
+            world.log().warn("The member has ended because of an exception.", thrown);
+        }
         lifecycle.end(false);
         joined.completeExceptionally(thrown);
         if (ended.completeExceptionally(thrown)) {
@@ -350,8 +354,8 @@ final class Supervisor {
 
     /** Reports an exception from the application's code. */
     void report(String what, Throwable thrown) {
-        String cause = thrown.getCause() == null ? "" : ", caused by " + thrown.getCause();
-        reported = new Reported(what + ": " + thrown + cause + ".", world.nanoTime() + REPORT_NANOS);
+        reported =
+                new Reported(what + ": " + LivesetException.withCauses(thrown) + ".", world.nanoTime() + REPORT_NANOS);
         world.log().warn("{}.", what, thrown);
     }
 

@@ -158,6 +158,16 @@ class GoodGuestTest {
     }
 
     @Test
+    void shouldReportAnExceptionThatEndsTheMember() {
+        member = builder.watchdog(() -> {
+                    throw new IllegalStateException("no driver", new IOException("bad firmware"));
+                })
+                .start();
+
+        awaitProblem("no driver, caused by java.io.IOException: bad firmware");
+    }
+
+    @Test
     void shouldWarnOfSettingsThatCancelEachOther() {
         member = builder.shadow().livesetOnly(() -> false).join().join();
 
@@ -190,5 +200,10 @@ class GoodGuestTest {
         awaitWarning("counts as unarmed");
         await(() -> !machine.armed);
         assertEquals(2, vms.processes.size());
+
+        close();
+        warnings.clear();
+        member = builder.join().join();
+        awaitWarning("counts as unarmed");
     }
 }
