@@ -57,6 +57,30 @@ class InterruptedMoveTest {
         assertEquals(Set.of("failed"), record(fixture, ONE).attributes().keys());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldStartAVmThatCrashedOnTheWayOnlyIfItsUnarmedSourceLeftCleanly(boolean isClean) {
+        RecoveryFixture fixture = RecoveryFixture.movingLive(2, 3);
+        Permit move = new Permit(EPOCH, 2, 2, RecoveryFixture.INCARNATION);
+        VmRecord wanted =
+                MasterFixture.vm(ONE, 512, VmRecord.Protection.RESTART).withDesired(true);
+        fixture.peer(0, 5, 1, true, EPOCH, List.of(), List.of());
+        fixture.follow(0, table(1, wanted.withAssignment(move).withMove(move)));
+        fixture.peersMayClaim = !isClean;
+        fixture.peer(1, 5, 9, false, EPOCH, List.of(), List.of());
+        fixture.pass(2000);
+        fixture.leave(1);
+        fixture.peersList = false;
+        fixture.pass(1000);
+
+        fixture.follow(0, table(2, wanted.withAssignment(new Permit(EPOCH, 3, 2, RecoveryFixture.INCARNATION))));
+        fixture.peer(0, 5, 99, true, EPOCH, List.of(), List.of());
+        fixture.pass(2000);
+        fixture.view.listedNanos[0] = fixture.view.nowNanos;
+        fixture.pass(2000);
+        assertEquals(isClean ? 1 : 0, fixture.starts.size());
+    }
+
     private static PoolTable table(long sequence, VmRecord record) {
         return new PoolTable(EPOCH, sequence, true, 0, List.of(), List.of(record));
     }

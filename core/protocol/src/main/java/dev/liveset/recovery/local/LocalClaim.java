@@ -437,6 +437,11 @@ public final class LocalClaim {
         return call.isInProgress() && move.hasBegun() && !stop.hasBegun();
     }
 
+    /** Whether a live migration to this host has ended, and the VM has been neither seen nor started since. */
+    boolean isUnseenSinceMove() {
+        return start == StartState.IN_DOUBT && shortRuns.startedNanos() == 0;
+    }
+
     boolean isPermitDurable() {
         return own.isDurable(permitVersion);
     }

@@ -347,8 +347,11 @@ public final class VmLocator {
             boolean isGone = last.armed() && regionCache.isArmedIncarnationGone(host, last.incarnation(), view);
             // A host that left while unarmed may have received the VM after its last listing.
             boolean hasLooked = view.listedNanos[host] - claim.presence.sinceNanos() >= 0;
-            boolean mayHaveIt =
-                    !hasLooked || last.armed() || regionCache.anyManifest(host).claim(claim.vm) != null;
+            // A source leaves as soon as its last move has ended, which is before the destination misses the VM.
+            boolean hasHandedOver = claim.isUnseenSinceMove() && !last.mayClaim();
+            boolean mayHaveIt = !hasLooked && !hasHandedOver
+                    || last.armed()
+                    || regionCache.anyManifest(host).claim(claim.vm) != null;
             may |= !isGone && mayHaveIt;
         }
         return may;

@@ -144,7 +144,7 @@ final class Evacuation {
         }
     }
 
-    /** If the plan leaves a VM behind, the VMs may also go where they have failed before. Returns whether to plan again. */
+    /** If a VM is left behind, lets the VMs go where they have failed before. Returns whether to plan again. */
     private boolean allowsLastResorts(FailoverPlan plan) {
         boolean widens = false;
         if (due.stream().anyMatch(place -> plan.hostOf(place) == NOWHERE)) {

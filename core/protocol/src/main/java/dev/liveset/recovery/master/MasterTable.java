@@ -28,9 +28,9 @@ import java.util.regex.Pattern;
  * The pool table that this host edits while it is master. {@link OwnTable} writes it.
  *
  * <p>The table with the highest sequence number must be the newest, even if an abandoned write of an earlier master
- * lands late. A new master therefore starts {@link OwnTable#TENURE_LEAP} numbers higher, and uses only one number before it may
- * act. If an administrator let it start without a table that may be newer, its first edit skips past that table
- * (RECOVERY.md, "Sequence numbers").
+ * lands late. A new master therefore starts {@link OwnTable#TENURE_LEAP} numbers higher, and uses only one number
+ * before it may act. If an administrator let it start without a table that may be newer, its first edit skips past that
+ * table (RECOVERY.md, "Sequence numbers").
  */
 public final class MasterTable {
 
@@ -170,7 +170,7 @@ public final class MasterTable {
         note(VmNote.FROM, record.vm(), record.assignment().host() + idOf(record.move()));
     }
 
-    /** Returns the source of the VM's move, or -1. A master of an older release records none, and keeps outdated ones. */
+    /** Returns the source of the VM's move, or -1. An older release records none, and keeps outdated ones. */
     int sourceOfMove(VmRecord record) {
         String note = notes(VmNote.FROM).getOrDefault(record.vm(), "");
         boolean isCurrent =

@@ -3,7 +3,7 @@ package dev.liveset.recovery.regions;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
 
-/** A fact about a VM that a master leaves for the next one. It is stored among the VM's attributes, but is no setting. */
+/** A fact about a VM that a master leaves for the next one. It is stored as an attribute, but is no setting. */
 public enum VmNote {
     /** Where the VM has failed. */
     FAILED("failed"),
