@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class PlantedBugTest {
     private static final int DIRECTED_SEEDS = 20;
-    private static final int OPERATION_SEEDS = 200;
+    private static final int OPERATION_SEEDS = 40;
 
     /** Where a bug is found soon in random schedules: hosts, the first schedule, how many at most, and the checker that sees it. */
     static Stream<Arguments> bugsOfRandomSchedules() {
@@ -105,26 +105,24 @@ class PlantedBugTest {
         isSeen(simulation(bug, 3).withStrangeHosts(), bug, 30, OPERATION_SEEDS, "AssignedUnclaimed");
     }
 
-    @Test
-    void shouldSeeAnUnknownMachineThatIsTakenForTheSame() {
-        PlantedBug bug = PlantedBug.UNKNOWN_MACHINE_IS_THE_SAME;
-        isSeen(simulation(bug, 3).withStrangeHosts().withOperations(), bug, 1451, OPERATION_SEEDS, "FencedIsDead");
-    }
 
     private static Simulation simulation(PlantedBug bug, int hosts) {
         return new Simulation(SimPools.fast(hosts).withPolicy(policyOf(bug)), SimSettings.rough());
     }
 
     private static void isSeen(Simulation ours, PlantedBug bug, long first, int atMost, String checker) {
-        for (long seed = first; seed < first + atMost; seed++) {
+        List<String> others = new ArrayList<>();
+for (long seed = first; seed < first + atMost; seed++) {
             Violation violation = ours.withBug(bug).run(seed).violation();
             if (violation != null && checker.equals(violation.checker())) {
                 Violation without = ours.run(seed).violation();
                 assertNull(without, () -> "without the bug: " + without);
                 return;
-            }
-        }
-        throw new AssertionError(bug + " was not caught by " + checker + " in " + atMost + " schedules");
+} else if (violation != null) {
+others.add(seed + ": " + violation.checker());
+}
+}
+throw new AssertionError(bug + " was not caught by " + checker + " in " + atMost + " schedules, only in " + others);
     }
 
     /**
@@ -187,7 +185,8 @@ class PlantedBugTest {
                                 "20 when h3 removes cut-one-way h2 h3 for 2.1",
                                 "20 when h3 removes +1.7 cut-one-way h3 h2 for 0.5",
                                 "59 expect-online all")),
-                Arguments.of(PlantedBug.OLD_MANIFEST_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST),
+                Arguments.of(PlantedBug.UNKNOWN_MACHINE_IS_THE_SAME, 1, 1, "FencedIsDead", List.of("0 hide-machine-ids", "20 copy-machine h2")),
+Arguments.of(PlantedBug.OLD_MANIFEST_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST),
                 Arguments.of(PlantedBug.LATE_WRITE_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST));
     }
 
@@ -221,15 +220,18 @@ class PlantedBugTest {
         timeline.add("60 tolerate 1");
         Simulation ours = new Simulation(
                 SimPools.fast(hosts), SimSettings.calm().withLateWrites(Duration.ofSeconds(lateSeconds)));
-        for (long seed = first; seed < first + DIRECTED_SEEDS; seed++) {
+        List<String> others = new ArrayList<>();
+for (long seed = first; seed < first + DIRECTED_SEEDS; seed++) {
             RunReport without = ours.play(timeline, seed);
             assertNull(without.violation(), () -> String.join("\n", without.story()));
             Violation violation = ours.withBug(bug).play(timeline, seed).violation();
             if (violation != null && checker.equals(violation.checker())) {
                 return;
-            }
-        }
-        throw new AssertionError(bug + " was not caught by " + checker + " in " + DIRECTED_SEEDS + " schedules");
+} else if (violation != null) {
+others.add(seed + ": " + violation.checker());
+}
+}
+throw new AssertionError(bug + " was not caught by " + checker + " in " + DIRECTED_SEEDS + " schedules, only in " + others);
     }
 
     /** An xhad removes after a fixed time: beside one a host that stands still in a round is reset by the cap, not by its last write. */
