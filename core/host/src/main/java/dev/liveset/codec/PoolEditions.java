@@ -1,5 +1,6 @@
 package dev.liveset.codec;
 
+import dev.liveset.Internal;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
@@ -47,8 +48,7 @@ public final class PoolEditions {
             boolean hasArea = vdi.sizeBytes() >= Geometry.AREA + SECTION;
             vdi.read(SECTION, memory.buffer(SECTION, hasArea ? Geometry.AREA : Geometry.AREA - SECTION));
             PoolWordCodec codec = new PoolWordCodec(new Seal(keys));
-            PoolWord post = codec.decode(memory, Geometry.AREA);
-            found.signpost = post != null && post.held().generation().equals(given.generation()) ? post.held() : null;
+            found.signpost = signpost(codec, memory, given);
             for (int host = 0; host < HostSet.MAX_HOSTS && given.mode() == PoolConfig.Mode.STRICT; host++) {
                 int section = HostSectionLayout.offset(host);
                 int trailer = section + HostSectionLayout.TRAILER;
@@ -101,7 +101,25 @@ public final class PoolEditions {
         return found;
     }
 
-    /** Returns the configuration record in a host's section, or null if there is none. */
+    /**
+     * Reads only the forwarding address, for a disk whose sections cannot all be read. Returns null if there is none.
+     *
+     * @hidden
+     */
+@Internal
+public static PoolConfig forwardingAddress(StatefileVdi vdi, PoolConfig given, PoolKeys keys) throws IOException {
+try (CheckedMemory memory = CheckedMemory.allocate(Geometry.AREA + SECTION)) {
+vdi.read(Geometry.AREA, memory.buffer(Geometry.AREA, SECTION));
+return signpost(new PoolWordCodec(new Seal(keys)), memory, given);
+}
+}
+
+private static PoolConfig signpost(PoolWordCodec codec, CheckedMemory memory, PoolConfig given) {
+PoolWord post = codec.decode(memory, Geometry.AREA);
+return post != null && post.held().generation().equals(given.generation()) ? post.held() : null;
+}
+
+/** Returns the configuration record in a host's section, or null if there is none. */
     PoolWord word(int host) {
         return words[host];
     }

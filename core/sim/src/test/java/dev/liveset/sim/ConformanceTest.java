@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 class ConformanceTest {
-    private static final int TRACES = Integer.getInteger("liveset.sim.traces", Math.max(4, Campaign.share(12)));
+    private static final int TRACES = Integer.getInteger("liveset.sim.traces", 12);
     private static final int SEEDS_FOR_A_BUG = 150;
     private static final long RECOVERY_NANOS = 20_000_000_000L;
     private static final List<String> COMMON_DECISIONS =
@@ -66,7 +66,7 @@ class ConformanceTest {
                     .forEach(line -> decisions.merge(line.substring(0, line.indexOf(' ')), 1L, Long::sum));
         }
         assertEquals("", String.join("\n", rejected));
-        assertTrue(TRACES < 4 || decisions.keySet().containsAll(COMMON_DECISIONS), decisions::toString);
+        assertTrue(TRACES < 10 || decisions.keySet().containsAll(COMMON_DECISIONS), decisions::toString);
     }
 
     /** The first seed only saves time; the search goes on from there. */

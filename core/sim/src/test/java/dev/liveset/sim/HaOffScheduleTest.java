@@ -1,6 +1,5 @@
 package dev.liveset.sim;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
@@ -11,9 +10,7 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -58,14 +55,6 @@ class HaOffScheduleTest {
         Campaign.play(60, seed -> run(hosts, seed), "VMs started without a watchdog");
     }
 
-    @Test
-    void shouldSeeAPermitThatExpiresOnAnUnarmedHost() {
-        assertTrue(LongStream.rangeClosed(1, 60)
-                .mapToObj(
-                        seed -> (RunReport) Planted.call(PlantedBug.PERMIT_EXPIRES_UNARMED, getClass(), "run", 3, seed))
-                .map(RunReport::violation)
-                .anyMatch(violation -> violation != null && violation.checker().equals("PermitsOutlastSilence")));
-    }
 
     private static RunReport run(int hosts, long seed) {
         return new ScheduleRunner(join(Schedule.random(SimPools.fast(hosts), SimSettings.rough(), seed)), true).run();

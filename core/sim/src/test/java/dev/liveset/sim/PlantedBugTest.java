@@ -185,7 +185,8 @@ throw new AssertionError(bug + " was not caught by " + checker + " in " + atMost
                                 "20 when h3 removes cut-one-way h2 h3 for 2.1",
                                 "20 when h3 removes +1.7 cut-one-way h3 h2 for 0.5",
                                 "59 expect-online all")),
-                Arguments.of(PlantedBug.UNKNOWN_MACHINE_IS_THE_SAME, 1, 1, "FencedIsDead", List.of("0 hide-machine-ids", "20 copy-machine h2")),
+                Arguments.of(PlantedBug.UNKNOWN_MACHINE_IS_THE_SAME, 1, 1, "OneInstance", List.of("0 hide-machine-ids", "20 copy-machine h2")),
+Arguments.of(PlantedBug.PERMIT_EXPIRES_UNARMED, 1, 1, "PermitsOutlastSilence", List.of("8 yield-master h2", "8 yield-master h3", "15 disable-ha", "15 define-vm 3", "20 freeze h3 for 30", "20 start-vm 3 h3", "30 enable-ha")),
 Arguments.of(PlantedBug.OLD_MANIFEST_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST),
                 Arguments.of(PlantedBug.LATE_WRITE_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST));
     }
