@@ -118,7 +118,9 @@ class ArchitectureTest {
             Map.entry("sim.world", and(A_HOST, "member", "sim.xhad", "sim.parts")),
             Map.entry("sim.faults", Set.of("", "sim.parts")),
             Map.entry("sim.checkers", and(A_HOST, "sim.parts", "sim.world", "sim.faults")),
-            Map.entry("sim.stories", and(A_HOST, "sim.xhad", "sim.parts", "sim.world", "sim.faults", "sim.checkers")),
+            Map.entry(
+                    "sim.stories",
+                    and(A_HOST, "member", "sim.xhad", "sim.parts", "sim.world", "sim.faults", "sim.checkers")),
             Map.entry("sim.pairs", and(A_HOST, "member", "sim.parts", "sim.world", "sim.faults", "sim.stories")),
             Map.entry(
                     "sim",
@@ -231,7 +233,7 @@ class ArchitectureTest {
             "net.openhft.",
             Set.of("codec"),
             "org.slf4j.",
-            Set.of("runtime", "codec", "member", "io"),
+            Set.of("runtime", "codec", "member", "io", "sim.world"),
             "jdk.jfr.",
             Set.of("runtime"));
 

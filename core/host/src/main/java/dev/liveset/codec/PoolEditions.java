@@ -1,7 +1,7 @@
 package dev.liveset.codec;
 
-import dev.liveset.Internal;
 import dev.liveset.HostSet;
+import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.StatefilePlace;
@@ -106,20 +106,20 @@ public final class PoolEditions {
      *
      * @hidden
      */
-@Internal
-public static PoolConfig forwardingAddress(StatefileVdi vdi, PoolConfig given, PoolKeys keys) throws IOException {
-try (CheckedMemory memory = CheckedMemory.allocate(Geometry.AREA + SECTION)) {
-vdi.read(Geometry.AREA, memory.buffer(Geometry.AREA, SECTION));
-return signpost(new PoolWordCodec(new Seal(keys)), memory, given);
-}
-}
+    @Internal
+    public static PoolConfig forwardingAddress(StatefileVdi vdi, PoolConfig given, PoolKeys keys) throws IOException {
+        try (CheckedMemory memory = CheckedMemory.allocate(Geometry.AREA + SECTION)) {
+            vdi.read(Geometry.AREA, memory.buffer(Geometry.AREA, SECTION));
+            return signpost(new PoolWordCodec(new Seal(keys)), memory, given);
+        }
+    }
 
-private static PoolConfig signpost(PoolWordCodec codec, CheckedMemory memory, PoolConfig given) {
-PoolWord post = codec.decode(memory, Geometry.AREA);
-return post != null && post.held().generation().equals(given.generation()) ? post.held() : null;
-}
+    private static PoolConfig signpost(PoolWordCodec codec, CheckedMemory memory, PoolConfig given) {
+        PoolWord post = codec.decode(memory, Geometry.AREA);
+        return post != null && post.held().generation().equals(given.generation()) ? post.held() : null;
+    }
 
-/** Returns the configuration record in a host's section, or null if there is none. */
+    /** Returns the configuration record in a host's section, or null if there is none. */
     PoolWord word(int host) {
         return words[host];
     }

@@ -183,21 +183,21 @@ final class PoolLocator {
                 earlier.put(name, now); // Only the hosts that are still writing count.
                 waitNanos = 2 * now.newest(0).timings().statefileIntervalNanos() + WRITE_NANOS;
             } catch (IOException | RuntimeException e) {
-isGuessed = true; // The start fails for the same reason, and reports it.
-return e instanceof IOException ? forwardedFrom(name) : null;
-}
-return null;
-}
+                isGuessed = true; // The start fails for the same reason, and reports it.
+                return e instanceof IOException ? forwardedFrom(name) : null;
+            }
+            return null;
+        }
 
-/** The pool may have left this disk because of its bad blocks. Returns null if the disk does not say so. */
-private PoolConfig forwardedFrom(String name) {
-try (StatefileVdi disk = settings.open(world, name)) {
-PoolConfig moved = PoolEditions.forwardingAddress(disk, first, settings.keys());
-return moved != null && number(moved) > number(known) ? moved : null;
-} catch (IOException | RuntimeException e) {
-return null;
-}
-}
+        /** The pool may have left this disk because of its bad blocks. Returns null if the disk does not say so. */
+        private PoolConfig forwardedFrom(String name) {
+            try (StatefileVdi disk = settings.open(world, name)) {
+                PoolConfig moved = PoolEditions.forwardingAddress(disk, first, settings.keys());
+                return moved != null && number(moved) > number(known) ? moved : null;
+            } catch (IOException | RuntimeException e) {
+                return null;
+            }
+        }
 
         /** Reads a disk that the pool may have stopped using. Returns null if it is gone. */
         private PoolConfig lookAt(String name) {

@@ -1,6 +1,5 @@
 package dev.liveset.sim;
 
-
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
@@ -54,7 +53,6 @@ class HaOffScheduleTest {
     void shouldResetNobodyAndStartNothingTwice(int hosts) {
         Campaign.play(60, seed -> run(hosts, seed), "VMs started without a watchdog");
     }
-
 
     private static RunReport run(int hosts, long seed) {
         return new ScheduleRunner(join(Schedule.random(SimPools.fast(hosts), SimSettings.rough(), seed)), true).run();

@@ -105,24 +105,24 @@ class PlantedBugTest {
         isSeen(simulation(bug, 3).withStrangeHosts(), bug, 30, OPERATION_SEEDS, "AssignedUnclaimed");
     }
 
-
     private static Simulation simulation(PlantedBug bug, int hosts) {
         return new Simulation(SimPools.fast(hosts).withPolicy(policyOf(bug)), SimSettings.rough());
     }
 
     private static void isSeen(Simulation ours, PlantedBug bug, long first, int atMost, String checker) {
         List<String> others = new ArrayList<>();
-for (long seed = first; seed < first + atMost; seed++) {
+        for (long seed = first; seed < first + atMost; seed++) {
             Violation violation = ours.withBug(bug).run(seed).violation();
             if (violation != null && checker.equals(violation.checker())) {
                 Violation without = ours.run(seed).violation();
                 assertNull(without, () -> "without the bug: " + without);
                 return;
-} else if (violation != null) {
-others.add(seed + ": " + violation.checker());
-}
-}
-throw new AssertionError(bug + " was not caught by " + checker + " in " + atMost + " schedules, only in " + others);
+            } else if (violation != null) {
+                others.add(seed + ": " + violation.checker());
+            }
+        }
+        throw new AssertionError(
+                bug + " was not caught by " + checker + " in " + atMost + " schedules, only in " + others);
     }
 
     /**
@@ -185,9 +185,26 @@ throw new AssertionError(bug + " was not caught by " + checker + " in " + atMost
                                 "20 when h3 removes cut-one-way h2 h3 for 2.1",
                                 "20 when h3 removes +1.7 cut-one-way h3 h2 for 0.5",
                                 "59 expect-online all")),
-                Arguments.of(PlantedBug.UNKNOWN_MACHINE_IS_THE_SAME, 1, 1, "OneInstance", List.of("0 hide-machine-ids", "20 copy-machine h2")),
-Arguments.of(PlantedBug.PERMIT_EXPIRES_UNARMED, 1, 1, "PermitsOutlastSilence", List.of("8 yield-master h2", "8 yield-master h3", "15 disable-ha", "15 define-vm 3", "20 freeze h3 for 30", "20 start-vm 3 h3", "30 enable-ha")),
-Arguments.of(PlantedBug.OLD_MANIFEST_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST),
+                Arguments.of(
+                        PlantedBug.UNKNOWN_MACHINE_IS_THE_SAME,
+                        1,
+                        1,
+                        "OneInstance",
+                        List.of("0 hide-machine-ids", "20 copy-machine h2")),
+                Arguments.of(
+                        PlantedBug.PERMIT_EXPIRES_UNARMED,
+                        1,
+                        1,
+                        "PermitsOutlastSilence",
+                        List.of(
+                                "8 yield-master h2",
+                                "8 yield-master h3",
+                                "15 disable-ha",
+                                "15 define-vm 3",
+                                "20 freeze h3 for 30",
+                                "20 start-vm 3 h3",
+                                "30 enable-ha")),
+                Arguments.of(PlantedBug.OLD_MANIFEST_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST),
                 Arguments.of(PlantedBug.LATE_WRITE_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST));
     }
 
@@ -222,17 +239,18 @@ Arguments.of(PlantedBug.OLD_MANIFEST_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_
         Simulation ours = new Simulation(
                 SimPools.fast(hosts), SimSettings.calm().withLateWrites(Duration.ofSeconds(lateSeconds)));
         List<String> others = new ArrayList<>();
-for (long seed = first; seed < first + DIRECTED_SEEDS; seed++) {
+        for (long seed = first; seed < first + DIRECTED_SEEDS; seed++) {
             RunReport without = ours.play(timeline, seed);
             assertNull(without.violation(), () -> String.join("\n", without.story()));
             Violation violation = ours.withBug(bug).play(timeline, seed).violation();
             if (violation != null && checker.equals(violation.checker())) {
                 return;
-} else if (violation != null) {
-others.add(seed + ": " + violation.checker());
-}
-}
-throw new AssertionError(bug + " was not caught by " + checker + " in " + DIRECTED_SEEDS + " schedules, only in " + others);
+            } else if (violation != null) {
+                others.add(seed + ": " + violation.checker());
+            }
+        }
+        throw new AssertionError(
+                bug + " was not caught by " + checker + " in " + DIRECTED_SEEDS + " schedules, only in " + others);
     }
 
     /** An xhad removes after a fixed time: beside one a host that stands still in a round is reset by the cap, not by its last write. */
