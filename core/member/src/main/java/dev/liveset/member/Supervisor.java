@@ -176,7 +176,6 @@ final class Supervisor {
         } else if (thrown instanceof UncheckedIOException || thrown instanceof RuntimeException && joined.isDone()) {
             onFailed(new LivesetException(Code.INVALID_LOCALHOST_STATE, "The host cannot start: " + thrown, thrown));
         } else {
-            report("The host cannot start", thrown);
             fail(thrown);
         }
     }
@@ -319,8 +318,7 @@ final class Supervisor {
 
     private synchronized void fail(Throwable thrown) {
         if (!(thrown instanceof LivesetException)) {
-            failure = new LivesetException(Code.INVALID_LOCALHOST_STATE, "The member has ended: " + thrown, thrown);
-            world.log().warn("The member has ended because of an exception.", thrown);
+            report("The host cannot start", thrown);
         }
         lifecycle.end(false);
         joined.completeExceptionally(thrown);
