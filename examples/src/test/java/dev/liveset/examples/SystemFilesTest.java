@@ -63,7 +63,7 @@ class SystemFilesTest {
     void thePackageHasTheDocumentsThatMessagesName() throws IOException {
         PackageFiles.main(new String[] {root.toString()});
         for (String name :
-                List.of("doc/liveset/WATCHDOG.md", "doc/liveset/changelog.gz", "man/man8/fence_liveset.8.gz")) {
+                List.of("doc/liveset/changelog.gz", "man/man8/fence_liveset.8.gz", "doc/liveset/WATCHDOG.md")) {
             assertTrue(Files.size(root.resolve("share").resolve(name)) > 100, name);
         }
     }
