@@ -67,6 +67,11 @@ class PairMatrixTest {
                 "2/majority/pool/removed:h2/storage-stall/+0",
                 // An agent is due to be replaced at the moment when the network returns.
                 "3/xenserver/pool/change-timings/switch-hang/-2",
+                // A migration fails, and its source leaves the pool at once.
+                "2/xenserver/pool/maintenance:h2/vm-crash:h2/+10",
+                "2/xenserver/pool/maintenance:h1/vm-crash:h1/+10",
+                "3/majority/pool/maintenance:h1/vm-crash:h1/+10",
+                "2/xenserver/pool/shut-down:h2/hypervisor-down:h2/-2",
             })
     void doesNoHarm(String pair) {
         assertEquals(Map.of(), MATRIX.play(Pair.parse(pair), log -> {}).harms());
