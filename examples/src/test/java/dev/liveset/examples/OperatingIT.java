@@ -195,7 +195,7 @@ class OperatingIT {
             }
             for (String words : spans(cells.get(4))) {
                 if (words.startsWith("liveset ")
-                        && !words.matches("liveset (vm protect|pool join) .*") // These need libvirt; see SetupIT.
+                        && !words.matches("liveset (vm (un)?protect|pool join) .*") // These need libvirt; see SetupIT.
                         && !CHANGES_THE_POOL.matcher(words).matches()) {
                     order(pool, where, words.substring("liveset ".length()));
                     typed++;
