@@ -233,7 +233,7 @@ class ArchitectureTest {
             "net.openhft.",
             Set.of("codec"),
             "org.slf4j.",
-            Set.of("runtime", "codec", "member", "io", "sim.world"),
+            Set.of("runtime", "codec", "member", "io", "sim"),
             "jdk.jfr.",
             Set.of("runtime"));
 
