@@ -54,7 +54,10 @@ class FailoverMeasurementTest {
         TimingProof proof = TimingPresets.named(preset).proof();
         TimingProof byMajority = proof.under(PoolConfig.Policy.MAJORITY);
         assertEquals("", figures.trouble());
-        assertTrue(figures.within(byMajority) && !figures.within(proof), figures::toString);
+        assertTrue(
+                figures.within(byMajority)
+                        && figures.removal() <= proof.removal().nanos(),
+                figures::toString);
         assertTrue(figures.removal() >= 0.8 * byMajority.removal().nanos(), figures::toString);
     }
 
