@@ -114,7 +114,11 @@ final class HostParts {
 
     /** Executes the rest of a step that the simulator has paused. */
     void resume() {
+        boolean wasRunning = running();
         assembly.duty.resume();
+        if (wasRunning && futures.over()) {
+            assembly.takeApart();
+        }
     }
 
     /** Queues an event for the agent. */

@@ -171,7 +171,7 @@ public enum PlantedBug {
      */
     DISARMED_WHILE_VMS_RUN(
             edit("agent/CommandIntake", "return !recovery.hostsPoolVms();", "return true;"),
-            edit("agent/Lifecycle", "arming.armed() && parts.recovery.hostsPoolVms()", "false")),
+            edit("agent/Lifecycle", "parts.recovery.hostsPoolVms()", "false")),
     /**
      * A host disarms its watchdog before it has durably recorded in the statefile that it has no armed watchdog. It
      * should write that record first, so that the other hosts do not count on a reset.

@@ -58,7 +58,8 @@ class FailoverMeasurementTest {
                 figures.within(byMajority)
                         && figures.removal() <= proof.removal().nanos(),
                 figures::toString);
-        assertTrue(figures.removal() >= 0.8 * byMajority.removal().nanos(), figures::toString);
+        // The rest of the majority's bound allows for lost echoes.
+        assertTrue(figures.removal() >= 0.8 * proof.removal().nanos(), figures::toString);
     }
 
     @ParameterizedTest
