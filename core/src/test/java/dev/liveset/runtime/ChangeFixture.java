@@ -229,6 +229,7 @@ final class ChangeFixture implements AutoCloseable {
             beat.message.phase = section.phase;
             beat.message.currentLiveset = liveset;
             beat.message.proposedLiveset = liveset;
+            beat.message.hbdomain = liveset;
             beat.message.sfdomain = readable ? liveset : HostSet.without(liveset, index);
             beat.message.sr2 = !readable;
             resumeNotes.note(beat);
