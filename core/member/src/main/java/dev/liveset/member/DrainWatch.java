@@ -129,8 +129,12 @@ final class DrainWatch {
     }
 
     private static String names(List<Guest> some) {
-        return some.stream().limit(NAMES).map(guest -> guest.vm.name()).collect(Collectors.joining(", "))
-                + (some.size() > NAMES ? " and " + (some.size() - NAMES) + " more" : "");
+        return few(some.stream().map(guest -> guest.vm.name()).toList());
+    }
+
+    static String few(List<String> names) {
+        return names.stream().limit(NAMES).collect(Collectors.joining(", "))
+                + (names.size() > NAMES ? " and " + (names.size() - NAMES) + " more" : "");
     }
 
     Set<VmId> stranded() {

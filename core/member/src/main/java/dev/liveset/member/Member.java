@@ -302,9 +302,10 @@ public final class Member implements AutoCloseable {
     }
 
     private int target(UUID host) {
-        if (host.equals(id())) {
-            return Drain.SELF;
-        }
+        return host.equals(id()) ? Drain.SELF : placeOf(host);
+    }
+
+    private int placeOf(UUID host) {
         int place = PoolEditor.placeOf(config(), HostId.of(host));
         if (place < 0) {
             throw new LivesetException(LivesetException.Code.INVALID_CONFIG, "The pool has no host " + host + ".");
@@ -340,6 +341,21 @@ public final class Member implements AutoCloseable {
     /** Makes the checks of {@link #handOver}, and changes nothing. Call it before a restart that cannot be refused. */
     public CompletableFuture<Void> checkHandOver() {
         return procedures.run(new PlannedRestart(world.nanoTime(), PlannedRestart.Extent.CHECK));
+    }
+
+    /**
+     * Returns why the pool could not afford it if a host's process failed to come back from a restart: another host
+     * is down, VMs are not settled, or the others lack room. In a rolling upgrade, wait for an empty list before each
+     * host.
+     */
+    public CompletableFuture<List<RestartRisk>> restartRisks(UUID host) {
+        int index = placeOf(host);
+        PoolConfig pool = config();
+        return tasks.publish(supervisor
+                .readManifests(pool)
+                .thenApply(manifests -> status().map(
+                                status -> RestartRisks.of(new PoolPicture(pool, status, manifests), index))
+                        .orElse(List.of(new RestartRisk("The host that was asked is not in the pool.", false)))));
     }
 
     /**

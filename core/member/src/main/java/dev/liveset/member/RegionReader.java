@@ -11,7 +11,9 @@ import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.RegionStatus;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,6 +22,7 @@ final class RegionReader {
     private static final long LEAST_LIMIT_NANOS = 2_000_000_000L;
     private static final int IOS_PER_LIMIT = 10;
     private static final int TABLES = -1;
+    private static final int MANIFESTS = -2;
 
     private interface Read {
         Object from(StatefileStore store) throws IOException;
@@ -28,7 +31,7 @@ final class RegionReader {
     private final MemberSettings settings;
     private final MemberWorld world;
     private final Tasks tasks;
-    /** By the index of the manifest's host, or {@link #TABLES}. */
+    /** By the index of the manifest's host, {@link #TABLES} or {@link #MANIFESTS}. */
     private final Map<Integer, CompletableFuture<Object>> underWay = new HashMap<>();
 
     RegionReader(MemberSettings settings, MemberWorld world) {
@@ -59,6 +62,19 @@ final class RegionReader {
     CompletableFuture<Manifest> manifest(PoolConfig pool, int self, int host) {
         return read(pool, self, host, store -> content(store.readRegion(host, RegionKind.MANIFEST)))
                 .thenApply(Manifest.class::cast);
+    }
+
+    /** Completes with the manifests by host index, or with none if the disk does not answer in time. */
+    CompletableFuture<List<Manifest>> manifests(PoolConfig pool, int self) {
+        return read(pool, self, MANIFESTS, store -> {
+                    Manifest[] all = new Manifest[pool.hostCount()];
+                    for (int host = 0; host < all.length; host++) {
+                        all[host] = (Manifest) content(store.readRegion(host, RegionKind.MANIFEST));
+                    }
+                    return all;
+                })
+                .thenApply(all ->
+                        all == null ? List.of() : Arrays.asList(Arrays.copyOf((Manifest[]) all, pool.hostCount())));
     }
 
     private static Object content(RegionContent region) {

@@ -15,6 +15,7 @@ import dev.liveset.runtime.StartResult;
 import dev.liveset.runtime.Successor;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -348,6 +349,10 @@ final class Supervisor {
 
     CompletableFuture<Manifest> readManifest(int host) {
         return reader.manifest(pool, index(), host);
+    }
+
+    CompletableFuture<List<Manifest>> readManifests(PoolConfig config) {
+        return reader.manifests(config, indexIn(config));
     }
 
     /** Reports an exception from the application's code. */

@@ -158,6 +158,16 @@ class MemberLifecycleTest {
     }
 
     @Test
+    void shouldAdviseAgainstARestartWhileAnotherHostIsDown() {
+        pool.run(Duration.ofSeconds(3));
+        assertEquals(List.of(), pool.await(first.restartRisks(third.id())));
+
+        pool.play("power-off h2", "40 expect-online 101");
+
+        assertTrue(pool.await(first.restartRisks(third.id())).get(0).sentence().startsWith("h2 is offline"));
+    }
+
+    @Test
     void shouldCancelACallOnlyBeforeItHasAnEffect() {
         CompletableFuture<Void> begun = first.change(now -> now.withPolicy(PoolConfig.Policy.MAJORITY));
         CompletableFuture<Void> queued = first.change(now -> now.withTimings(TimingPresets.patient()));

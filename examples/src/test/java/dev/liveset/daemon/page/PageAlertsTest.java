@@ -8,7 +8,7 @@ import dev.liveset.Phase;
 import dev.liveset.PoolState;
 import dev.liveset.agent.HostReport;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.daemon.status.PoolPicture;
+import dev.liveset.member.PoolPicture;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import java.util.List;

@@ -15,7 +15,6 @@ import dev.liveset.daemon.status.History;
 import dev.liveset.daemon.status.HistoryLookup;
 import dev.liveset.daemon.status.NewsText;
 import dev.liveset.daemon.status.Placements;
-import dev.liveset.daemon.status.PoolPicture;
 import dev.liveset.daemon.status.StatefileReader;
 import dev.liveset.daemon.status.StatusFormatter;
 import dev.liveset.daemon.status.StatusTimestamps;
@@ -27,6 +26,7 @@ import dev.liveset.daemon.support.PlainText;
 import dev.liveset.failover.RackTolerance;
 import dev.liveset.member.Member;
 import dev.liveset.member.MemberState;
+import dev.liveset.member.PoolPicture;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
@@ -48,6 +48,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Dispatches the requests that arrive on the control socket. */
 public final class ControlHandler {
@@ -173,7 +174,7 @@ public final class ControlHandler {
             case "host off" -> request.formatted(HostDeparture.answer(words, member, picture(current), target(words)));
             case "host name" -> Reply.done(name());
             case "host names" -> Reply.done(String.join("\n", pool.names(pool.allHosts())));
-            case "host may-restart" -> RestartCheck.of(picture(), parser.host(words.get(words.size() - 1)));
+            case "host may-restart" -> mayRestart(parser.host(words.get(words.size() - 1)));
             case "vm id" -> Reply.done(named(words, status).vm().toString());
             case "vm release" -> release(named(words, status), json);
             case "vm export" -> {
@@ -190,6 +191,17 @@ public final class ControlHandler {
             case "vm import" -> request.formatted(importVm(words, current));
             default -> submitCommand(words, current, json, request.waits());
         };
+    }
+
+    private Reply mayRestart(int target) {
+        return Replies.to(
+                member.restartRisks(pool.idOf(target).uuid()),
+                risks -> risks.isEmpty()
+                        ? Reply.done(pool.host(target).name() + " may be restarted.")
+                        : Reply.refused(risks.stream()
+                                .map(risk -> PlainText.of(risk.sentence())
+                                        + (risk.isLackOfRoom() ? " --anyway skips this check." : ""))
+                                .collect(Collectors.joining("\n"))));
     }
 
     private static boolean needsVms(String verb) {

@@ -1,7 +1,7 @@
 package dev.liveset.daemon.compat;
 
 import dev.liveset.daemon.control.Redirect;
-import dev.liveset.daemon.status.PoolPicture;
+import dev.liveset.member.PoolPicture;
 import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolCommand;

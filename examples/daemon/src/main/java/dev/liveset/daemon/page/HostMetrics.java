@@ -5,7 +5,7 @@ import dev.liveset.MeasuredTimes;
 import dev.liveset.MeasuredTimes.Kind;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimeHistogram;
-import dev.liveset.daemon.status.PoolPicture;
+import dev.liveset.member.PoolPicture;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.HostFigures;
 import java.util.List;

@@ -2,12 +2,12 @@ package dev.liveset.daemon.page;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
-import dev.liveset.daemon.status.PoolPicture;
 import dev.liveset.daemon.status.StatusFormatter;
 import dev.liveset.daemon.status.Trouble;
 import dev.liveset.daemon.status.Trouble.Urgency;
 import dev.liveset.daemon.support.JsonText;
 import dev.liveset.daemon.support.TextTable;
+import dev.liveset.member.PoolPicture;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;

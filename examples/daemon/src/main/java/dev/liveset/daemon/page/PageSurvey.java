@@ -2,8 +2,8 @@ package dev.liveset.daemon.page;
 
 import dev.liveset.daemon.status.HostFailure;
 import dev.liveset.daemon.status.PoolHistory;
-import dev.liveset.daemon.status.PoolPicture;
 import dev.liveset.daemon.status.Trouble;
+import dev.liveset.member.PoolPicture;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

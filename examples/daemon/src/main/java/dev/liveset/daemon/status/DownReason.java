@@ -1,8 +1,9 @@
 package dev.liveset.daemon.status;
 
 import dev.liveset.ShellWords;
-import dev.liveset.daemon.status.PoolPicture.VmState;
 import dev.liveset.failover.LeftOver;
+import dev.liveset.member.PoolPicture;
+import dev.liveset.member.PoolPicture.VmState;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;

@@ -3,6 +3,7 @@ package dev.liveset.daemon.status;
 import dev.liveset.ShellWords;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
+import dev.liveset.member.PoolPicture;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.Manifest;

@@ -5,6 +5,7 @@ import dev.liveset.NearestWord;
 import dev.liveset.PoolConfig;
 import dev.liveset.daemon.support.Names;
 import dev.liveset.fencing.VerdictCode;
+import dev.liveset.member.PoolPicture;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.ToldOfVm;

@@ -11,6 +11,7 @@ import dev.liveset.failover.RackTolerance;
 import dev.liveset.failover.Rebalancing;
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.failover.VmPreference;
+import dev.liveset.member.PoolPicture;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PlacementRules;

@@ -1,8 +1,9 @@
 package dev.liveset.daemon.status;
 
 import dev.liveset.VmId;
-import dev.liveset.daemon.status.PoolPicture.VmState;
 import dev.liveset.daemon.support.TimeText;
+import dev.liveset.member.PoolPicture;
+import dev.liveset.member.PoolPicture.VmState;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.runtime.ToldVerdict;
 import java.util.ArrayDeque;

@@ -18,6 +18,7 @@ import dev.liveset.failover.Rebalancing;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
+import dev.liveset.member.PoolPicture;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;

@@ -1,23 +1,19 @@
-package dev.liveset.daemon.commands;
+package dev.liveset.member;
 
 import dev.liveset.ShellWords;
-import dev.liveset.daemon.control.Reply;
-import dev.liveset.daemon.status.PoolPicture;
-import dev.liveset.daemon.status.PoolPicture.VmState;
-import dev.liveset.daemon.support.PlainText;
-import dev.liveset.daemon.support.TextTable;
+import dev.liveset.member.PoolPicture.VmState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Checks whether it is safe to restart a host's daemon. A restart leaves the VMs running, but the watchdog resets the
+ * Checks whether it is safe to restart a host's process. A restart leaves the VMs running, but the watchdog resets the
  * machine if the new process is late. The other hosts must therefore have room for the VMs.
  */
-final class RestartCheck {
-    private RestartCheck() {}
+final class RestartRisks {
+    private RestartRisks() {}
 
-    static Reply of(PoolPicture picture, int host) {
+    static List<RestartRisk> of(PoolPicture picture, int host) {
         List<String> reasons = new ArrayList<>();
         for (int other : picture.hosts()) {
             if (picture.isSilent(other) && !picture.isOff(other)) {
@@ -34,29 +30,33 @@ final class RestartCheck {
             reasons.add("The statefile is not responding.");
         }
         if (reasons.isEmpty()) {
-            checkVms(picture, host, reasons);
+            checkVms(picture, reasons);
         }
         return reasons.isEmpty()
-                ? Reply.done(picture.name(host) + " may be restarted.")
-                : Reply.refused(String.join("\n", reasons));
+                ? checkRoom(picture, host)
+                : reasons.stream().map(reason -> new RestartRisk(reason, false)).toList();
     }
 
-    private static void checkVms(PoolPicture picture, int host, List<String> reasons) {
+    private static void checkVms(PoolPicture picture, List<String> reasons) {
         List<String> unsettled = picture.vms().stream()
                 .filter(vm -> vm.record().shouldRun() && vm.state() != VmState.RUNS)
-                .map(vm -> PlainText.of(vm.record().name()))
+                .map(vm -> vm.record().name())
                 .toList();
         if (!unsettled.isEmpty()) {
-            reasons.add("These VMs are not running yet, or are migrating: " + TextTable.few(unsettled)
+            reasons.add("These VMs are not running yet, or are migrating: " + DrainWatch.few(unsettled)
                     + ". 'liveset status' gives the reason. Stop those that cannot start.");
         }
-        Map<?, Integer> places = reasons.isEmpty() ? picture.placesWithout(host) : Map.of();
+    }
+
+    private static List<RestartRisk> checkRoom(PoolPicture picture, int host) {
+        Map<?, Integer> places = picture.placesWithout(host);
         long homeless = places.values().stream().filter(place -> place < 0).count();
         if (homeless > 0 && picture.table().haEnabled()) {
-            reasons.add(
+            return List.of(new RestartRisk(
                     "If " + picture.name(host) + " failed during the restart, " + homeless + " of its " + places.size()
-                            + " VMs could not restart. Free memory on other hosts, or stop some VMs;"
-                            + " --anyway skips this check.");
+                            + " VMs could not restart. Free memory on other hosts, or stop some VMs.",
+                    true));
         }
+        return List.of();
     }
 }

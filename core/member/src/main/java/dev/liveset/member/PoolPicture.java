@@ -1,6 +1,7 @@
-package dev.liveset.daemon.status;
+package dev.liveset.member;
 
 import dev.liveset.HostSet;
+import dev.liveset.Internal;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
@@ -44,7 +45,9 @@ import java.util.stream.Stream;
  *     statefile was not read
  * @param reports what the agent knows about each host, by host index; empty if the agent was not asked or did not
  *     answer
+ * @hidden
  */
+@Internal
 public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests, List<HostReport> reports) {
     private static final int NOWHERE = -1;
     private static final int MISSED_BEATS = 4;
@@ -72,7 +75,11 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
         return status.table().epoch() == 0 && own != null && own.incarnation() > 0 && own.memoryMib() == 0;
     }
 
-    /** The state of a host, as the observing host sees it. */
+    /**
+     * The state of a host, as the observing host sees it.
+     * @hidden
+     */
+    @Internal
     public enum HostState {
         ONLINE,
         /** In the liveset but silent on both channels. The other hosts are deciding whether to remove it. */
@@ -85,7 +92,11 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
         VACANT
     }
 
-    /** The state of a VM, according to the manifests. */
+    /**
+     * The state of a VM, according to the manifests.
+     * @hidden
+     */
+    @Internal
     public enum VmState {
         RUNS("running"),
         STARTS("starting"),
@@ -113,7 +124,9 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
      * A VM and where it is.
      *
      * @param host index, -1 for nowhere
+     * @hidden
      */
+    @Internal
     public record Vm(VmRecord record, VmState state, int host) {}
 
     /** The host's name; a dash for -1. */
@@ -178,7 +191,7 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
     }
 
     /** Whether a host has missed enough heartbeats or statefile writes to be worth reporting. */
-    static boolean isLate(int ageMillis, long intervalNanos) {
+    public static boolean isLate(int ageMillis, long intervalNanos) {
         return ageMillis > Math.max(NOTABLE_MILLIS, MISSED_BEATS * intervalNanos / 1_000_000);
     }
 
@@ -218,17 +231,17 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
     }
 
     /** Whether the host is out and cannot be running VMs: its watchdog has reset it, or it is confirmed off. */
-    boolean isDead(int host) {
+    public boolean isDead(int host) {
         Manifest manifest = manifest(host);
         return !isIn(host) && (isConfirmedDead(host) || manifest != null && manifest.armed());
     }
 
-    boolean isConfirmedDead(int host) {
+    public boolean isConfirmedDead(int host) {
         return table().confirmedDead().stream().anyMatch(dead -> dead.host() == host);
     }
 
     /** Whether a member has known a newer manifest of this host than the statefile has now. */
-    boolean isRolledBack(int host) {
+    public boolean isRolledBack(int host) {
         return hosts().stream()
                 .filter(this::isIn)
                 .map(this::manifest)
@@ -240,13 +253,13 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
     }
 
     /** What a member says about its fitness to take VMs. */
-    Manifest.Fitness fitness(int host) {
+    public Manifest.Fitness fitness(int host) {
         Manifest manifest = isIn(host) ? manifest(host) : null;
         return manifest == null ? Manifest.Fitness.FIT : manifest.fitness();
     }
 
     /** Whether the host takes no new VMs because it is cordoned, unresponsive, or degraded while another is not. */
-    boolean refusesVms(int host) {
+    public boolean refusesVms(int host) {
         return isClosed(host)
                 || fitness(host).degraded()
                         && hosts().stream()
@@ -260,12 +273,12 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
         return isCordoned(host) || fitness(host).unresponsive();
     }
 
-    boolean isCordoned(int host) {
+    public boolean isCordoned(int host) {
         return table().hostAttributes(host).isSet(Attribute.CORDONED);
     }
 
     /** The host's manifest, or null. */
-    Manifest manifest(int host) {
+    public Manifest manifest(int host) {
         return hasDisk() ? manifests.get(host) : null;
     }
 
@@ -344,7 +357,7 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
         };
     }
 
-    Claim claim(VmRecord vm, int host) {
+    public Claim claim(VmRecord vm, int host) {
         Manifest manifest = manifest(host);
         if (manifest != null) {
             for (Claim claim : manifest.claims()) {
@@ -381,12 +394,12 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
     }
 
     /** Returns a host that was taken out and would have room for this VM; -1 for none. */
-    int offHostFor(VmRecord record) {
+    public int offHostFor(VmRecord record) {
         return hostFor(record, this::isOff);
     }
 
     /** Returns a member that {@linkplain #refusesVms refuses VMs} and would have room for this one; -1 for none. */
-    int refusingHostFor(VmRecord record) {
+    public int refusingHostFor(VmRecord record) {
         return hostFor(record, host -> isIn(host) && !isOff(host) && refusesVms(host));
     }
 
@@ -435,7 +448,7 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
         return places;
     }
 
-    PlannerPool planned() {
+    public PlannerPool planned() {
         PlannerPool.Builder planned = PlannerPool.builder();
         for (int host = 0; host < pool.hostCount(); host++) {
             Manifest manifest = manifest(host);
