@@ -162,7 +162,10 @@ final class Lease {
             return heardNanos;
         }
         long outageNanos = pool.timings().diskOutageNanos() - pool.timings().statefileWatchdogTimeoutNanos();
-        return HostSet.isSubset(outside, quorum.leftBehind() | keptOut)
+        // Under the majority policy, a starting host of 0.2.0 does not wait out an outage, even if it had left.
+        boolean olderHostsWait = pool.policy() != PoolConfig.Policy.MAJORITY && !diskOnly;
+        long waiting = quorum.leftBehind() | (olderHostsWait ? keptOut : keptOut & pool.vacantPlaces());
+        return HostSet.isSubset(outside, waiting)
                 ? Math.min(heardNanos, readBackNanos + outageNanos)
                 : Sightings.NEVER;
     }
