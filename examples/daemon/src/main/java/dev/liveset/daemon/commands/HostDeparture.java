@@ -37,7 +37,7 @@ final class HostDeparture {
         return reply.code() == 0 ? reply : Reply.refused(reply.text() + OlderHosts.redirect(picture, target));
     }
 
-    private static Reply left(String name, boolean forReboot, String down) {
+    static Reply left(String name, boolean forReboot, String down) {
         String notRunning = down.isEmpty() ? "" : " These VMs are not running on another host yet: " + down + ".";
         String back = " To bring it back: " + ShellWords.command("host", "on", name);
         if (forReboot) {
