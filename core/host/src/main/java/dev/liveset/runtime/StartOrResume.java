@@ -60,6 +60,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
             former = null;
             start = incarnations.next(machine.wallClockMillis(), bootId);
         }
+        machine.resumeNotes().noteReach(spec.bootId() == null && endsEveryVm(spec, files));
         machine.resumeNotes().begin(files, spec.pool(), bootId, start.incarnation(), former);
         return new StartOrResume(start, former);
     }
