@@ -84,7 +84,7 @@ class PoolHostIT {
             for (int host = 0; host < 2; host++) {
                 assertEquals(1, pool.host(host).awaitExit(60), pool.host(host)::output);
                 // The slower host has already removed the other one, which said goodbye.
-pool.host(host).awaitLine(line -> line.matches(".* STOPPED .* master=- code=INVALID_POOL_STATE"), 60);
+                pool.host(host).awaitLine(line -> line.matches(".* STOPPED .* master=- code=INVALID_POOL_STATE"), 60);
             }
             pool.start(0);
             assertEquals(1, pool.host(0).awaitExit(60), pool.host(0)::output);

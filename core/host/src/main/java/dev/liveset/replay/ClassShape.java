@@ -3,8 +3,8 @@ package dev.liveset.replay;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.failover.PlannerVm;
-import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.RecoverySettings;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -74,7 +74,7 @@ final class ClassShape {
         isImmutable = IMMUTABLE.contains(type.getName());
         tellsOfVms = type.getPackageName().startsWith(RecoverySettings.class.getPackageName())
                         && type != RecoverySettings.class
- && type != Attributes.class // They name no VM, and a pseudonym could not be parsed.
+                        && type != Attributes.class // They name no VM, and a pseudonym could not be parsed.
                 || PoolEvent.class.isAssignableFrom(type)
                 || type == PlannerVm.class
                 || type == Event.VmStarted.class

@@ -165,9 +165,7 @@ final class Lease {
         // Under the majority policy, a starting host of 0.2.0 does not wait out an outage, even if it had left.
         boolean olderHostsWait = pool.policy() != PoolConfig.Policy.MAJORITY && !diskOnly;
         long waiting = quorum.leftBehind() | (olderHostsWait ? keptOut : keptOut & pool.vacantPlaces());
-        return HostSet.isSubset(outside, waiting)
-                ? Math.min(heardNanos, readBackNanos + outageNanos)
-                : Sightings.NEVER;
+        return HostSet.isSubset(outside, waiting) ? Math.min(heardNanos, readBackNanos + outageNanos) : Sightings.NEVER;
     }
 
     /**

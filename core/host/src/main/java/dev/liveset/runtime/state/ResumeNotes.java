@@ -103,11 +103,15 @@ public final class ResumeNotes {
     /** Returns the deadline of a watchdog that an agent of this boot has left running over all its VMs, or 0. */
     public static long deadlineNanos(HostFiles files, UUID bootId) {
         ResumeNotes former = ofBoot(files.noted(), bootId);
-        return former == null || (former.bytes.getInt(FLAGS_AT) & ENDS_EVERY_VM) == 0 ? 0 : former.bytes.getLong(DEADLINE_AT);
+        return former == null || (former.bytes.getInt(FLAGS_AT) & ENDS_EVERY_VM) == 0
+                ? 0
+                : former.bytes.getLong(DEADLINE_AT);
     }
 
     /** Records whether this agent's watchdog ends every VM. A later process may have other settings. */
-    public void noteReach(boolean endsEveryVm) { note.endsEveryVm = endsEveryVm; }
+    public void noteReach(boolean endsEveryVm) {
+        note.endsEveryVm = endsEveryVm;
+    }
 
     private static ResumeNotes ofBoot(byte[] noted, UUID bootId) {
         if (noted == null || noted.length != SIZE_BYTES) {
@@ -290,7 +294,8 @@ public final class ResumeNotes {
         int flags = (note.fenced ? FENCED : 0)
                 | (note.networkLost ? NETWORK_LOST : 0)
                 | (said.sr2 ? RULE_2 : 0)
-                | (note.switching ? SWITCHING : 0) | (note.endsEveryVm ? ENDS_EVERY_VM : 0);
+                | (note.switching ? SWITCHING : 0)
+                | (note.endsEveryVm ? ENDS_EVERY_VM : 0);
         bytes.putInt(FLAGS_AT, flags).putInt(PHASE_AT, said.phase);
         bytes.putLong(SETS_AT, said.currentLiveset).putLong(SETS_AT + 8, said.proposedLiveset);
         bytes.putLong(SETS_AT + 16, said.hbdomain).putLong(SETS_AT + 24, said.sfdomain);

@@ -23,6 +23,7 @@ import dev.liveset.daemon.status.Troubles;
 import dev.liveset.daemon.support.Backoff;
 import dev.liveset.daemon.support.JsonText;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.daemon.support.TextTable;
 import dev.liveset.failover.RackTolerance;
 import dev.liveset.member.Member;
 import dev.liveset.member.MemberState;
@@ -37,7 +38,6 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.PoolOrders;
 import dev.liveset.runtime.VmOrder;
-import dev.liveset.daemon.support.TextTable;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -311,12 +311,18 @@ public final class ControlHandler {
                                 + " It keeps trying.";
         if (request.verb().equals("host off")) {
             refuseOther(target(request.words()));
-boolean forReboot = request.words().contains("reboot");
-// A process that has only just started may be taking over a host that is in the pool.
-boolean isOut = staysOut(member) || !joinFailure.get().isEmpty();
-return request.formatted(Replies.to(forReboot ? member.leaveForReboot() : member.enterMaintenance(),
- down -> isOut ? Reply.done(name() + " is already offline, and will not rejoin.")
- : HostDeparture.left(name(), forReboot, TextTable.few(down.stream().map(Object::toString).toList()))));
+            boolean forReboot = request.words().contains("reboot");
+            // A process that has only just started may be taking over a host that is in the pool.
+            boolean isOut = staysOut(member) || !joinFailure.get().isEmpty();
+            return request.formatted(Replies.to(
+                    forReboot ? member.leaveForReboot() : member.enterMaintenance(),
+                    down -> isOut
+                            ? Reply.done(name() + " is already offline, and will not rejoin.")
+                            : HostDeparture.left(
+                                    name(),
+                                    forReboot,
+                                    TextTable.few(
+                                            down.stream().map(Object::toString).toList()))));
         }
         if (request.json()) {
             Map<String, Object> out = new LinkedHashMap<>();

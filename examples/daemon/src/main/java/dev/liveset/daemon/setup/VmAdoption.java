@@ -58,6 +58,12 @@ public final class VmAdoption {
                 return Reply.refused(PlainText.of(name) + " cannot be protected, because a restart would fail:"
                         + lines("  ", obstacles) + "\nTo protect it regardless, use --anyway.");
             }
+            Optional<String> home = libvirt.otherHome(domain.id());
+            if (!anyway && home.isPresent() && !isInPool(domain.id())) {
+                return Reply.refused(PlainText.of(name + " last ran on " + home.get()
+                        + ", so this host's definition may be outdated. Run this command there,"
+                        + " or use --anyway if this definition is the current one."));
+            }
             Reply added = add(libvirt, domain, local.isPresent(), name, more);
             if (added.code() != 0) {
                 return added;
@@ -91,7 +97,8 @@ public final class VmAdoption {
             if (vm == null) {
                 return known;
             }
-            if (isInPool(vm)) {
+            boolean wasInPool = isInPool(vm);
+            if (wasInPool) {
                 Reply released = ask("vm", here && !libvirt.runs(vm) ? "remove" : "release", vm.toString());
                 if (released.code() != 0) {
                     return released;
@@ -104,13 +111,18 @@ public final class VmAdoption {
                         + ".\nRun the same command there to restore its autostart and clear its shared files."
                         + " If that host is lost, add --here.");
             }
-            libvirt.unshare(vm);
+            if (wasInPool || here) {
+                libvirt.unshare(vm);
+            } else {
+                libvirt.forget(vm);
+            }
             return Reply.done(plain + "this host." + (libvirt.runs(vm) ? " It keeps running." : "")
                     + home.map(other -> "\nUndefine it on " + PlainText.of(other) + ", so that nobody starts it twice.")
                             .orElse(""));
         } catch (IOException e) {
             return Reply.refused(PlainText.of(name + " cannot be returned to libvirt: " + e.getMessage()
-                    + ". Fix that, and run the same command again."));
+                    + ". Fix that, and run the same command again."
+                    + (here ? "" : " If no host has the VM any more, add --here.")));
         }
     }
 

@@ -322,6 +322,18 @@ final class DomainHome {
                         .withState(memory.note(view, Saved.NONE), view.runningMib(), view.autostarts()));
     }
 
+    /** Like {@link #unshare}, for a VM that left the pool earlier. Its shared files may be outdated by now. */
+    synchronized void forget() throws IOException, InterruptedException {
+        HomeRecord record = files.home(vm);
+        if (record.host().isEmpty()) {
+            unshare();
+        } else if (domain.view().filter(View::isDefined).isEmpty()) {
+            throw new IOException("it is not defined on this host, and may have moved since it left the pool");
+        } else {
+            retire(record.autostart() && record.host().equals(host.id()));
+        }
+    }
+
     /** Leaves the whole domain to this host's libvirt, and retires the shared files. */
     synchronized void unshare() throws IOException, InterruptedException {
         HomeRecord record = files.home(vm);
@@ -332,11 +344,15 @@ final class DomainHome {
             }
             makeWhole();
         }
+        retire(record.autostart());
+    }
+
+    private void retire(boolean autostart) throws IOException, InterruptedException {
         files.retire(vm);
         if (domain.view().filter(View::isActive).isPresent()) {
             domain.unmark();
         }
-        if (record.autostart()) {
+        if (autostart) {
             domain.autostart(true);
         }
     }

@@ -139,6 +139,17 @@ public final class LibvirtDomains implements AutoCloseable {
         hook.letGo(vm);
     }
 
+    /**
+     * Retires the shared files of a VM that left the pool earlier. Unlike {@link #unshare}, it keeps this host's
+     * definition, which may be newer than those files.
+     *
+     * @throws IOException if the domain is no longer defined on this host
+     */
+    public void forget(VmId vm) throws IOException, InterruptedException {
+        home(vm).forget();
+        hook.letGo(vm);
+    }
+
     LocalDomain.View view(VmId vm) throws IOException, InterruptedException {
         return new LocalDomain(host.libvirtd, vm).view().orElseThrow(() -> new IOException("it has just disappeared"));
     }

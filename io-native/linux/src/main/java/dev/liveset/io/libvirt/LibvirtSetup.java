@@ -58,6 +58,10 @@ public final class LibvirtSetup implements AutoCloseable {
 
     public Optional<Domain> local(String name) throws IOException, InterruptedException {
         LibvirtDomains.Domain found = domains.local(name).orElse(null);
+        if (found != null && domains.view(found.id()).isSaved()) {
+            throw new IOException(
+                    "it is suspended to disk, and a start by the pool would discard that state; resume it first");
+        }
         return found == null
                 ? Optional.empty()
                 : Optional.of(new Domain(

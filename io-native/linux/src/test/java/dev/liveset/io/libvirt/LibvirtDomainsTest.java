@@ -71,6 +71,26 @@ class LibvirtDomainsTest {
     }
 
     @Test
+    void shouldNotBringBackADomainThatMovedAfterItLeftThePool() throws Exception {
+        try (TestDriver driver = new TestDriver(directory);
+                LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
+            define(driver, xml(""));
+            setup.share(setup.local("db").orElseThrow());
+            long domain = Libvirt.virDomainLookupByName(driver.connection(), "db");
+            assertEquals(0, Libvirt.virDomainUndefineFlags(domain, 0));
+            Libvirt.virDomainFree(domain);
+
+            assertThrows(IOException.class, () -> setup.forget(VM));
+            assertEquals(Optional.empty(), setup.local("db"));
+
+            define(driver, xml("<graphics type='vnc' passwd='newer'/>"));
+            setup.forget(VM);
+            assertEquals(Map.of(), setup.shared());
+            assertTrue(setup.view(VM).text().contains("newer"));
+        }
+    }
+
+    @Test
     void shouldStillServeProgramsOfTheLastRelease() throws Exception {
         try (TestDriver driver = new TestDriver(directory);
                 LibvirtSetup setup = new LibvirtSetup(directory, TestDriver.URI, Duration.ofMinutes(1))) {
