@@ -20,6 +20,8 @@ final class DomainHome {
     private static final long ABSENCE_NANOS = 5_000_000_000L;
     /** A poll compares only the names of snapshots, so their contents are compared this often. */
     private static final long REFRESH_NANOS = 15_000_000_000L;
+    /** A poll takes several calls, so a command of another tool can make a single one fail. */
+    private static final int FAILED_POLLS_TO_WARN = 3;
 
     /** What this host is to the VM. */
     enum Role {
@@ -43,6 +45,7 @@ final class DomainHome {
 
     private long syncedNanos;
     private Long absentSinceNanos;
+    private int failedPolls;
     /** The definition that this host gave libvirt last, which is therefore nobody's edit. */
     private volatile String ownDefinition = "";
     /** Whether a start or a migration is changing the domain, so that a poll must leave it alone. */
@@ -58,7 +61,7 @@ final class DomainHome {
     }
 
     /**
-     * Applies the rule if anything has changed. A failure is reported as a warning, and the next poll tries again.
+     * Applies the rule if anything has changed. After a failure the next poll tries again, and warns if it lasts.
      *
      * @param isTheVm whether a domain that runs here is known to be the real VM
      */
@@ -73,12 +76,13 @@ final class DomainHome {
                 lastSynced = now;
                 syncedNanos = System.nanoTime();
             }
+            failedPolls = 0;
         } catch (IOException e) {
             role = Role.UNSETTLED;
             // The agent's own queries report an unresponsive libvirtd.
             boolean isPassing = e instanceof DomainFile.ConflictException
                     || e instanceof LibvirtException call && (call.outcome() != Outcome.REFUSED || call.isNoDomain());
-            if (!isPassing && !files.isAbsent(vm)) {
+            if (!isPassing && !files.isAbsent(vm) && ++failedPolls >= FAILED_POLLS_TO_WARN) {
                 warnings.accept(
                         "may lose its latest edits and snapshots when it starts on another host: " + e.getMessage());
             }

@@ -19,7 +19,9 @@ final class Libvirt {
     static final int INVALID_ARGUMENT = 8;
     static final int NO_DOMAIN = 42;
     static final int NO_SECRET = 66;
+    static final int NO_SNAPSHOT = 72;
     static final int AGENT_UNRESPONSIVE = 86;
+    static final int NO_CHECKPOINT = 103;
     static final int AGENT_TIMEOUT = 112;
 
     /** For {@link #virConnectListAllDomains}. */

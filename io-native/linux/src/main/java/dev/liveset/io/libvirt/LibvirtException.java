@@ -52,6 +52,11 @@ final class LibvirtException extends IOException {
         return (code == Libvirt.NO_SUPPORT || code == Libvirt.INVALID_ARGUMENT) && outcome == Outcome.REFUSED;
     }
 
+    /** Whether a listing met a point that is being deleted, or one that is being made and has no name in it yet. */
+    boolean isPointChanging() {
+        return code == Libvirt.NO_SNAPSHOT || code == Libvirt.NO_CHECKPOINT || code == Libvirt.INVALID_ARGUMENT;
+    }
+
     boolean isAgentSilent() {
         return (code == Libvirt.AGENT_UNRESPONSIVE || code == Libvirt.AGENT_TIMEOUT) && outcome == Outcome.REFUSED;
     }

@@ -55,17 +55,23 @@ record RestorePoint(Kind kind, String name, boolean isCurrent, String xml) {
     /** Returns a domain's points in an order in which they can be defined. Omitting the XML saves a call for each. */
     static List<RestorePoint> of(long domain, boolean withXml) throws LibvirtException {
         List<RestorePoint> found = new ArrayList<>();
-        forEach(
-                domain,
-                (kind, point) -> found.add(new RestorePoint(
-                        kind,
-                        new Pointer(kind.pointer("*GetName", point)).getString(0, "UTF-8"),
-                        kind == Kind.SNAPSHOT && Libvirt.checked(kind.number("*IsCurrent", point, 0), UNREADABLE) == 1,
-                        withXml
-                                ? Libvirt.text(kind.pointer("*GetXMLDesc", point, Libvirt.XML_SECURE), UNREADABLE)
-                                        .strip()
-                                : "")));
+        try {
+            forEach(domain, (kind, point) -> found.add(read(kind, point, withXml)));
+        } catch (LibvirtException e) {
+            throw e.isPointChanging()
+                    ? LibvirtException.notAsked("a snapshot or checkpoint is being made or deleted; try again afterwards")
+                    : e;
+        }
         return found;
+    }
+
+    private static RestorePoint read(Kind kind, long point, boolean withXml) throws LibvirtException {
+        String xml = withXml ? Libvirt.text(kind.pointer("*GetXMLDesc", point, Libvirt.XML_SECURE), UNREADABLE) : "";
+        return new RestorePoint(
+                kind,
+                new Pointer(kind.pointer("*GetName", point)).getString(0, "UTF-8"),
+                kind == Kind.SNAPSHOT && Libvirt.checked(kind.number("*IsCurrent", point, 0), UNREADABLE) == 1,
+                xml.strip());
     }
 
     /** Makes libvirt forget all points of a domain, without changing its images. */
