@@ -1,10 +1,22 @@
 package dev.liveset.examples.machines;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.examples.machines.Timeline.Entry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** One host of three is lost: the others run its VM, and it alone is reset. */
 class OneHostLostE2E extends MachinesTest {
+    /**
+     * An emulated CPU needs 1 to 3 s for a new master's first start, and that varies from run to run. {@link
+     * ClassArchive} holds the same failover to the plain limit on a real CPU.
+     */
+    private static final int FIRST_START_SECONDS = 3;
+
     OneHostLostE2E() {
         super(3, MachinePool.SHORT_TIMINGS, 0);
     }
@@ -56,5 +68,31 @@ class OneHostLostE2E extends MachinesTest {
     @Test
     void shouldFenceAFrozenMachineWhenItGoesOn() {
         survive(Fault.MACHINE_FROZEN, ordinaryHost());
+    }
+
+    @Tag("short")
+    @ParameterizedTest
+    @EnumSource(names = "POWER_CUT")
+    void shouldRunTheVmElsewhereWhenTheMasterLosesItsPower(Fault fault) {
+        Machine master = pool().master();
+        Timeline timeline = pool().timeline();
+        double struck = timeline.now();
+
+        survive(fault, master, FIRST_START_SECONDS);
+
+        Entry elected = timeline.all(
+                        struck,
+                        entry -> HostStatus.of(entry.what())
+                                .filter(status -> status.master().startsWith("h")
+                                        && !status.master().equals(master.name()))
+                                .isPresent())
+                .get(0);
+        assertTrue(elected.seconds() - struck <= fault.restartSeconds(), timeline::transcript);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = Mode.EXCLUDE, names = "POWER_CUT")
+    void shouldRunTheVmElsewhereWhenTheMasterIsLost(Fault fault) {
+        survive(fault, pool().master());
     }
 }

@@ -59,7 +59,8 @@ record RestorePoint(Kind kind, String name, boolean isCurrent, String xml) {
             forEach(domain, (kind, point) -> found.add(read(kind, point, withXml)));
         } catch (LibvirtException e) {
             throw e.isPointChanging()
-                    ? LibvirtException.notAsked("a snapshot or checkpoint is being made or deleted; try again afterwards")
+                    ? LibvirtException.notAsked(
+                            "a snapshot or checkpoint is being made or deleted; try again afterwards")
                     : e;
         }
         return found;
