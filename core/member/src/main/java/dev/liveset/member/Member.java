@@ -35,6 +35,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -175,6 +176,20 @@ public final class Member implements AutoCloseable {
     public Fate fate(UUID host, long incarnation) {
         Agent agent = supervisor.agent();
         return agent == null ? unknown(host, incarnation) : agent.host().fate(host, incarnation);
+    }
+
+    /**
+     * Returns this host's incarnation while it is {@code ALIVE} and its watchdog is armed, so that its loss would end in
+     * {@code FENCED}. Your own scheduler records this number before it starts a VM here. It is empty in shadow mode.
+     */
+    public OptionalLong protectedIncarnation() {
+        Agent agent = supervisor.agent();
+        PoolStatus status = agent == null ? null : agent.online();
+        if (status == null || !status.armed()) {
+            return OptionalLong.empty();
+        }
+        Fate own = agent.host().fate(id());
+        return own.kind() == Fate.Kind.ALIVE ? OptionalLong.of(own.incarnation()) : OptionalLong.empty();
     }
 
     private static Fate unknown(UUID host, long incarnation) {

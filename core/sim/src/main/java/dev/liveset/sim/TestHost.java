@@ -11,6 +11,7 @@ import dev.liveset.sim.world.ApplicationHost;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.UUID;
@@ -63,6 +64,19 @@ public final class TestHost {
             throw new IllegalStateException("no process is running on " + name() + "; ask another host");
         }
         return application.member();
+    }
+
+    /**
+     * Runs a task periodically in this host's process, until the machine stops. The task does not run while the process
+     * is paused or has ended. Call this in {@link TestPool#eachHost} for the timers of your host agent.
+     */
+    public void every(Duration period, Runnable task) {
+        int boot = machine.life();
+        pool.every(period, () -> {
+            if (machine.life() == boot && isRunning() && !machine.standsStill()) {
+                task.run();
+            }
+        });
     }
 
     /**
