@@ -60,9 +60,9 @@ class PairMatrixTest {
     @ValueSource(
             strings = {
                 "3/xenserver/pool/reboot:h2/storage-stall/+24",
-                // After ten minutes, a host that is out no longer limits an outage.
-                "2/majority/pool/in-maintenance:h2/storage-outage/+600",
-                "3/xenserver/outside/confirmed-off:h2/storage-outage/+600",
+                // A host that is out does not limit an outage.
+                "2/majority/pool/in-maintenance:h2/storage-outage/+0",
+                "3/xenserver/outside/confirmed-off:h2/storage-outage/+0",
                 // A pool of one has a majority, but no peer that could renew a lease.
                 "2/majority/pool/removed:h2/storage-stall/+0",
                 // An agent is due to be replaced at the moment when the network returns.

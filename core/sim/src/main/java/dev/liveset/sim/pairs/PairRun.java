@@ -16,6 +16,8 @@ public final class PairRun {
     private static final long ANSWER_NANOS = 20 * 60 * Pace.SECOND;
     /** Long enough for a failback that loops to show. */
     private static final long LOOP_NANOS = 10 * 60 * Pace.SECOND;
+    /** A pool in ordinary life is older than any write that its hosts abandoned before they last booted. */
+    private static final long AGE_NANOS = 10 * 60 * Pace.SECOND;
 
     private final Pair pair;
     private final SimPool pool;
@@ -50,6 +52,7 @@ public final class PairRun {
     private Outcome play() {
         pool.showTo(Stream.concat(pool.checkers().stream(), Stream.of(judge)).toList());
         try {
+            pass(pair.has(Fault.STORAGE_OUTAGE) ? AGE_NANOS : 0); // No other fault lasts long enough for it to matter.
             if (enterStates()) {
                 meet();
                 recover();
