@@ -37,4 +37,14 @@ module dev.liveset.protocol {
             dev.liveset.host;
     opens dev.liveset.agent to
             dev.liveset.host;
+    opens dev.liveset.agent.changes to
+            dev.liveset.host;
+    opens dev.liveset.agent.fate to
+            dev.liveset.host;
+    opens dev.liveset.agent.forwarding to
+            dev.liveset.host;
+    opens dev.liveset.agent.watchdog to
+            dev.liveset.host;
+    opens dev.liveset.agent.checks to
+            dev.liveset.host;
 }

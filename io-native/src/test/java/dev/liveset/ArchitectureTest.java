@@ -14,6 +14,7 @@ import dev.liveset.sim.Simulation;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
+import java.lang.reflect.Modifier;
 import java.net.URISyntaxException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -48,7 +49,14 @@ class ArchitectureTest {
             Set.of("", "heartbeat", "statefile", "quorum", "fencing", "failover", "recovery", "agent", "codec");
 
     /** Released classes that cannot move, and so may use the packages below their own. */
-    private static final Set<String> FACADES = Set.of(BASE + ".recovery.TableRecovery", BASE + ".recovery.VacantSlots");
+    private static final Set<String> FACADES = Set.of(
+            BASE + ".recovery.TableRecovery",
+            BASE + ".recovery.VacantSlots",
+            BASE + ".agent.HostAgent",
+            BASE + ".agent.Fates");
+
+    private static final Set<String> AGENT_BASE =
+            Set.of("", "heartbeat", "statefile", "quorum", "quorum.roles", "fencing", "recovery", "agent");
 
     /** What the packages below {@code runtime} may use. None of them may use {@code runtime} itself. */
     private static final Set<String> HOST_BASE =
@@ -79,6 +87,11 @@ class ArchitectureTest {
             Map.entry(
                     "agent",
                     Set.of("", "heartbeat", "statefile", "quorum", "quorum.roles", "fencing", "failover", "recovery")),
+            Map.entry("agent.changes", and(AGENT_BASE, "agent.watchdog")),
+            Map.entry("agent.fate", and(AGENT_BASE, "agent.watchdog")),
+            Map.entry("agent.forwarding", AGENT_BASE),
+            Map.entry("agent.watchdog", AGENT_BASE),
+            Map.entry("agent.checks", AGENT_BASE),
             Map.entry("replay", Set.of("", "heartbeat", "statefile", "failover", "recovery", "agent")),
             Map.entry("codec", Set.of("", "heartbeat", "statefile", "recovery")),
             Map.entry("etcd", Set.of("", "statefile", "codec")),
@@ -148,7 +161,12 @@ class ArchitectureTest {
             "recovery.regions",
             "recovery.local",
             "recovery.master",
-            "agent");
+            "agent",
+            "agent.changes",
+            "agent.fate",
+            "agent.forwarding",
+            "agent.watchdog",
+            "agent.checks");
 
     /** The member's state machine, which shares its package with the classes that run it. */
     private static final String PURE_LIFECYCLE = "dev\\.liveset\\.member\\."
@@ -372,7 +390,7 @@ class ArchitectureTest {
     private static Set<String> impureUsersOf(String... types) throws Exception {
         Set<String> users = new TreeSet<>();
         forEachClass((name, references) -> {
-            if (!PROTOCOL_AND_CODEC.contains(packageOf(name))
+            if (!and(PURE, "codec").contains(packageOf(name))
                     && Stream.of(types).anyMatch(references.classes()::contains)) {
                 users.add(name.substring(BASE.length() + 1));
             }
@@ -391,7 +409,17 @@ class ArchitectureTest {
     }
 
     private static boolean isPartOfFacade(String used, String user) {
-        return FACADES.contains(user) && packageOf(used).startsWith(packageOf(user) + ".");
+        return packageOf(used).startsWith(packageOf(user) + ".") && (FACADES.contains(user) || isPartOfAgent(user));
+    }
+
+    /** The packages below cannot see the package-private parts of {@code HostAgent}, so these form no cycle. */
+    private static boolean isPartOfAgent(String name) {
+        try {
+            return packageOf(name).equals("agent")
+                    && !Modifier.isPublic(Class.forName(name).getModifiers());
+        } catch (ClassNotFoundException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** An entry that ends in a dot is a package with all below it, any other one class with its nested ones. */

@@ -1,5 +1,6 @@
 package dev.liveset.agent;
 
+import dev.liveset.agent.checks.Invariants;
 import dev.liveset.codec.PacketStatus;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.fencing.Evidence;

@@ -1,6 +1,8 @@
 package dev.liveset.agent;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.agent.changes.PoolChanges;
+import dev.liveset.agent.watchdog.Arming;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.recovery.LivesetOnlyRecovery;
 import dev.liveset.statefile.HostSection;
@@ -13,14 +15,13 @@ import java.util.function.LongSupplier;
 
 /** Steps an agent's {@link PoolChanges} without the rest of the agent. */
 public final class ChangePart {
-    private final List<Effect> effects = new ArrayList<>();
+    private final List<Output> effects = new ArrayList<>();
     private final ArrayDeque<ChangeInput> inputs = new ArrayDeque<>();
     private final PoolChanges changes;
     private final LongSupplier clock;
-    private final Consumer<Effect.AnswerCommand> runtime;
+    private final Consumer<Output> runtime;
 
-    public ChangePart(
-            PoolConfig pool, int self, LifeNote former, LongSupplier clock, Consumer<Effect.AnswerCommand> runtime) {
+    public ChangePart(PoolConfig pool, int self, LifeNote former, LongSupplier clock, Consumer<Output> runtime) {
         changes = new PoolChanges(
                 new AgentConfig(pool, self, 7, true, null, 0, 0, 0, 0, former),
                 new Arming(pool.timings()),
@@ -61,7 +62,7 @@ public final class ChangePart {
             changes.take(inputs.remove());
         }
         event.run();
-        effects.forEach(effect -> runtime.accept((Effect.AnswerCommand) effect));
+        effects.forEach(runtime);
         effects.clear();
     }
 }

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
+import dev.liveset.agent.checks.Invariants;
+import dev.liveset.agent.watchdog.ReadBack;
 import dev.liveset.sim.SimPools;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.SectionStatus;
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** What makes an online host leave without a command (PROTOCOL.md §6, <i>Leaving</i>). */
 class ForcedLeaveTest {
-    private final List<Effect> effects = new ArrayList<>();
+    private final List<Output> effects = new ArrayList<>();
     private final ForcedLeave orders = new ForcedLeave(link());
 
     private RecoveryLink link() {

@@ -7,6 +7,7 @@ import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
+import dev.liveset.agent.checks.SectionHistory;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
@@ -61,7 +62,7 @@ class RestoredDiskTest {
     private final StatefileStore reader = new StatefileStore(new PoolCodec(pool, 0, KEYS), 1, vdi);
     private final StatefileSnapshot snapshot = new StatefileSnapshot(2);
     private final SectionHistory history = new SectionHistory(true);
-    private final List<Effect> effects = new ArrayList<>();
+    private final List<Output> effects = new ArrayList<>();
 
     @BeforeEach
     void format() throws IOException {

@@ -27,7 +27,7 @@ class StatefileLoopTest {
 
     /** What is asked of the statefile at this moment. */
     private String asked(StatefileLoop of, boolean accelerated) {
-        List<Effect> effects = new ArrayList<>();
+        List<Output> effects = new ArrayList<>();
         of.beginWhenDue(now * MILLI, accelerated);
         Effect.WriteSection write = of.takeWrite();
         if (write != null) {
@@ -38,7 +38,7 @@ class StatefileLoopTest {
         return effects.isEmpty() ? "nothing" : name(effects.get(0));
     }
 
-    private static String name(Effect effect) {
+    private static String name(Output effect) {
         if (effect instanceof Effect.ReadRegion region) {
             return "region " + region.host();
         }

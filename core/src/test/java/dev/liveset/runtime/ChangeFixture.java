@@ -6,10 +6,12 @@ import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.StatefilePlace;
+import dev.liveset.agent.ChangeAction;
+import dev.liveset.agent.ChangeInput;
 import dev.liveset.agent.ChangePart;
 import dev.liveset.agent.Effect;
-import dev.liveset.agent.Event;
 import dev.liveset.agent.LifeNote;
+import dev.liveset.agent.Output;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolEditions;
 import dev.liveset.codec.PoolKeys;
@@ -172,11 +174,11 @@ final class ChangeFixture implements AutoCloseable {
             return disks.get(name);
         }
 
-        private void carryOut(Effect.AnswerCommand effect) {
-            if (effect.change() == null) {
+        private void carryOut(Output output) {
+            if (output instanceof Effect.AnswerCommand effect) {
                 answers.get((int) effect.commandId()).complete(effect.result());
             } else {
-                changes.carryOut(effect.change());
+                changes.carryOut((ChangeAction) output);
             }
         }
 
@@ -238,8 +240,8 @@ final class ChangeFixture implements AutoCloseable {
         }
 
         private void receive(int source, ByteBuffer datagram) {
-            if (messages.read(source, datagram) instanceof Event.CommandGiven given) {
-                agent.queue(given.change());
+            if (messages.read(source, datagram) instanceof ChangeInput input) {
+                agent.queue(input);
             }
         }
 

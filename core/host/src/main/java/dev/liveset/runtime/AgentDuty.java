@@ -1,6 +1,7 @@
 package dev.liveset.runtime;
 
 import dev.liveset.agent.Event;
+import dev.liveset.agent.Input;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.runtime.changes.DiskMessages;
 import dev.liveset.runtime.commands.CommandChannel;
@@ -93,7 +94,7 @@ final class AgentDuty {
     }
 
     private void onDatagram(int sourceHost, ByteBuffer datagram) {
-        Event event;
+        Input event;
         if (orders.takes(datagram)) {
             event = orders.read(sourceHost, datagram);
         } else if (diskMessages.takes(datagram)) {
@@ -132,7 +133,7 @@ final class AgentDuty {
 
     /** Returns true if events are still queued at the end of the slice. */
     private boolean handleWaiting() {
-        Event event = nextWaiting();
+        Input event = nextWaiting();
         long beganNanos = event == null ? 0 : clock.getAsLong();
         for (int count = 1; event != null; count++) {
             handle(event);
@@ -144,13 +145,13 @@ final class AgentDuty {
         return false;
     }
 
-    private Event nextWaiting() {
+    private Input nextWaiting() {
         return effects.goesOn() ? queue.take() : null;
     }
 
     private void handleUrgent() {
         for (int count = 0; count < URGENT_PER_SLICE && effects.goesOn(); count++) {
-            Event event = queue.takeUrgent();
+            Input event = queue.takeUrgent();
             if (event == null) {
                 return;
             }
@@ -175,20 +176,20 @@ final class AgentDuty {
         effects.onTick(now, lateNanos);
     }
 
-    private void handle(Event event) {
+    private void handle(Input event) {
         if (effects.goesOn()) {
-            effects.carryOut(agent.step(clock.getAsLong(), event));
+            effects.carryOut(agent.step(clock.getAsLong(), Input.toEvent(event)));
             handleOwnEvents();
         }
     }
 
     private void handleOwnEvents() {
-        for (Event own = nextOwn(); own != null; own = nextOwn()) {
-            effects.carryOut(agent.step(clock.getAsLong(), own));
+        for (Input own = nextOwn(); own != null; own = nextOwn()) {
+            effects.carryOut(agent.step(clock.getAsLong(), Input.toEvent(own)));
         }
     }
 
-    private Event nextOwn() {
+    private Input nextOwn() {
         return effects.goesOn() ? effects.nextOwnEvent() : null;
     }
 }

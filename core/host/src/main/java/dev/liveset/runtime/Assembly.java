@@ -224,7 +224,7 @@ final class Assembly {
                     (sentence, later) -> effects.leaveToNext(Occasion.NEEDED, sentence, refusal -> later.run()),
                     leave,
                     futures::call,
-                    input -> queue.put(new Event.CommandGiven(input)),
+                    queue::put,
                     scheduler == null && spec.recovery() == null,
                     scheduler != null);
             effects.runChangesWith(changes);

@@ -1,8 +1,11 @@
 package dev.liveset.runtime;
 
 import dev.liveset.LivesetException;
+import dev.liveset.agent.ChangeAction;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
+import dev.liveset.agent.Input;
+import dev.liveset.agent.Output;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.fencing.Watchdog;
@@ -47,7 +50,7 @@ final class EffectRunner implements Effect.Taker {
     private final CommandChannel orders;
     private final SelfFenceAction selfFence;
     private final FlightEvents.AgentPause flight = FlightEvents.ARE_KEPT ? new FlightEvents.AgentPause() : null;
-    private final ArrayDeque<Event> ownEvents = new ArrayDeque<>();
+    private final ArrayDeque<Input> ownEvents = new ArrayDeque<>();
     private final ConcurrentLinkedQueue<Runnable> wishes = new ConcurrentLinkedQueue<>();
     /** The effects left over from a step that the simulator has paused. */
     private List<Effect> heldUp = List.of();
@@ -101,7 +104,7 @@ final class EffectRunner implements Effect.Taker {
     }
 
     /** Returns an event that resulted from an effect, or null. The agent must handle it before any other event. */
-    Event nextOwnEvent() {
+    Input nextOwnEvent() {
         return ownEvents.pollFirst();
     }
 
@@ -128,8 +131,23 @@ final class EffectRunner implements Effect.Taker {
                 return;
             }
             if (!hostContext.machine().takes(effect)) {
-                effect.giveTo(this);
+                route(Output.of(effect));
             }
+        }
+    }
+
+    private void route(Output output) {
+        if (output instanceof Effect effect) {
+            effect.giveTo(this);
+        } else if (output instanceof Output.RunProbe run) {
+            probes.start(hostContext.nowNanos(), run.probe(), run.callId());
+        } else if (output instanceof Output.Forward forward) {
+            Input refusal = orders.send(forward.packet());
+            if (refusal != null) {
+                ownEvents.add(refusal);
+            }
+        } else {
+            changes.carryOut((ChangeAction) output);
         }
     }
 
@@ -243,11 +261,7 @@ final class EffectRunner implements Effect.Taker {
 
     @Override
     public void take(Effect.CheckHealth check) {
-        if (check.probe() == null) {
-            health.check(check.callId());
-        } else {
-            probes.start(hostContext.nowNanos(), check.probe(), check.callId());
-        }
+        health.check(check.callId());
     }
 
     @Override
@@ -274,18 +288,7 @@ final class EffectRunner implements Effect.Taker {
 
     @Override
     public void take(Effect.AnswerCommand answer) {
-        if (answer.change() != null) {
-            changes.carryOut(answer.change());
-            return;
-        }
-        if (answer.packet() == null) {
-            futures.answer(answer.commandId(), answer.result());
-            return;
-        }
-        Event refusal = orders.send(answer.packet());
-        if (refusal != null) {
-            ownEvents.add(refusal);
-        }
+        futures.answer(answer.commandId(), answer.result());
     }
 
     @Override

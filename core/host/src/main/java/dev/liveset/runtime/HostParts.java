@@ -6,6 +6,7 @@ import dev.liveset.MeasuredTimes;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.Event;
+import dev.liveset.agent.Input;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.recovery.CommandResult;
@@ -123,7 +124,7 @@ final class HostParts {
 
     /** Queues an event for the agent. */
     void tell(Event event) {
-        queue.put(event);
+        queue.put(Input.of(event));
     }
 
     CompletableFuture<CommandResult> arm(Watchdog watchdog) {

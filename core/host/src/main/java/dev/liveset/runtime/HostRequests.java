@@ -6,6 +6,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.agent.ChangeInput;
 import dev.liveset.agent.Command;
 import dev.liveset.agent.Event;
+import dev.liveset.agent.Input;
 import dev.liveset.agent.LivesetReport;
 import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.fencing.Watchdog;
@@ -95,10 +96,10 @@ final class HostRequests {
     }
 
     CompletableFuture<CommandResult> yieldMaster(long forNanos) {
-        return give(id -> new Event.CommandGiven(new ChangeInput.YieldMaster(id, forNanos)));
+        return give(id -> new ChangeInput.YieldMaster(id, forNanos));
     }
 
-    private CompletableFuture<CommandResult> give(LongFunction<Event> event) {
+    private CompletableFuture<CommandResult> give(LongFunction<Input> event) {
         CompletableFuture<CommandResult> answer = new CompletableFuture<>();
         long id = newCommand(answer, CommandResult.Status.UNKNOWN);
         if (id >= 0) {

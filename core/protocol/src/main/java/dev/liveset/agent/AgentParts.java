@@ -1,6 +1,15 @@
 package dev.liveset.agent;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.agent.changes.PoolChanges;
+import dev.liveset.agent.checks.HealthCheck;
+import dev.liveset.agent.checks.Invariants;
+import dev.liveset.agent.checks.MachineIdentityCheck;
+import dev.liveset.agent.fate.FateWatch;
+import dev.liveset.agent.fate.FenceProof;
+import dev.liveset.agent.watchdog.Arming;
+import dev.liveset.agent.watchdog.Lease;
+import dev.liveset.agent.watchdog.OutageReporter;
 import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.quorum.QuorumRules;
@@ -14,7 +23,7 @@ import java.util.List;
 final class AgentParts {
     final AgentConfig config;
     final VmRecovery recovery;
-    final List<Effect> effects = new ArrayList<>();
+    final List<Output> effects = new ArrayList<>();
     final SelfFencing selfFencing;
     final LivesetQuorum quorum;
     final LinkEvidence linkEvidence;

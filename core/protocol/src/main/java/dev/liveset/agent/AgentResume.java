@@ -1,6 +1,8 @@
 package dev.liveset.agent;
 
 import dev.liveset.Timings;
+import dev.liveset.agent.watchdog.Arming;
+import dev.liveset.agent.watchdog.Lease;
 import dev.liveset.quorum.Sightings;
 import dev.liveset.quorum.roles.QuorumInput;
 import dev.liveset.recovery.RecoveryView;

@@ -6,13 +6,12 @@ import dev.liveset.heartbeat.DiskMessage;
 import dev.liveset.statefile.PoolWord;
 
 /**
- * An action of a configuration change. It leaves the agent in an {@link Effect.AnswerCommand}, and its result is a
- * {@link ChangeInput}.
+ * An action of a configuration change. Its result is a {@link ChangeInput}.
  *
  * @hidden
  */
 @Internal
-public sealed interface ChangeAction {
+public sealed interface ChangeAction extends Output {
     /**
      * Sets the configuration record for all further writes of this host's section.
      *

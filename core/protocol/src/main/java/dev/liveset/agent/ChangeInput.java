@@ -8,13 +8,13 @@ import dev.liveset.statefile.PoolWord;
 import java.util.Map;
 
 /**
- * An input that leads to the replacement of this agent, such as a change of the configuration. It reaches the agent in
- * an {@link Event.CommandGiven}. Whatever a statefile access reports here must arrive before the result of that access.
+ * An input that leads to the replacement of this agent, such as a change of the configuration. Whatever a statefile
+ * access reports here must arrive before the result of that access.
  *
  * @hidden
  */
 @Internal
-public sealed interface ChangeInput {
+public sealed interface ChangeInput extends Input {
     /**
      * The application wants a new configuration.
      *

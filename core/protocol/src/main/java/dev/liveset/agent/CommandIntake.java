@@ -3,6 +3,7 @@ package dev.liveset.agent;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.agent.ForcedLeave.Order;
+import dev.liveset.agent.fate.FateConfirmations;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.recovery.CommandResult;

@@ -2,6 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.LivesetException.Code;
 import dev.liveset.Timings;
+import dev.liveset.agent.watchdog.Arming;
 import dev.liveset.recovery.CommandResult;
 import java.util.List;
 
@@ -29,7 +30,7 @@ final class Departure {
 
     private final Timings timings;
     private final Arming arming;
-    private final List<Effect> effects;
+    private final List<Output> effects;
     private Stage stage = Stage.DISARMING;
     private boolean clean;
     private Code code;
@@ -40,7 +41,7 @@ final class Departure {
     /** When the leave is called off if the watchdog still runs; null for never. */
     private Long untilNanos;
 
-    Departure(Timings timings, Arming arming, List<Effect> effects) {
+    Departure(Timings timings, Arming arming, List<Output> effects) {
         this.timings = timings;
         this.arming = arming;
         this.effects = effects;

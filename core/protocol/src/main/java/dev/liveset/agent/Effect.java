@@ -27,7 +27,7 @@ import dev.liveset.statefile.HostSection;
  * @hidden
  */
 @Internal
-public sealed interface Effect {
+public sealed interface Effect extends Output {
     /** Calls the method of the visitor that matches this effect's type. */
     void giveTo(Taker taker);
 

@@ -26,7 +26,7 @@ import java.util.Set;
  * @hidden
  */
 @Internal
-public sealed interface Event {
+public sealed interface Event extends Input {
     /** Calls the method of the visitor that matches this event's type. */
     void giveTo(Taker taker);
 

@@ -2,6 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.LivesetException.Code;
 import dev.liveset.RuleBranch;
+import dev.liveset.agent.forwarding.CommandForwarding;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.quorum.LivesetQuorum;
@@ -37,11 +38,11 @@ final class EventIntake implements Event.Taker {
         statefile = parts.statefile;
         global = new PendingGlobalWrites(statefile);
         commands = new CommandIntake(parts, lifecycle, duties, global);
-        forwarding = new CommandForwarding(parts.config, commands, status, parts.effects);
+        forwarding = new CommandForwarding(parts.config, commands::take, status::reported, parts.effects);
     }
 
     /** Returns the rule branch that the event took, or null if it decided nothing. */
-    RuleBranch take(long now, Event event) {
+    RuleBranch take(long now, Input event) {
         nowNanos = now;
         reason = null;
         parts.changes.onStep(now);
@@ -50,9 +51,25 @@ final class EventIntake implements Event.Taker {
         if (event instanceof Event.PacketReceived packet) {
             take(packet); // Nine out of ten events are packets or ticks, and dispatching over many types is slow.
         } else if (!(event instanceof Event.Tick)) {
-            event.giveTo(this);
+            route(event);
         }
         return reason;
+    }
+
+    private void route(Input input) {
+        if (input instanceof Event event) {
+            event.giveTo(this);
+        } else if (input instanceof Input.Forwarded forwarded) {
+            forwarding.take(forwarded.packet());
+        } else if (input instanceof Input.Probed probed) {
+            recovery.onProbed(probed.callId(), probed.result());
+        } else if (input instanceof Input.LossHandled handled) {
+            parts.fates.onHandled(handled.fenced());
+        } else if (input instanceof ChangeInput.YieldMaster request) {
+            commands.yieldMaster(nowNanos, request);
+        } else {
+            parts.changes.take((ChangeInput) input);
+        }
     }
 
     /** A tick only advances the time. */
@@ -222,9 +239,7 @@ final class EventIntake implements Event.Taker {
 
     @Override
     public void take(Event.VmStarted started) {
-        if (started.fenced() != null) {
-            parts.fates.onHandled(started.fenced());
-        } else if (started.locked()) {
+        if (started.locked()) {
             recovery.onVmLocked(started.vm(), started.callId(), started.why());
         } else {
             recovery.onVmStarted(started.vm(), started.callId(), started.outcome(), started.why());
@@ -238,11 +253,7 @@ final class EventIntake implements Event.Taker {
 
     @Override
     public void take(Event.HealthChecked checked) {
-        if (checked.probed() == null) {
-            reason = parts.health.onChecked(nowNanos, checked);
-        } else {
-            recovery.onProbed(checked.callId(), checked.probed());
-        }
+        reason = parts.health.onChecked(nowNanos, checked);
     }
 
     @Override
@@ -263,13 +274,7 @@ final class EventIntake implements Event.Taker {
 
     @Override
     public void take(Event.CommandGiven given) {
-        if (given.change() == null) {
-            forwarding.take(given);
-        } else if (given.change() instanceof ChangeInput.YieldMaster request) {
-            commands.yieldMaster(nowNanos, request);
-        } else {
-            parts.changes.take(given.change());
-        }
+        forwarding.take(given);
     }
 
     /** Completes the step's effects with the packets of forwarded commands. */

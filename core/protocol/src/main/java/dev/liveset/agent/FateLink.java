@@ -10,10 +10,10 @@ import dev.liveset.Internal;
  */
 @Internal
 public final class FateLink {
-    final long bootIdHigh;
-    final long bootIdLow;
-    Fates fates = Fates.NONE;
-    long validUntilNanos;
+    public final long bootIdHigh;
+    public final long bootIdLow;
+    public Fates fates = Fates.NONE;
+    public long validUntilNanos;
 
     /** Creates the link for a machine with the given boot id, which is 0 if it is unknown. */
     public FateLink(long bootIdHigh, long bootIdLow) {

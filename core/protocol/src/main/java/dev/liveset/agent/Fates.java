@@ -1,6 +1,7 @@
 package dev.liveset.agent;
 
 import dev.liveset.Internal;
+import dev.liveset.agent.fate.BootLedger;
 import dev.liveset.statefile.BootRecord;
 import dev.liveset.statefile.BootRecord.End;
 import java.util.List;

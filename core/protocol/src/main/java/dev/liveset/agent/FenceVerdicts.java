@@ -43,7 +43,7 @@ final class FenceVerdicts {
     }
 
     /** Reports each announced self-fence to the operator once. */
-    void reportFarewells(List<Effect> effects) {
+    void reportFarewells(List<Output> effects) {
         for (; unreported != 0; unreported &= unreported - 1) {
             int host = HostSet.lowest(unreported);
             String sentence =

@@ -2,6 +2,8 @@ package dev.liveset.agent;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.agent.changes.PoolChanges;
+import dev.liveset.agent.watchdog.Lease;
 import dev.liveset.quorum.roles.QuorumInput;
 import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.recovery.VmRecovery;
@@ -21,7 +23,7 @@ final class HeartbeatOutput {
     private final QuorumView quorum;
     private final QuorumInput joins;
     private final VmRecovery recovery;
-    private final List<Effect> effects;
+    private final List<Output> effects;
     private final boolean isStrict;
 
     /** The master at the last step, or -1. Always -1 beside xhad. */

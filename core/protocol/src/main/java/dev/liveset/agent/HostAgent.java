@@ -2,11 +2,13 @@ package dev.liveset.agent;
 
 import dev.liveset.Internal;
 import dev.liveset.RuleBranch;
+import dev.liveset.agent.watchdog.Arming;
 import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.quorum.QuorumRules;
 import dev.liveset.recovery.LivesetOnlyRecovery;
 import dev.liveset.recovery.VmRecovery;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -34,6 +36,7 @@ public final class HostAgent {
     private final EventIntake events;
     private final HeartbeatOutput output;
     private final StatusWatch status;
+    private final List<Effect> released = new ArrayList<>();
 
     /**
      * Creates an agent.
@@ -72,8 +75,17 @@ public final class HostAgent {
      */
     public List<Effect> step(long nowNanos, Event event) {
         parts.effects.clear();
+        decide(nowNanos, Input.of(event));
+        released.clear();
+        for (int i = 0; i < parts.effects.size(); i++) {
+            released.add(Output.toEffect(parts.effects.get(i)));
+        }
+        return released;
+    }
+
+    private void decide(long nowNanos, Input event) {
         if (ended()) {
-            return parts.effects;
+            return;
         }
         if (startup.begins(nowNanos)) {
             parts.lease.begin(nowNanos);
@@ -86,7 +98,7 @@ public final class HostAgent {
                 arming.onDisarmed(disarmed.ok());
             }
             lifecycle.standStill(nowNanos, stalls.lastStepNanos());
-            return parts.effects;
+            return;
         }
         stalls.onStep(nowNanos);
         rules.hit(events.take(nowNanos, event));
@@ -104,7 +116,6 @@ public final class HostAgent {
             lifecycle.fail(nowNanos, parts.invariants.broken());
         }
         events.forwardCommands();
-        return parts.effects;
     }
 
     /** Returns a newly allocated snapshot of what the host knows. */

@@ -2,6 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.LivesetException.Code;
 import dev.liveset.RuleBranch;
+import dev.liveset.agent.watchdog.Arming;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.VerdictCode;
 

@@ -2,6 +2,9 @@ package dev.liveset.agent;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.agent.checks.MachineIdentityCheck;
+import dev.liveset.agent.checks.StatefileIdentityCheck;
+import dev.liveset.agent.watchdog.Lease;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.heartbeat.LossMeter;

@@ -2,6 +2,10 @@ package dev.liveset.agent;
 
 import dev.liveset.ConfigDigest;
 import dev.liveset.HostSet;
+import dev.liveset.agent.checks.HealthCheck;
+import dev.liveset.agent.fate.FateWatch;
+import dev.liveset.agent.fate.FenceProof;
+import dev.liveset.agent.watchdog.Arming;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.Sightings;
 import dev.liveset.quorum.roles.QuorumView;

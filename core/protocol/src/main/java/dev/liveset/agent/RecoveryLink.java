@@ -2,6 +2,8 @@ package dev.liveset.agent;
 
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
+import dev.liveset.agent.checks.Invariants;
+import dev.liveset.agent.fate.FateActions;
 import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Manifest;
@@ -20,14 +22,14 @@ import java.util.List;
 /**
  * Connects the agent to VM recovery. It fills in recovery's view of the pool and turns recovery's actions into effects.
  */
-final class RecoveryLink implements RecoveryActions {
+final class RecoveryLink implements RecoveryActions, FateActions {
     private static final int KINDS = RegionKind.values().length;
 
     final RecoveryView view = new RecoveryView();
     private final Effect.ReadRegion[] reads = new Effect.ReadRegion[HostSet.MAX_HOSTS * KINDS];
     private final StatefileLoop statefile;
     private final Invariants invariants;
-    private final List<Effect> effects;
+    private final List<Output> effects;
     private final long statefileTimeoutNanos;
     private final long countedHosts;
     private long livesetBefore;
@@ -35,7 +37,7 @@ final class RecoveryLink implements RecoveryActions {
     private long oldestWriteNanos;
     private boolean usesRegions;
 
-    RecoveryLink(AgentConfig config, StatefileLoop statefile, Invariants invariants, List<Effect> effects) {
+    RecoveryLink(AgentConfig config, StatefileLoop statefile, Invariants invariants, List<Output> effects) {
         this.invariants = invariants;
         this.statefile = statefile;
         this.effects = effects;
@@ -105,13 +107,18 @@ final class RecoveryLink implements RecoveryActions {
         statefile.request(new Effect.WriteManifest(manifest));
     }
 
-    /** Whether recovery has ever read a region or written a manifest. */
-    boolean usesRegions() {
+    @Override
+    public int diskVms() {
+        return view.diskVms;
+    }
+
+    @Override
+    public boolean usesRegions() {
         return usesRegions;
     }
 
-    /** Writes a manifest on behalf of a recovery that writes none. */
-    void writeArming(Manifest manifest) {
+    @Override
+    public void writeArming(Manifest manifest) {
         statefile.request(new Effect.WriteManifest(manifest));
     }
 
@@ -126,8 +133,8 @@ final class RecoveryLink implements RecoveryActions {
         requestRead(host, kind);
     }
 
-    /** Reads a region, for recovery or for the agent itself. */
-    void requestRead(int host, RegionKind kind) {
+    @Override
+    public void requestRead(int host, RegionKind kind) {
         int index = host * KINDS + kind.ordinal();
         if (reads[index] == null) {
             reads[index] = new Effect.ReadRegion(host, kind);
@@ -163,7 +170,7 @@ final class RecoveryLink implements RecoveryActions {
 
     @Override
     public void probe(Probe probe, long callId) {
-        effects.add(new Effect.CheckHealth(callId, probe));
+        effects.add(new Output.RunProbe(callId, probe));
     }
 
     @Override

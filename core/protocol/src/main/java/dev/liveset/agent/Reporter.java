@@ -1,6 +1,7 @@
 package dev.liveset.agent;
 
 import dev.liveset.HostSet;
+import dev.liveset.agent.checks.HealthCheck;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.quorum.SeenHost;

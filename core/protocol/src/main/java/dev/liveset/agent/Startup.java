@@ -3,6 +3,7 @@ package dev.liveset.agent;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.RuleBranch;
 import dev.liveset.Timings;
+import dev.liveset.agent.checks.ConfigMismatchCheck;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.quorum.Sightings;

@@ -5,6 +5,10 @@ import dev.liveset.HostSet;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
+import dev.liveset.agent.checks.MachineIdentityCheck;
+import dev.liveset.agent.checks.SectionHistory;
+import dev.liveset.agent.fate.FateWatch;
+import dev.liveset.agent.fate.FenceProof;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.quorum.Sightings;
 import dev.liveset.recovery.RecoveryView;
@@ -87,7 +91,7 @@ final class StatefileIntake {
      *
      * @param shown whether the read shows this host's latest write. If not, it cannot prove that another host is silent
      */
-    void take(long nowNanos, StatefileSnapshot snapshot, boolean shown, List<Effect> effects) {
+    void take(long nowNanos, StatefileSnapshot snapshot, boolean shown, List<Output> effects) {
         long lookNanos = shown ? snapshot.beganNanos : Sightings.NEVER;
         view.revision++;
         view.reads++;
@@ -187,7 +191,7 @@ final class StatefileIntake {
     }
 
     /**
-     * Such a host may have died before the pool changed its policy. {@link ConfigMismatchCheck} finds out whether it is
+     * Such a host may have died before the pool changed its policy. {@code ConfigMismatchCheck} finds out whether it is
      * running.
      */
     private boolean isOfOtherEdition(HostSection section) {

@@ -151,7 +151,7 @@ final class StatefileLoop {
     }
 
     /** Issues the next request if one is due and none is in progress. */
-    void advance(List<Effect> effects) {
+    void advance(List<Output> effects) {
         if (stage == Stage.READ_DUE) {
             stage = Stage.BUSY;
             effects.add(Effect.ReadStatefile.INSTANCE);

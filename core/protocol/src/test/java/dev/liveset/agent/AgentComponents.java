@@ -6,8 +6,8 @@ import dev.liveset.quorum.QuorumPools;
 import java.time.Duration;
 
 /** What the tests of the agent's rooms are given. */
-final class AgentComponents {
-    static final long MILLI = 1_000_000L;
+public final class AgentComponents {
+    public static final long MILLI = 1_000_000L;
 
     private AgentComponents() {}
 
@@ -23,7 +23,7 @@ final class AgentComponents {
                 .build();
     }
 
-    static PoolConfig pool(int hosts, PoolConfig.Mode mode) {
+    public static PoolConfig pool(int hosts, PoolConfig.Mode mode) {
         return QuorumPools.pool(hosts, timings(), mode);
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException.Code;
+import dev.liveset.agent.watchdog.Arming;
 import dev.liveset.recovery.CommandResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * PROTOCOL.md §6, <i>Leaving</i>, and E7: nothing is disarmed before the manifest says so, and then goodbye is said.
  */
 class DepartureTest {
-    private final List<Effect> effects = new ArrayList<>();
+    private final List<Output> effects = new ArrayList<>();
     private final Arming arming = new Arming(AgentComponents.timings());
     private final Departure departure = new Departure(AgentComponents.timings(), arming, effects);
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Timings;
 import dev.liveset.agent.Fates.Reason;
+import dev.liveset.agent.fate.BootLedger;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolCommand;

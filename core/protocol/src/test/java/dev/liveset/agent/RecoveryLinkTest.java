@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.agent.checks.Invariants;
 import dev.liveset.quorum.QuorumFixture;
 import dev.liveset.recovery.RecoveryView;
 import java.util.ArrayList;

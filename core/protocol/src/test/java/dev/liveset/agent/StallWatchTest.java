@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Phase;
+import dev.liveset.agent.checks.MachineIdentityCheck;
+import dev.liveset.agent.watchdog.Arming;
+import dev.liveset.agent.watchdog.Lease;
+import dev.liveset.agent.watchdog.OutageReporter;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.QuorumFixture;
 import dev.liveset.quorum.QuorumRules;

@@ -41,7 +41,7 @@ final class BrokenClasses extends ClassLoader {
 
     /** An agent that caught a planted bug itself would keep it from the checkers, which the bug is there to test. */
     private static final SourceEdit NO_INVARIANTS =
-            SourceEdit.edit("agent/Invariants", "return broken;", "return null;");
+            SourceEdit.edit("agent/checks/Invariants", "return broken;", "return null;");
 
     /** The loader that was made last. It is kept because many schedules run with the same bug. */
     private static BrokenClasses last;

@@ -60,7 +60,7 @@ public enum PlantedBug {
     /** A host feeds its watchdog as soon as a statefile write begins. It should wait until the write has succeeded. */
     FED_BEFORE_SUCCESS(
             edit(
-                    "agent/Lease",
+                    "agent/watchdog/Lease",
                     "void writeBegins(HostSection section) {",
                     "void writeBegins(long nowNanos, HostSection section) { deadMan.sectionWritten(nowNanos);"),
             edit("agent/HeartbeatOutput", "lease.writeBegins(", "lease.writeBegins(nowNanos, ")),
@@ -71,10 +71,10 @@ public enum PlantedBug {
      */
     FED_WITHOUT_READ_BACK(
             edit(
-                    "agent/Lease",
+                    "agent/watchdog/Lease",
                     "readBack.written(beganNanos);",
                     "readBack.written(beganNanos); deadMan.sectionWritten(beganNanos);"),
-            edit("agent/Lease", "boolean shown = readBack.isShownBy(snapshot);", "boolean shown = true;"),
+            edit("agent/watchdog/Lease", "boolean shown = readBack.isShownBy(snapshot);", "boolean shown = true;"),
             edit("agent/StatefileLoop", "stage = Stage.READ_DUE;", "stage = Stage.IDLE;"),
             edit("agent/StatefileLoop", "stage = writing && readable ?", "stage = false ?")),
     /**
@@ -88,7 +88,7 @@ public enum PlantedBug {
      * should keep running only while the other hosts confirm that they hear it.
      */
     RULE_2_EXCUSES_ALL(edit(
-            "agent/Lease",
+            "agent/watchdog/Lease",
             "deadMan.statefileExcused(heardByAllNanos(nowNanos))",
             "deadMan.statefileExcused(nowNanos)")),
     /**
@@ -320,7 +320,7 @@ public enum PlantedBug {
      * apart, because the original may still be running VMs.
      */
     COPY_TAKEN_FOR_ITS_ORIGINAL(
-            edit("agent/MachineIdentityCheck", "if (other && ", "if (false && "),
+            edit("agent/checks/MachineIdentityCheck", "if (other && ", "if (false && "),
             edit("quorum/Sightings", "beat.machine == livesetMachine[host]", "true"),
             edit("recovery/local/PreviousMachine", "isSame(last, isLost, view) ||", "true ||")),
     /**
@@ -340,13 +340,16 @@ public enum PlantedBug {
             edit("agent/Startup", "? configCheck.trouble(beat)", "? null")),
     /** A host is allowed to join although its host list differs from the pool's. It should be refused. */
     OTHER_HOSTS_JOIN(
-            edit("agent/ConfigMismatchCheck", "section.hostsDigest != 0 && section.hostsDigest != hosts", "false"),
             edit(
-                    "agent/ConfigMismatchCheck",
+                    "agent/checks/ConfigMismatchCheck",
+                    "section.hostsDigest != 0 && section.hostsDigest != hosts",
+                    "false"),
+            edit(
+                    "agent/checks/ConfigMismatchCheck",
                     "String stranger = snapshot.strangers[place];",
                     "String stranger = null;"),
             edit(
-                    "agent/ConfigMismatchCheck",
+                    "agent/checks/ConfigMismatchCheck",
                     "beat.configDigest ^ inBeats;",
                     "(beat.configDigest ^ inBeats) & 0xFFFF0000;")),
     /**
@@ -405,9 +408,9 @@ public enum PlantedBug {
      * the statefile.
      */
     FED_BEFORE_THE_FORMER_IS_KNOWN(
-            edit("agent/Arming", "unproven = true;", ""),
+            edit("agent/watchdog/Arming", "unproven = true;", ""),
             edit(
-                    "agent/Arming",
+                    "agent/watchdog/Arming",
                     "deadMan.goOn(note.deadlineNanos);",
                     "deadMan.arm(nowNanos, nowNanos + timings.watchdogTimeoutNanos() / 2);")),
     /**
@@ -476,7 +479,7 @@ public enum PlantedBug {
      * check first, and should return to the old configuration if the new one fails anyway.
      */
     AGREES_WITHOUT_A_DRY_RUN(
-            edit("agent/PoolChanges", "dryRun(next)", "null"),
+            edit("agent/changes/PoolChanges", "dryRun(next)", "null"),
             edit("runtime/changes/ChangeRunner", "dryRun.run(next)", "null"),
             edit("runtime/Successor", "return build.apply(former);", "throw e;")),
     /**
@@ -508,18 +511,19 @@ public enum PlantedBug {
      * application should be told that the host's VMs may still be running.
      */
     LEFT_REPORTED_AS_FENCED(edit(
-            "agent/FateWatch",
+            "agent/fate/FateWatch",
             "return silentHosts & fenced & (~passing | proof.lastSeenArmed()) | older;",
             "return silentHosts;")),
     /** Silence alone counts as a fence. A host without an armed watchdog should be <i>silent but unarmed</i>. */
-    SILENCE_IS_A_FENCE(edit("agent/FateWatch", "isReset ? End.WATCHDOG : End.UNARMED", "End.WATCHDOG")),
+    SILENCE_IS_A_FENCE(edit("agent/fate/FateWatch", "isReset ? End.WATCHDOG : End.UNARMED", "End.WATCHDOG")),
     /**
      * A new incarnation takes the previous one for fenced although the machine has not rebooted. It should compare the
      * boot ids.
      */
-    RESTART_IS_A_REBOOT(edit("agent/OwnHistory", "hasRebooted = isSameMachine &&", "hasRebooted = isSameMachine ||")),
+    RESTART_IS_A_REBOOT(
+            edit("agent/fate/OwnHistory", "hasRebooted = isSameMachine &&", "hasRebooted = isSameMachine ||")),
     /** No host reads the records in the sections, so a fence is forgotten when its witnesses restart. */
-    FENCES_FORGOTTEN(edit("agent/FateWatch", "section.history.records().forEach(ledger::add);", "")),
+    FENCES_FORGOTTEN(edit("agent/fate/FateWatch", "section.history.records().forEach(ledger::add);", "")),
     /**
      * A restarted agent fails to notice that the statefile was restored from a snapshot. It should compare the
      * statefile with the host's local record of the newest content seen so far.
@@ -540,8 +544,8 @@ public enum PlantedBug {
      */
     VACANT_PLACE_COUNTS(
             edit("quorum/LivesetState", "this.counted = pool.countedHosts();", "this.counted = all;"),
-            edit("agent/Lease", "byMajorityNanos(pool.countedHosts())", "byMajorityNanos(pool.allHosts())"),
-            edit("agent/Lease", "pool.vacantPlaces() & readBack.shownExcluded()", "0")),
+            edit("agent/watchdog/Lease", "byMajorityNanos(pool.countedHosts())", "byMajorityNanos(pool.allHosts())"),
+            edit("agent/watchdog/Lease", "pool.vacantPlaces() & readBack.shownExcluded()", "0")),
     /**
      * A host that left the pool cleanly cannot start the pool again while another host is dead. It should be able to do
      * so once an operator has confirmed that the dead host is off.
@@ -553,7 +557,7 @@ public enum PlantedBug {
      * A new agent process that takes over during a storage outage does not feed the watchdog, so the host is reset. The
      * new process should keep feeding for as long as the other hosts hear the host, as the previous process did.
      */
-    SUCCESSOR_STARVES_IN_AN_OUTAGE(edit("agent/Arming", "unproven && !inOutage", "unproven")),
+    SUCCESSOR_STARVES_IN_AN_OUTAGE(edit("agent/watchdog/Arming", "unproven && !inOutage", "unproven")),
     /**
      * Two machines without a hardware ID are assumed to be the same machine. They should be treated as possibly
      * different machines.
@@ -574,7 +578,7 @@ public enum PlantedBug {
      * reordered. They should take effect in the order in which they were submitted.
      */
     COMMANDS_OVERTAKE(edit(
-            "agent/CommandSender",
+            "agent/forwarding/CommandSender",
             "passed.isUnderWay && passed.to == master",
             "passed.mayBeBegun && passed.to == master")),
     /**

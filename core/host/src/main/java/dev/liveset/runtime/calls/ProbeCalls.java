@@ -1,7 +1,7 @@
 package dev.liveset.runtime.calls;
 
 import dev.liveset.VmId;
-import dev.liveset.agent.Event;
+import dev.liveset.agent.Input;
 import dev.liveset.recovery.Probe;
 import dev.liveset.recovery.Probe.Outcome;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ public final class ProbeCalls {
     private final ExecutorService guestThreads;
     private final ExecutorService diskThreads;
     private final ExecutorService planThread;
-    private final Consumer<Event> answers;
+    private final Consumer<Input> answers;
     /** The calls that are queued or have not returned; at most one for each kind and VM. */
     private final List<Call> calls = new ArrayList<>();
 
@@ -57,7 +57,7 @@ public final class ProbeCalls {
             ExecutorService guestThreads,
             ExecutorService diskThreads,
             ExecutorService planThread,
-            Consumer<Event> answers) {
+            Consumer<Input> answers) {
         this.port = port;
         this.hostThread = hostThread;
         this.guestThreads = guestThreads;
@@ -134,7 +134,7 @@ public final class ProbeCalls {
     private void answer(Call call, Outcome outcome, String detail) {
         if (!call.answered) {
             call.answered = true;
-            answers.accept(new Event.HealthChecked(call.id, new Probe.Result(outcome, detail)));
+            answers.accept(new Input.Probed(call.id, new Probe.Result(outcome, detail)));
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.liveset.runtime.fate;
 
-import dev.liveset.agent.Event;
 import dev.liveset.agent.Fates;
+import dev.liveset.agent.Input;
 import dev.liveset.observer.Fate;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.statefile.BootRecord;
@@ -53,7 +53,7 @@ public final class SchedulerCalls implements AutoCloseable {
     private final FateAnswers answers;
     private final long deadlineNanos;
     private final ExecutorService threads;
-    private final Consumer<Event> agent;
+    private final Consumer<Input> agent;
     private final BoundedLog log;
     private final Map<Long, Loss> losses = new HashMap<>();
     private Fates seen = Fates.NONE;
@@ -64,7 +64,7 @@ public final class SchedulerCalls implements AutoCloseable {
             FateAnswers answers,
             long deadlineNanos,
             ExecutorService threads,
-            Consumer<Event> agent,
+            Consumer<Input> agent,
             BoundedLog log) {
         this.scheduler = scheduler;
         this.answers = answers;
@@ -137,7 +137,7 @@ public final class SchedulerCalls implements AutoCloseable {
         try {
             scheduler.restartVmsOf(loss.fate);
             loss.hasReturned = true;
-            agent.accept(new Event.VmStarted(loss.record));
+            agent.accept(new Input.LossHandled(loss.record));
         } catch (Exception | Error e) {
             warn(loss, e.toString());
         }

@@ -2,6 +2,7 @@ package dev.liveset.runtime.support;
 
 import dev.liveset.agent.ChangeInput;
 import dev.liveset.agent.Event;
+import dev.liveset.agent.Input;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 
@@ -10,7 +11,7 @@ import java.util.Iterator;
  * producers: one statefile request at a time, two answers for each VM call, and a limited number of commands.
  */
 public final class EventQueue {
-    private final ArrayDeque<Event> events = new ArrayDeque<>();
+    private final ArrayDeque<Input> events = new ArrayDeque<>();
     private final Runnable wakeup;
     private int urgent;
 
@@ -21,7 +22,7 @@ public final class EventQueue {
         this.wakeup = wakeup;
     }
 
-    public void put(Event event) {
+    public void put(Input event) {
         synchronized (this) {
             events.add(event);
             urgent += isUrgent(event) ? 1 : 0;
@@ -30,19 +31,19 @@ public final class EventQueue {
     }
 
     /** Removes and returns the oldest event, or null. */
-    public synchronized Event take() {
-        Event event = events.poll();
+    public synchronized Input take() {
+        Input event = events.poll();
         urgent -= event != null && isUrgent(event) ? 1 : 0;
         return event;
     }
 
     /** Removes and returns the oldest event that must not wait behind a backlog, or null. */
-    public synchronized Event takeUrgent() {
+    public synchronized Input takeUrgent() {
         if (urgent == 0) {
             return null;
         }
-        Iterator<Event> waiting = events.iterator();
-        Event event = waiting.next();
+        Iterator<Input> waiting = events.iterator();
+        Input event = waiting.next();
         while (!isUrgent(event)) {
             event = waiting.next();
         }
@@ -54,19 +55,18 @@ public final class EventQueue {
     /**
      * All events are urgent except those that arrive in bulk. Statefile I/O matters most, because the watchdog is fed
      * only after it. The hypervisor's answers stay in order, so that a list of VMs is never treated as older or newer
-     * than it is.
+     * than it is. Inputs about a change, other than requests, stay ahead of the statefile results that follow them.
      */
-    private static boolean isUrgent(Event event) {
+    private static boolean isUrgent(Input event) {
         return !(event instanceof Event.VmStarted
                 || event instanceof Event.VmStopped
                 || event instanceof Event.VmsListed
-                || event instanceof Event.HealthChecked checked && checked.probed() != null
-                || event instanceof Event.CommandGiven given && isRequest(given.change())
+                || event instanceof Input.LossHandled
+                || event instanceof Input.Probed
+                || event instanceof Input.Forwarded
+                || event instanceof Event.CommandGiven
+                || event instanceof ChangeInput.Request
+                || event instanceof ChangeInput.NewDisk
                 || event instanceof Event.ReportWanted);
-    }
-
-    /** The other inputs about a change must stay ahead of the statefile results that follow them. */
-    private static boolean isRequest(ChangeInput change) {
-        return change == null || change instanceof ChangeInput.Request || change instanceof ChangeInput.NewDisk;
     }
 }

@@ -6,6 +6,8 @@ import dev.liveset.agent.Command;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.HostAgent;
+import dev.liveset.agent.Input;
+import dev.liveset.agent.Output;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.fencing.VerdictCode;
@@ -316,12 +318,13 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
 
     @Override
     public boolean takes(Effect effect) {
-        if (effect instanceof Effect.CheckHealth check && check.probe() == null) {
+        Output output = Output.of(effect);
+        if (output instanceof Effect.CheckHealth check) {
             host.health().check(check.callId());
             return true;
-        } else if (effect instanceof Effect.CheckHealth check && check.probe().kind() == Probe.Kind.PLAN) {
+        } else if (output instanceof Output.RunProbe check && check.probe().kind() == Probe.Kind.PLAN) {
             pool.tally().count("plans on another thread");
-            Event done = new Event.HealthChecked(check.callId(), new Probe.Result(Probe.Outcome.PASSED, ""));
+            Event done = Input.toEvent(new Input.Probed(check.callId(), new Probe.Result(Probe.Outcome.PASSED, "")));
             pool.queue().after(random.between(0, PLAN_NANOS), () -> life.run(() -> deliver(done)));
             return true;
         } else if (effect instanceof Effect.RestartManagement restart) {

@@ -3,8 +3,10 @@ package dev.liveset.tools.replay;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
+import dev.liveset.agent.ChangeInput;
 import dev.liveset.agent.Command;
 import dev.liveset.agent.Event;
+import dev.liveset.agent.Input;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.recovery.CommandPacket;
@@ -47,7 +49,8 @@ final class InputLog {
         heard = new Instant[pool.hostCount()];
     }
 
-    void take(Instant at, Event event) {
+    void take(Instant at, Event recorded) {
+        Input event = Input.of(recorded);
         if (isLongAgo(previous, at)) {
             say("agent", "no input for " + seconds(previous, at));
         }
@@ -75,16 +78,20 @@ final class InputLog {
             update("VMs on this host", vms(listed));
         } else if (event instanceof Event.HealthChecked checked) {
             update("health check", word(checked.outcome()) + detail(checked.why()));
+        } else if (event instanceof Input.Probed probed) {
+            update(
+                    "probe",
+                    word(probed.result().outcome()) + detail(probed.result().detail()));
         } else if (event instanceof Event.LinkChanged link) {
             update("network link", link.up() ? "up" : "down");
-        } else if (event instanceof Event.VmStarted call && call.fenced() == null) {
+        } else if (event instanceof Event.VmStarted call) {
             say("start of " + vm(call.vm()), word(call.outcome()) + detail(call.why()));
         } else if (event instanceof Event.VmStopped call) {
             say("stop of " + vm(call.vm()), word(call.outcome()) + detail(call.why()));
-        } else if (event instanceof Event.CommandGiven given && given.packet() != null) {
+        } else if (event instanceof Input.Forwarded given) {
             update("command packet", describe(pool, given.packet()));
-        } else if (event instanceof Event.CommandGiven given && given.change() != null) {
-            say("configuration change", given.change().getClass().getSimpleName());
+        } else if (event instanceof ChangeInput) {
+            say("configuration change", event.getClass().getSimpleName());
         } else if (event instanceof Event.CommandGiven given) {
             command(given.command() instanceof Command.ForPool forPool ? forPool.command() : given.command());
         } else if (!(event instanceof Event.Tick || event instanceof Event.ReportWanted)) {

@@ -10,6 +10,8 @@ import dev.liveset.VmId;
 import dev.liveset.agent.ChangeAction;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
+import dev.liveset.agent.Input;
+import dev.liveset.agent.Output;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.output.PlainOutput;
@@ -289,7 +291,7 @@ public final class ReplayCommand implements Callable<Integer> {
             }
         }
         story.take(at, event, effects);
-        if (event instanceof Event.CommandGiven given) {
+        if (Input.of(event) instanceof Input.Forwarded given) {
             show(given.packet());
         }
         for (Effect effect : effects) {
@@ -298,9 +300,10 @@ public final class ReplayCommand implements Callable<Integer> {
                 if (news.event() instanceof PoolEvent.HostRemoved removed) {
                     say("evidence: " + removed.verdict().words());
                 }
-            } else if (effect instanceof Effect.AnswerCommand answer) {
-                show(answer.packet());
-                show(answer.change());
+            } else if (Output.of(effect) instanceof Output.Forward forward) {
+                show(forward.packet());
+            } else if (Output.of(effect) instanceof ChangeAction action) {
+                show(action);
             } else if (effect instanceof Effect.SelfFence fence) {
                 isOver = true;
                 fence.verdict().explanation().lines().forEach(this::say);
@@ -313,8 +316,7 @@ public final class ReplayCommand implements Callable<Integer> {
 
     /** Shows a command from when it can take effect, and its final answer. Repetitions are left out. */
     private void show(CommandPacket packet) {
-        if (packet == null
-                || packet.ticket().equals(CommandPacket.Ticket.NONE)
+        if (packet.ticket().equals(CommandPacket.Ticket.NONE)
                 || packet.state() == CommandPacket.State.UNDER_WAY
                 || packet.state() == CommandPacket.State.NEEDS_TICKET) {
             return;

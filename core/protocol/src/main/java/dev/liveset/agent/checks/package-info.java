@@ -1,0 +1,2 @@
+/** Independent checks of the pool's set-up, the management agent and the agent's own actions. */
+package dev.liveset.agent.checks;

@@ -1,0 +1,21 @@
+package dev.liveset.agent.fate;
+
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.RegionKind;
+
+/** What this package needs from the rest of the agent. */
+public interface FateActions {
+    /** The number of VMs that the statefile has room for, or 0 if that is unknown. */
+    int diskVms();
+
+    /** Whether recovery has ever read a region or written a manifest. */
+    boolean usesRegions();
+
+    /** Writes a manifest on behalf of a recovery that writes none. */
+    void writeArming(Manifest manifest);
+
+    void requestRead(int host, RegionKind kind);
+
+    void answer(long commandId, CommandResult result);
+}

@@ -1,0 +1,109 @@
+package dev.liveset.agent.watchdog;
+
+import dev.liveset.HostSet;
+import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.quorum.Sightings;
+import java.util.Arrays;
+
+/**
+ * Tracks when each peer last heard this host, according to the peer's packets. Under survival rule 2 no host writes the
+ * statefile, so heartbeats are the only sign of life. The peers measure this host's silence from the last heartbeat
+ * that they received, and its watchdog must do the same (PROTOCOL.md §3, silence rule). A report counts only while the
+ * peer is itself under rule 2, because only then does it wait long enough before a removal ({@code SilenceRule}).
+ *
+ * <p>A peer's echo identifies the newest packet that it accepted from this host. The peer cannot have received that
+ * packet before it was sent, however long the echo was delayed. An xhad sends no echoes, so its reported age is used
+ * instead.
+ */
+public final class HeardByPeers {
+    private final int self;
+    private final SentHeartbeats sent;
+    private final long[] heardUsNanos = new long[HostSet.MAX_HOSTS];
+    private long beforeStallNanos;
+    private long drainedNanos = Sightings.NEVER;
+    private final long[] vouchedNanos = new long[HostSet.MAX_HOSTS];
+
+    HeardByPeers(int self, long incarnation) {
+        this.self = self;
+        sent = new SentHeartbeats(incarnation);
+        Arrays.fill(heardUsNanos, Sightings.NEVER);
+        Arrays.fill(vouchedNanos, Sightings.NEVER);
+    }
+
+    /**
+     * Records that this host was stalled from {@code lastStepNanos}. A packet processed before {@code drainedNanos} may
+     * have been queued in the socket for the whole stall. Another stall before then does not make such a packet newer.
+     */
+    public void onStall(long lastStepNanos, long drainedNanos) {
+        if (lastStepNanos >= this.drainedNanos) {
+            beforeStallNanos = lastStepNanos;
+        }
+        this.drainedNanos = drainedNanos;
+    }
+
+    /** Returns the earliest time at which a packet that is processed now may have arrived. */
+    public long cameNanos(long nowNanos) {
+        return nowNanos < drainedNanos ? beforeStallNanos : nowNanos;
+    }
+
+    /** Records when a heartbeat is sent. */
+    void onBeat(long nowNanos, long longSequence) {
+        sent.add(nowNanos, longSequence);
+    }
+
+    /** Records when the sender of an accepted packet last heard this host, if the sender is under rule 2. */
+    void onPacket(long nowNanos, HeartbeatMessage beat) {
+        if (beat.sr2) {
+            heardUsNanos[beat.hostIndex] = Math.max(heardUsNanos[beat.hostIndex], heardUsNanos(nowNanos, beat));
+        }
+    }
+
+    /** Returns a lower bound on the packet's send time: the time when this host sent the heartbeat that it echoes. */
+    public long sentAfterNanos(HeartbeatMessage beat) {
+        return beat.trailer ? sent.sentNanos(beat.heardEcho[self]) : Sightings.NEVER;
+    }
+
+    private long heardUsNanos(long nowNanos, HeartbeatMessage beat) {
+        if (beat.trailer) {
+            return sent.sentNanos(beat.heardEcho[self]);
+        }
+        int since = beat.sinceHeartbeatMillis[self];
+        return since < 0 ? Sightings.NEVER : cameNanos(nowNanos) - since * 1_000_000L;
+    }
+
+    /**
+     * Returns the latest time since which more than half of the hosts, including this one, have heard this host. Under
+     * the majority policy, this lets a host keep running without the statefile. Only packets passed to {@link #onVouch}
+     * count.
+     */
+    long byMajorityNanos(long hosts) {
+        int needed = HostSet.size(hosts) / 2; // Together with this host, that is more than half.
+        long latest = Sightings.NEVER;
+        for (long rest = hosts; rest != 0; rest &= rest - 1) {
+            long nanos = vouchedNanos[HostSet.lowest(rest)];
+            int asLate = 0;
+            for (long others = hosts; others != 0; others &= others - 1) {
+                asLate += vouchedNanos[HostSet.lowest(others)] >= nanos ? 1 : 0;
+            }
+            latest = asLate >= needed ? Math.max(latest, nanos) : latest;
+        }
+        return latest;
+    }
+
+    /** Records when the sender last heard this host. The sender must be online and have this host in both livesets. */
+    void onVouch(long nowNanos, HeartbeatMessage beat) {
+        vouchedNanos[beat.hostIndex] = Math.max(vouchedNanos[beat.hostIndex], heardUsNanos(nowNanos, beat));
+    }
+
+    /**
+     * Returns the oldest of the times at which the other members, under rule 2, last heard this host. Returns the
+     * current time if this host is the only member.
+     */
+    long byAllNanos(long nowNanos, long liveset) {
+        long earliest = nowNanos;
+        for (long rest = HostSet.without(liveset, self); rest != 0; rest &= rest - 1) {
+            earliest = Math.min(earliest, heardUsNanos[HostSet.lowest(rest)]);
+        }
+        return earliest;
+    }
+}

@@ -1,0 +1,181 @@
+package dev.liveset.agent.watchdog;
+
+import dev.liveset.HostSet;
+import dev.liveset.PoolConfig;
+import dev.liveset.agent.AgentConfig;
+import dev.liveset.agent.OutageFacts;
+import dev.liveset.agent.Output;
+import dev.liveset.fencing.DeadManSwitch;
+import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.quorum.Sightings;
+import dev.liveset.quorum.roles.QuorumView;
+import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.StatefileSnapshot;
+import java.util.List;
+
+/**
+ * Decides how long this host may keep running (PROTOCOL.md §3, dead-man switch). Two things extend the lease: sending a
+ * heartbeat, and reading back one of the host's own statefile writes. Under survival rule 2 and the majority policy,
+ * being heard by the peers can replace the write. A write that has not been read back extends nothing, even if the disk
+ * reported success.
+ *
+ * <p>{@link ReadBack} tracks the writes and {@link HeardByPeers} the peers' reports. {@link DeadManSwitch} combines
+ * them into one deadline, which {@link Arming} passes to the watchdog.
+ */
+public final class Lease {
+    private final int self;
+    private final DeadManSwitch deadMan;
+    private final ReadBack readBack;
+    private final HeardByPeers heardByPeers;
+    private final Arming arming;
+    private final PoolConfig pool;
+    private final QuorumView quorum;
+    private final OutageReporter outages;
+
+    /** Whether a majority cannot extend the lease, because the pool is changing what counts as one (EDITIONS.md). */
+    private final boolean diskOnly;
+    /** The start time of this host's latest write that has been read back. */
+    private long readBackNanos = Sightings.NEVER;
+    /**
+     * The latest time since which more than half of the pool, including this host, has heard this host. Only the
+     * majority policy uses it.
+     */
+    private long majorityNanos = Sightings.NEVER;
+
+    public Lease(AgentConfig config, Arming arming, QuorumView quorum, OutageReporter outages) {
+        this.self = config.self();
+        this.deadMan = arming.deadMan();
+        this.readBack = new ReadBack(self, config.incarnation());
+        this.heardByPeers = new HeardByPeers(self, config.incarnation());
+        this.arming = arming;
+        this.pool = config.pool();
+        this.quorum = quorum;
+        this.outages = outages;
+        diskOnly = pool.edition().diskOnly();
+    }
+
+    public void beatSent(long nowNanos, long longSequence) {
+        heardByPeers.onBeat(nowNanos, longSequence);
+        deadMan.heartbeatSent(nowNanos);
+    }
+
+    /** Records when the sender of an accepted packet last heard this host. */
+    public void onPacket(long nowNanos, HeartbeatMessage beat) {
+        heardByPeers.onPacket(nowNanos, beat);
+        boolean isMember = HostSet.contains(beat.currentLiveset, beat.hostIndex);
+        boolean keepsUs = HostSet.contains(beat.currentLiveset & beat.proposedLiveset, self);
+        if (pool.policy() == PoolConfig.Policy.MAJORITY && isMember && keepsUs) {
+            heardByPeers.onVouch(nowNanos, beat);
+            majorityNanos = heardByPeers.byMajorityNanos(pool.countedHosts());
+        }
+    }
+
+    public HeardByPeers heardByPeers() {
+        return heardByPeers;
+    }
+
+    /** Called when a write of this host's section starts. This does not extend the lease yet. */
+    public void writeBegins(HostSection section) {
+        readBack.writing(section);
+    }
+
+    /** Called when the disk reports that the write, which started at the given time, is durable. */
+    public void written(long beganNanos) {
+        readBack.written(beganNanos);
+    }
+
+    /** Called before this host can first write its section. */
+    public void begin(long nowNanos) {
+        readBack.begin(nowNanos);
+    }
+
+    /** Takes over what the previous agent of this incarnation knew. */
+    public void goOn(OutageFacts facts) {
+        readBackNanos = facts.readBackNanos;
+        readBack.goOn(facts.listed);
+    }
+
+    /** Fills in the facts that a resuming agent needs. A slot that the next edition adds has had no host so far. */
+    public void fill(OutageFacts facts, long nowNanos) {
+        long unfilled = ~pool.allHosts();
+        facts.gone = quorum.gone() | unfilled;
+        facts.leftBehind = quorum.leftBehind() | unfilled;
+        facts.excluded = quorum.listed() & facts.gone & pool.countedHosts();
+        facts.listed = keptOut(nowNanos) & facts.gone;
+        facts.readBackNanos = readBackNanos;
+    }
+
+    /** Called when the write has failed or timed out. */
+    public void givenUp(long nowNanos) {
+        readBack.givenUp(nowNanos);
+    }
+
+    /**
+     * Processes a completed read and returns whether it shows this host's latest write. Only such a read can prove that
+     * another host is silent.
+     */
+    public boolean read(long nowNanos, StatefileSnapshot snapshot) {
+        boolean shown = readBack.isShownBy(snapshot);
+        if (shown && readBack.hasWritten()) {
+            readBackNanos = readBack.beganNanos();
+            deadMan.sectionWritten(readBackNanos);
+            arming.onShown(readBackNanos);
+            outages.onReadBack(nowNanos, readBackNanos);
+            readBack.shown(snapshot);
+        }
+        return shown;
+    }
+
+    /** Whether an offline tool has set the excluded flag in the section that this host last wrote. */
+    public boolean isExcludedByAnother(StatefileSnapshot snapshot) {
+        return readBack.isExcludedByAnother(snapshot);
+    }
+
+    /**
+     * Feeds the watchdog at the end of a step. Returns false if the deadline is too close; the host must then fence
+     * itself.
+     *
+     * @param saidRule2 whether the last heartbeat reported that this host is under rule 2
+     */
+    public boolean feed(long nowNanos, boolean saidRule2, List<Output> effects) {
+        if (quorum.sr2() && saidRule2) { // The peers must know that this host is under rule 2.
+            deadMan.statefileExcused(heardByAllNanos(nowNanos));
+        }
+        if (majorityNanos != Sightings.NEVER && quorum.online() && !diskOnly) {
+            deadMan.statefileExcused(majorityNanos);
+        }
+        boolean inOutage = quorum.sr2() || majorityNanos != Sightings.NEVER && !quorum.statefileAccess();
+        arming.onOutage(inOutage);
+        return arming.feed(nowNanos, quorum.feedCapNanos(), effects);
+    }
+
+    /**
+     * Returns the oldest of the times at which the other members last heard this host, as they report it under rule 2.
+     *
+     * <p>A host outside the liveset might see no activity on the statefile after a reboot, and form its own liveset. A
+     * host that is kept out never does, so it adds no limit. A host that was only removed first waits for this host's
+     * silence, so this host may run at most that long after its last write. The result is {@code NEVER} while an
+     * outside host is not known to be of either kind.
+     */
+    public long heardByAllNanos(long nowNanos) {
+        long keptOut = keptOut(nowNanos);
+        long outside = pool.allHosts() & ~quorum.currentLiveset();
+        long heardNanos = heardByPeers.byAllNanos(nowNanos, quorum.currentLiveset());
+        if (HostSet.isSubset(outside, keptOut)) {
+            return heardNanos;
+        }
+        long outageNanos = pool.timings().diskOutageNanos() - pool.timings().statefileWatchdogTimeoutNanos();
+        // Under the majority policy, a starting host of 0.2.0 does not wait out an outage, even if it had left.
+        boolean olderHostsWait = pool.policy() != PoolConfig.Policy.MAJORITY && !diskOnly;
+        long waiting = quorum.leftBehind() | (olderHostsWait ? keptOut : keptOut & pool.vacantPlaces());
+        return HostSet.isSubset(outside, waiting) ? Math.min(heardNanos, readBackNanos + outageNanos) : Sightings.NEVER;
+    }
+
+    /**
+     * Returns the slots whose hosts will not form a liveset. No host starts in a vacant slot. However, a host that was
+     * already starting when it was removed from the configuration learns of that only from the sections.
+     */
+    private long keptOut(long nowNanos) {
+        return quorum.keptOut() & readBack.toldExcluded(nowNanos) | pool.vacantPlaces() & readBack.shownExcluded();
+    }
+}
