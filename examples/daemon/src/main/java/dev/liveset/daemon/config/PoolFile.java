@@ -7,6 +7,7 @@ import dev.liveset.StatefilePlace;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -57,7 +58,9 @@ public record PoolFile(PoolConfig pool, Path statefile, int maxVms, InetSocketAd
     /** Reads the file; throws {@link LivesetException} that names what is wrong in it, and where. */
     public static PoolFile read(Path file) {
         try {
-            return new PoolFileReader(SettingsFile.read(file).only(key -> !HostFile.isOption(key))).read(file);
+            return new PoolFileReader(file)
+                    .read((option, value) -> Optional.empty())
+                    .pool();
         } catch (IOException e) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,

@@ -10,18 +10,24 @@ import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.daemon.support.PlainText;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** Validates the settings of a pool file and builds the pool from them. Errors name the offending line. */
+/** Validates the settings of a pool file and builds the pool from them. Reports every error with its line. */
 final class PoolFileReader {
     /** The entries that a {@code timings} preset replaces. */
     private static final List<String> TIMING_KEYS = List.of(
@@ -30,38 +36,99 @@ final class PoolFileReader {
     private static final List<String> OTHER_KEYS =
             List.of("pool", "generation", "statefile", "vms", "policy", "timings", "witness");
 
-    static final String HOST = "host.";
+    private static final String HOST = "host.";
     private static final int MOST_VMS = 65_536;
 
+    private final Path file;
+    private final List<LivesetException> mistakes = new ArrayList<>();
     private final SettingsFile settings;
+    /** By key, whose order is that of the hosts in the pool. */
+    private final Map<String, HostConfig> hosts = new TreeMap<>();
+    /** The key of the host that has each id and address. */
+    private final Map<Object, String> taken = new HashMap<>();
 
-    PoolFileReader(SettingsFile settings) {
-        this.settings = settings;
+    PoolFileReader(Path file) throws IOException {
+        this.file = file;
+        settings = SettingsFile.read(file, mistakes::add);
     }
 
-    PoolFile read(Path file) {
-        if (settings.keys().isEmpty()) {
+    /** See {@link HostFile#read}. */
+    HostFile read(BiFunction<String, String, Optional<String>> validator) {
+        if (settings.keys().isEmpty() && mistakes.isEmpty()) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
                     "The pool file " + file + " is empty; write or save it again.");
         }
-        refuseUnknown();
+        Map<String, String> options = new LinkedHashMap<>();
+        settings.values().forEach((key, value) -> {
+            if (HostFile.isOption(key)) {
+                options.put(key, value);
+                validator.apply(key, value).ifPresent(what -> mistakes.add(settings.mistake(key, what)));
+            } else {
+                attempt(() -> check(key));
+            }
+        });
+        boolean hasTimes = TIMING_KEYS.stream().anyMatch(settings::has);
+        boolean hasHosts = settings.keys().stream().anyMatch(key -> key.startsWith(HOST));
+        Stream.of("generation", "pool", "statefile", "vms", hasTimes ? "" : "timings", hasHosts ? "" : HOST + "NAME")
+                .filter(key -> !key.isEmpty() && !settings.has(key))
+                .forEach(key -> attempt(() -> settings.value(key)));
+        if (!mistakes.isEmpty()) {
+            mistakes.stream().skip(1).forEach(mistakes.get(0)::addSuppressed);
+            throw mistakes.get(0);
+        }
         PoolConfig pool = new PoolConfig(
-                name("pool", settings.value("pool")),
+                settings.value("pool"),
                 parsed("generation", Generation::parse),
-                hosts(),
+                List.copyOf(hosts.values()),
                 timings(),
                 PoolConfig.Mode.STRICT,
                 policy());
-        return new PoolFile(
-                pool,
-                statefile(file),
-                number("vms", settings.value("vms"), "room for so many VMs", 1, MOST_VMS),
-                settings.has("witness") ? address("witness", settings.value("witness")) : null);
+        return new HostFile(new PoolFile(pool, statefile(), maxVms(), witness()), options);
+    }
+
+    private void attempt(Runnable check) {
+        try {
+            check.run();
+        } catch (LivesetException e) {
+            mistakes.add(e);
+        }
+    }
+
+    /** Validates one entry on its own, so that one error cannot hide another. */
+    private void check(String key) {
+        switch (key.toLowerCase(Locale.ROOT).startsWith(HOST) ? HOST : key) {
+            case HOST -> addHost(key);
+            case "pool" -> name(key, settings.value(key));
+            case "generation" -> parsed(key, Generation::parse);
+            case "statefile" -> statefile();
+            case "vms" -> maxVms();
+            case "policy" -> policy();
+            case "timings" -> preset();
+            case "witness" -> witness();
+            case "heartbeat", "statefile-io", "watchdog", "join" -> pair(key);
+            case "granularity", "io-bound", "pause-budget" -> parsed(key, Amounts::time);
+            case "drift" -> fraction(key);
+            default -> {
+                List<String> known = Stream.of(OTHER_KEYS, TIMING_KEYS, HostFile.OPTIONS)
+                        .flatMap(List::stream)
+                        .toList();
+                throw settings.mistake(
+                        key, "'" + key + "' is an unknown entry; " + NearestWord.hint(key, known) + ", or remove it");
+            }
+        }
+    }
+
+    private int maxVms() {
+        return number("vms", settings.value("vms"), "room for so many VMs", 1, MOST_VMS);
+    }
+
+    private InetSocketAddress witness() {
+        return settings.has("witness") ? address("witness", settings.value("witness")) : null;
     }
 
     /** Rejects a trailing comment, which would become part of the path and name a new file instead of the disk. */
-    private Path statefile(Path file) {
+    private Path statefile() {
         String path = settings.value("statefile");
         if (path.matches(".*\\s#.*")) {
             throw settings.mistake("statefile", "'" + path + "' ends in a comment; give that a line of its own");
@@ -75,35 +142,6 @@ final class PoolFileReader {
                     "statefile",
                     "'" + path + "' cannot be a path here (" + e.getReason()
                             + "); set LC_ALL=C.UTF-8 to allow any character");
-        }
-    }
-
-    /** All entries but those of the hosts. */
-    static List<String> keys() {
-        List<String> known = new ArrayList<>(OTHER_KEYS);
-        known.addAll(TIMING_KEYS);
-        return known;
-    }
-
-    /** Whether a {@code timings} preset replaces this entry. */
-    static boolean isTime(String key) {
-        return TIMING_KEYS.contains(key);
-    }
-
-    private void refuseUnknown() {
-        List<String> known = keys();
-        for (String key : settings.keys()) {
-            String lowerCase = key.toLowerCase(Locale.ROOT);
-            if (lowerCase.startsWith(HOST)) {
-                if (!key.startsWith(HOST)) {
-                    settings.rename(key, HOST + key.substring(HOST.length()));
-                }
-            } else if (!known.contains(lowerCase)) {
-                throw settings.mistake(
-                        key, "'" + key + "' is an unknown entry; " + NearestWord.hint(key, known) + ", or remove it");
-            } else if (!lowerCase.equals(key)) {
-                settings.rename(key, lowerCase);
-            }
         }
     }
 
@@ -137,6 +175,14 @@ final class PoolFileReader {
 
     private Timings timings() {
         if (settings.has("timings")) {
+            for (String key : TIMING_KEYS) {
+                if (settings.has(key)) {
+                    throw settings.mistake(
+                            key,
+                            "the pool file has both 'timings' and '" + key
+                                    + "'; keep 'timings' for a ready set of times, or give every time by itself");
+                }
+            }
             return preset();
         }
         Duration[] heartbeat = pair("heartbeat");
@@ -156,14 +202,6 @@ final class PoolFileReader {
     }
 
     private Timings preset() {
-        for (String key : TIMING_KEYS) {
-            if (settings.has(key)) {
-                throw settings.mistake(
-                        key,
-                        "the pool file has both 'timings' and '" + key
-                                + "'; keep 'timings' for a ready set of times, or give every time by itself");
-            }
-        }
         String name = settings.value("timings").toLowerCase(Locale.ROOT);
         if (name.equals("default")) {
             return Timings.builder().build();
@@ -177,25 +215,22 @@ final class PoolFileReader {
         return TimingPresets.named(name);
     }
 
-    private List<HostConfig> hosts() {
-        List<HostConfig> hosts = new ArrayList<>();
-        Map<Object, String> taken = new HashMap<>();
-        for (String key : settings.keys().stream().sorted().toList()) {
-            if (key.startsWith(HOST)) {
-                String name = name(key, key.substring(HOST.length()));
-                String[] parts = settings.value(key).split("\\s+", -1);
-                List<InetSocketAddress> addresses = new ArrayList<>();
-                for (int network = 1; network < parts.length; network++) {
-                    InetSocketAddress address = address(key, parts[network]);
-                    refuseSecond(taken.putIfAbsent(address, key), key, "address " + parts[network]);
-                    addresses.add(address);
-                }
-                HostId id = parsed(key, value -> HostId.parse(parts[0]));
-                refuseSecond(taken.putIfAbsent(id, key), key, "id " + parts[0]);
-                hosts.add(new HostConfig(id, name, addresses));
-            }
+    private void addHost(String written) {
+        String key = HOST + written.substring(HOST.length());
+        if (!key.equals(written)) {
+            settings.rename(written, key);
         }
-        return hosts;
+        String name = name(key, key.substring(HOST.length()));
+        String[] parts = settings.value(key).split("\\s+", -1);
+        List<InetSocketAddress> addresses = new ArrayList<>();
+        for (int network = 1; network < parts.length; network++) {
+            InetSocketAddress address = address(key, parts[network]);
+            refuseSecond(taken.putIfAbsent(address, key), key, "address " + parts[network]);
+            addresses.add(address);
+        }
+        HostId id = parsed(key, value -> HostId.parse(parts[0]));
+        refuseSecond(taken.putIfAbsent(id, key), key, "id " + parts[0]);
+        hosts.put(key, new HostConfig(id, name, addresses));
     }
 
     private void refuseSecond(String former, String key, String what) {
@@ -218,7 +253,10 @@ final class PoolFileReader {
 
     private Duration[] pair(String key) {
         String[] parts = settings.value(key).split("/", -1);
-        if (parts.length != 2) {
+        if (key.equals("watchdog") && parts[0].isEmpty()) {
+            throw settings.mistake(
+                    key, "'watchdog' is two times; write " + HostFile.WATCHDOG_DEVICE + " for the device");
+        } else if (parts.length != 2) {
             throw settings.mistake(key, "'" + key + "' needs two times, for example 250 ms / 2 s");
         }
         return parsed(key, value -> new Duration[] {Amounts.time(parts[0]), Amounts.time(parts[1])});

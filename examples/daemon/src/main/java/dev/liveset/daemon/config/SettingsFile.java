@@ -15,7 +15,6 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** A file in {@link Properties} format. Remembers the line number of each setting for error messages. */
@@ -124,24 +123,6 @@ public final class SettingsFile {
 
     private static String unquoted(String text) {
         return text.length() > 1 && text.matches("\"[^\"]*\"|'[^']*'") ? text.substring(1, text.length() - 1) : text;
-    }
-
-    /** Returns only the entries with these keys, with their line numbers. */
-    SettingsFile only(Predicate<String> keys) {
-        SettingsFile part = new SettingsFile(file);
-        entries.forEach((key, entry) -> {
-            if (keys.test(key)) {
-                part.entries.put(key, entry);
-            }
-        });
-        return part;
-    }
-
-    /** Adds an entry, unless the file has that key. */
-    SettingsFile or(String key, String value) {
-        SettingsFile more = only(any -> true);
-        more.entries.putIfAbsent(key, new Entry(value, 0));
-        return more;
     }
 
     /** The keys in the order of the file. */
