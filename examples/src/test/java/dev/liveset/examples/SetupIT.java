@@ -7,14 +7,21 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.liveset.LivesetException;
 import dev.liveset.io.libvirt.LibvirtHypervisor;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +92,19 @@ class SetupIT {
         }
     }
 
+    /** In a token of 0.2.0, the first field is the key file. */
+    private String asOfRelease2(String token) throws IOException {
+        byte[] packed = Base64.getUrlDecoder().decode(token.substring("lvt1-".length()));
+        String fields = new String(
+                new InflaterInputStream(new ByteArrayInputStream(packed)).readAllBytes(), StandardCharsets.UTF_8);
+        String old = Files.readString(directory.resolve("alpha.key")) + fields.substring(fields.indexOf('\0'));
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = new DeflaterOutputStream(bytes)) {
+            out.write(old.getBytes(StandardCharsets.UTF_8));
+        }
+        return "lvt1-" + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
+    }
+
     private ToolProcess start(String host) throws Exception {
         ToolProcess daemon = ToolProcess.start("host", "--config", config(host));
         daemons.add(daemon);
@@ -128,7 +148,7 @@ class SetupIT {
 
         assertSays("has not joined", setUp(1, "beta", "alpha", "127.0.0.42", "pool", "join", token));
         assertFalse(Files.exists(Path.of(config("beta"))));
-        setUp(0, "beta", "beta", "127.0.0.42", "pool", "join", token);
+        setUp(0, "beta", "beta", "127.0.0.42", "pool", "join", asOfRelease2(token));
         start("beta");
         assertSays("was added", setUp(0, "beta", "beta", "127.0.0.42", "pool", "join", token));
 
@@ -138,6 +158,9 @@ class SetupIT {
         assertTrue(report.contains("alpha\n  UNKNOWN  This host could not be checked from here"), report);
 
         run(0, "alpha", "host", "add", "gamma", freeAddress("127.0.0.43"), "--id", NEW_ID);
+        String named = run(0, "beta", "pool", "token", "--for", "gamma");
+        setUp(0, "gamma", "gamma", "127.0.0.44", "pool", "join", named.substring(named.indexOf("lvt1-")));
+        assertSays(NEW_ID, Files.readString(Path.of(config("gamma"))));
         assertSays(NEW_ID.replace("-", ""), run(0, "alpha", "host", "list", "--json"));
     }
 }

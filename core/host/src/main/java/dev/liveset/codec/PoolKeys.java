@@ -7,19 +7,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The secret keys with which a pool's hosts sign their packets and statefile writes. A host signs with the first key
  * and accepts data signed with any of the keys. Keys never appear in logs or in {@link #toString()}.
  *
- * <p>You can change the key while HA is on, one host at a time: first accept the new key everywhere, then sign with it
- * everywhere, then drop the old key. Drop the old key only after every configured host has started with the new one,
- * because the statefile data of a host that is down is still signed with the old key.
+ * <p>{@code KeyChange} replaces the key while HA is on.
  */
 public final class PoolKeys {
     /** The minimum length of a key, in bytes. */
@@ -58,8 +58,6 @@ public final class PoolKeys {
      * @throws LivesetException if the file is unreadable, malformed or accessible to other users
      */
     public static PoolKeys read(Path file) {
-        List<byte[]> keys = new ArrayList<>();
-        int number = 0;
         try {
             Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
             for (PosixFilePermission permission : permissions) {
@@ -67,18 +65,7 @@ public final class PoolKeys {
                     throw invalid("The key file " + file + " is open to others; set its mode to 600.");
                 }
             }
-            List<String> lines = TextFile.read(file).lines();
-            for (String line : lines) {
-                number++;
-                if (!line.isBlank() && !line.strip().startsWith("#")) {
-                    byte[] key = HexFormat.of().parseHex(line.strip());
-                    if (key.length < MIN_KEY_BYTES) {
-                        throw invalid("The key file " + file + " holds a key of " + key.length + " bytes in line "
-                                + number + "; use at least " + MIN_KEY_BYTES + " random ones.");
-                    }
-                    keys.add(key);
-                }
-            }
+            return parse(TextFile.read(file).lines(), "The key file " + file);
         } catch (UnsupportedOperationException e) {
             throw invalid(
                     "The key file " + file + " lies where files have no owner; put it on a file system that has.");
@@ -87,15 +74,49 @@ public final class PoolKeys {
                     LivesetException.Code.INVALID_CONFIG,
                     "The key file " + file + " could not be read (" + IoReason.of(e) + "); check its path and owner.",
                     e);
+        }
+    }
+
+    /** Reads the content of a {@linkplain #read key file}, or throws {@link LivesetException}. */
+    public static PoolKeys parse(String text) {
+        return parse(text.lines().toList(), "The text");
+    }
+
+    private static PoolKeys parse(List<String> lines, String source) {
+        List<byte[]> keys = new ArrayList<>();
+        int number = 0;
+        try {
+            for (String line : lines) {
+                number++;
+                if (!line.isBlank() && !line.strip().startsWith("#")) {
+                    byte[] key = HexFormat.of().parseHex(line.strip());
+                    if (key.length < MIN_KEY_BYTES) {
+                        throw invalid(source + " holds a key of " + key.length + " bytes in line " + number
+                                + "; use at least " + MIN_KEY_BYTES + " random ones.");
+                    }
+                    keys.add(key);
+                }
+            }
         } catch (IllegalArgumentException e) {
             // Omit the exception's message and cause, which could contain the key.
-            throw invalid("The key file " + file + " holds a line that is not hexadecimal, line " + number
-                    + "; write one key a line.");
+            throw invalid(source + " holds a line that is not hexadecimal, line " + number + "; write one key a line.");
         }
         if (keys.isEmpty() || keys.size() > 2) {
-            throw invalid("The key file " + file + " holds " + keys.size() + " keys; write one, or two in a change.");
+            throw invalid(source + " holds " + keys.size() + " keys; write one, or two in a change.");
         }
         return new PoolKeys(keys);
+    }
+
+    /** Returns a new random key. */
+    public static PoolKeys random() {
+        byte[] key = new byte[2 * MIN_KEY_BYTES];
+        new SecureRandom().nextBytes(key);
+        return of(key);
+    }
+
+    /** Returns the secret content of a {@linkplain #read key file}. */
+    public String text() {
+        return keys.stream().map(key -> HexFormat.of().formatHex(key) + "\n").collect(Collectors.joining());
     }
 
     /** Returns whether there is at least one key. */

@@ -1,10 +1,16 @@
 package dev.liveset.codec;
 
+import dev.liveset.HostSet;
+import dev.liveset.Internal;
+import dev.liveset.PoolConfig;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A decoded listing of a statefile written by Liveset or by XenServer's HA daemon, for troubleshooting. It shows every
@@ -52,5 +58,29 @@ public record StatefileDump(List<Part> parts) {
             }
         }
         return new StatefileDump(parts);
+    }
+
+    /**
+     * Returns the hosts, or "the header", whose data cannot be read or needs a key other than the signing one.
+     *
+     * @hidden
+     */
+    @Internal
+    public static List<String> needingOldKey(StatefileVdi image, PoolConfig pool, PoolKeys keys) throws IOException {
+        Map<String, String> withoutOld = new HashMap<>();
+        of(image, PoolKeys.of(keys.secrets().get(0))).parts.forEach(part -> withoutOld.put(part.name, part.verdict));
+        Set<String> owners = new LinkedHashSet<>();
+        for (Part part : of(image, keys).parts) {
+            boolean isRead = part.isValid() || !part.fields.isEmpty();
+            if (!isRead || !part.verdict.equals(withoutOld.get(part.name))) {
+                if (part.name.startsWith("host[")) {
+                    int host = Integer.parseInt(part.name.substring(5, 7).strip());
+                    owners.addAll(pool.names(HostSet.of(host) & pool.countedHosts()));
+                } else {
+                    owners.add("the header");
+                }
+            }
+        }
+        return List.copyOf(owners);
     }
 }

@@ -251,6 +251,27 @@ public final class Member implements AutoCloseable {
     }
 
     /**
+     * Gives an offline host's place to a new or reinstalled machine, which then starts with that host's id. It keeps the
+     * host's rack and other settings, and the VMs' pins, but not its maintenance. Never start the old machine again.
+     */
+    public CompletableFuture<Void> replace(UUID host, String name, InetSocketAddress... addresses) {
+        return editor.replace(hostConfig(host, name, addresses));
+    }
+
+    /** Returns how far this member has come in the key change with the given {@link KeyChange#fingerprint}. */
+    public KeyChange.Stage keyStage(String fingerprint) {
+        return KeyChange.stageOf(settings.keys(), fingerprint);
+    }
+
+    /**
+     * Returns a future that completes when the whole statefile is signed with this member's signing key, so that another
+     * key may be dropped. If that takes too long, it fails and names the hosts that have not signed.
+     */
+    public CompletableFuture<Void> statefileSigned() {
+        return tasks.publish(editor.awaitSigned());
+    }
+
+    /**
      * Removes a host from the pool permanently. This fails while the host is in the liveset, so let it {@link #leave}
      * first. Ejecting a host that is not in the pool changes nothing.
      */
@@ -415,7 +436,7 @@ public final class Member implements AutoCloseable {
         }
     }
 
-    private static HostConfig hostConfig(UUID id, String name, InetSocketAddress... addresses) {
+    static HostConfig hostConfig(UUID id, String name, InetSocketAddress... addresses) {
         HostConfig host = new HostConfig(HostId.of(id), Objects.requireNonNull(name, "name"), List.of(addresses));
         if (name.isBlank() || host.isVacant() || name.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException("'" + name + "' is not a valid host name");
@@ -448,6 +469,7 @@ public final class Member implements AutoCloseable {
         private MemberSettings.NewPool newPool;
         private Path directory;
         private Path runDirectory;
+        private Path joinDirectory;
         private PoolKeys keys = PoolKeys.none();
         private Supplier<Watchdog> watchdog;
         private boolean shadow;
@@ -544,6 +566,17 @@ public final class Member implements AutoCloseable {
         /** Sets the pool's secret keys, which authenticate heartbeats and the statefile. By default there are none. */
         public Builder keys(PoolKeys poolKeys) {
             keys = Objects.requireNonNull(poolKeys, "poolKeys");
+            return this;
+        }
+
+        /**
+         * Admits machines that have an {@link Invitation}. This needs {@link #keys}.
+         *
+         * @param shared a directory on shared storage that only the hosts can write; its subdirectory {@code .join}
+         *     holds the requests, and records which invitations have been used
+         */
+        public Builder acceptJoins(Path shared) {
+            joinDirectory = Objects.requireNonNull(shared, "shared");
             return this;
         }
 
@@ -683,6 +716,7 @@ public final class Member implements AutoCloseable {
         public Member start() {
             require(place != null, "statefile(...)");
             require(directory != null, "directory(...)");
+            require(joinDirectory == null || keys.isPresent(), "keys(...) for acceptJoins(...)");
             if (hooks == null) { // The daemon sets these for each agent.
                 require(self != null, "self(...)");
                 require(watchdog != null || shadow, "either watchdog(...) or shadow()");
@@ -709,6 +743,9 @@ public final class Member implements AutoCloseable {
                                 + " Set keys(...) on all hosts.");
             }
             member.supervisor.start();
+            if (joinDirectory != null && world == null) { // A simulated world has no shared directory.
+                new JoinService(member, used, keys, joinDirectory).watch();
+            }
             if (joinTimeout != null) {
                 member.giveUpAfter(joinTimeout);
             }

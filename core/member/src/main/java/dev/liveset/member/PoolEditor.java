@@ -8,13 +8,18 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolSteps;
 import dev.liveset.StatefilePlace;
+import dev.liveset.agent.Command;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.codec.StatefileDump;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
 import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.PoolCommand;
+import dev.liveset.runtime.LivesetHost;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -60,6 +65,69 @@ final class PoolEditor {
             }
             return pool.withHost(host);
         });
+    }
+
+    CompletableFuture<Void> replace(HostConfig machine) {
+        return enqueue(call -> awaitOut(machine.id())
+                .thenCompose(any -> apply(call, pool -> replaced(pool, machine)))
+                .thenCompose(any -> endMaintenance(machine)));
+    }
+
+    private CompletableFuture<Void> endMaintenance(HostConfig machine) {
+        LivesetHost host = supervisor.agent().host();
+        if (!host.managesVms()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return host.submit(new Command.ForPool(PoolCommand.hostOn(placeOf(supervisor.pool(), machine.id()))))
+                .thenAccept(result -> {
+                    if (result.status() != CommandResult.Status.DONE) {
+                        throw unfinished(machine.name() + " has its place, but may still be in maintenance. "
+                                + result.sentence());
+                    }
+                });
+    }
+
+    private PoolConfig replaced(PoolConfig pool, HostConfig machine) {
+        int place = placeOf(pool, machine.id());
+        if (place < 0) {
+            throw refused("The pool has no host " + machine.id().uuid() + ".");
+        } else if (isLive(place)) {
+            throw refused(
+                    pool.host(place).name() + " is online. To replace it, power it off or put it into maintenance.");
+        } else if (pool.names(HostSet.without(pool.allHosts(), place)).contains(machine.name())) {
+            throw refused("The pool already has another host with the name " + machine.name() + ".");
+        }
+        List<HostConfig> hosts = new ArrayList<>(pool.hosts());
+        hosts.set(place, new HostConfig(pool.idOf(place), machine.name(), machine.addresses()));
+        return pool.withHosts(hosts);
+    }
+
+    /** Hosts sign their data again shortly after they have joined, so this looks several times. */
+    CompletableFuture<Void> awaitSigned() {
+        return settings.keys().isPresent()
+                ? awaitSigned(CYCLES_OF_A_STEP)
+                : CompletableFuture.failedFuture(refused("This pool has no key."));
+    }
+
+    private CompletableFuture<Void> awaitSigned(int looks) {
+        return tasks.call(() -> {
+                    PoolConfig pool = requireOnline().pool();
+                    try (StatefileVdi disk =
+                            settings.open(world, pool.edition().statefile().disk())) {
+                        return StatefileDump.needingOldKey(disk, pool, settings.keys());
+                    }
+                })
+                .thenCompose(owners -> {
+                    if (owners.isEmpty()) {
+                        return CompletableFuture.completedFuture(null);
+                    } else if (looks <= 1) {
+                        throw refused(
+                                "The statefile data of " + String.join(", ", owners)
+                                        + " still needs the old key, or cannot be read. Bring all hosts online, and check their storage.");
+                    }
+                    return tasks.after(AGAIN_NANOS + supervisor.pool().timings().statefileIntervalNanos())
+                            .thenCompose(any -> awaitSigned(looks - 1));
+                });
     }
 
     CompletableFuture<Void> eject(HostId id) {

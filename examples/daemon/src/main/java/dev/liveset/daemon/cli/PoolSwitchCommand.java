@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
                     + " machines were down."
         },
         mixinStandardHelpOptions = true,
-        subcommands = {PoolCreateCommand.class, PoolJoinCommand.class, PoolTokenCommand.class})
+        subcommands = {PoolCreateCommand.class, PoolJoinCommand.class, PoolTokenCommand.class, PoolKeyCommand.class})
 public final class PoolSwitchCommand implements Callable<Integer> {
     /** The exit code that tells a calling host that no VM waits here. */
     private static final int NONE_WAITS = 3;

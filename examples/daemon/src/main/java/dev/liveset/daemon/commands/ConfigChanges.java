@@ -1,6 +1,5 @@
 package dev.liveset.daemon.commands;
 
-import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
@@ -10,17 +9,16 @@ import dev.liveset.ShellWords;
 import dev.liveset.StatefilePlace;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
-import dev.liveset.agent.PoolStatus;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.daemon.admin.statefile.StatefileFormatter;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;
+import dev.liveset.daemon.support.Addresses;
 import dev.liveset.daemon.support.Names;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.member.Member;
-import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.LivesetHost;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -29,16 +27,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Changes the configuration of a running pool: its hosts, timings, policy or statefile (EDITIONS.md). */
 public final class ConfigChanges {
     private static final List<String> VERBS =
-            List.of("host add", "host remove", "host replace", "ha timings", "ha policy", "ha disk");
-    private static final long LEAVE_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final long POLL_MILLIS = 50;
+            List.of("host add", "host remove", "host replace", "host key", "ha timings", "ha policy", "ha disk");
+    private static final String NEXT =
+            " Copy the configuration file (without any 'id' line) and the key of this host to"
+                    + " that machine, and start liveset there. With libvirt, a token does that: liveset pool token";
 
     private final Supplier<Member> member;
     private final Supplier<LivesetHost> host;
@@ -69,6 +67,7 @@ public final class ConfigChanges {
                 case "add" -> add(pool, rest);
                 case "remove" -> remove(pool, rest.get(0));
                 case "replace" -> replace(pool, rest);
+                case "key" -> key(rest.get(0));
                 case "policy" -> policy(rest.get(0));
                 case "disk" -> disk(rest);
                 default -> timings(rest.get(0));
@@ -91,13 +90,8 @@ public final class ConfigChanges {
                 ? HostId.parse(words.get(words.size() - 1).substring("id=".length()))
                         .uuid()
                 : UUID.randomUUID();
-        InetSocketAddress[] addresses =
-                addresses(words.subList(1, words.size() - (hasId ? 1 : 0))).toArray(InetSocketAddress[]::new);
-        return change(
-                () -> member.get().admit(id, name, addresses),
-                name
-                        + " was added to the pool. Copy the configuration file (without any 'id' line) and the key of this host to that"
-                        + " machine, and start liveset there.");
+        InetSocketAddress[] addresses = Addresses.parse(words.subList(1, words.size() - (hasId ? 1 : 0)));
+        return change(() -> member.get().admit(id, name, addresses), name + " was added to the pool." + NEXT);
     }
 
     private Reply remove(PoolConfig pool, String name) throws InterruptedException {
@@ -120,23 +114,16 @@ public final class ConfigChanges {
         if (!other.equals(name)) {
             requireNew(pool, other);
         }
-        HostConfig machine =
-                new HostConfig(pool.idOf(place), other, addresses(words.subList(isRenamed ? 2 : 1, words.size())));
-        Reply replaced = edit(
-                now -> now.withHosts(now.hosts().stream()
-                        .map(old -> old.id().equals(machine.id()) ? machine : old)
-                        .toList()),
-                other + " has replaced " + name
-                        + ". Copy the configuration file (without any 'id' line) and the key of this host to that machine, and start"
-                        + " liveset there.");
-        if (replaced.code() != 0) {
-            return replaced;
-        }
-        // The new machine must not inherit the maintenance mode of its place.
-        CommandResult on = member.get().orders().hostOn(pool.host(place).id()).join();
-        return on.status() == CommandResult.Status.DONE
-                ? replaced
-                : Reply.done(replaced.text() + " If it does not join: " + ShellWords.command("host", "on", other));
+        InetSocketAddress[] addresses = Addresses.parse(words.subList(isRenamed ? 2 : 1, words.size()));
+        return change(
+                () -> member.get().replace(pool.idOf(place).uuid(), other, addresses),
+                other + " has replaced " + name + "." + NEXT);
+    }
+
+    private Reply key(String word) {
+        return word.equals("signed")
+                ? reply(member.get().statefileSigned(), "")
+                : Reply.done(member.get().keyStage(word).name());
     }
 
     private Reply timings(String name) throws InterruptedException {
@@ -207,24 +194,13 @@ public final class ConfigChanges {
         return host.get() != null && !host.get().ended().isDone();
     }
 
-    /**
-     * Throws unless the host is out of the liveset. Waits for a host that has just left, because the others remove it
-     * only when its watchdog must have fired.
-     */
-    private void requireOut(int place, String name, String how) throws InterruptedException {
-        long begun = System.nanoTime();
-        long timeout = LEAVE_NANOS + 2 * member.get().config().longestWatchdogNanos();
-        while (true) {
-            PoolStatus status = host.get() == null ? null : host.get().status();
-            boolean isIn = status == null || HostSet.contains(status.liveset(), place);
-            boolean leaves = status != null && HostSet.contains(status.excluded(), place);
-            if (!isIn) {
-                return;
-            }
-            if (!leaves || System.nanoTime() - begun > timeout) {
-                throw invalid(name + " is online. " + how);
-            }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    /** The member would refuse too, but later, and without the command that helps. */
+    private void requireOut(int place, String name, String how) {
+        if (member.get()
+                .status()
+                .filter(now -> HostSet.contains(now.liveset() & ~now.excluded(), place))
+                .isPresent()) {
+            throw invalid(name + " is online. " + how);
         }
     }
 
@@ -247,23 +223,6 @@ public final class ConfigChanges {
             }
         }
         throw invalid("There is no host '" + name + "' in this pool. To list the hosts: liveset host list");
-    }
-
-    private static List<InetSocketAddress> addresses(List<String> words) {
-        List<InetSocketAddress> addresses = new ArrayList<>();
-        for (String word : words) {
-            int colon = word.lastIndexOf(':');
-            if (colon < 1
-                    || !word.substring(colon + 1).matches("[0-9]{1,5}")
-                    || Integer.parseInt(word.substring(colon + 1)) > 65_535) {
-                throw invalid("'" + word + "' is not an address; write address:port, for example 10.0.0.4:21694.");
-            }
-            addresses.add(new InetSocketAddress(word.substring(0, colon), Integer.parseInt(word.substring(colon + 1))));
-        }
-        if (addresses.isEmpty() || addresses.stream().anyMatch(InetSocketAddress::isUnresolved)) {
-            throw invalid("Give the new machine's heartbeat address, for example 10.0.0.4:21694.");
-        }
-        return addresses;
     }
 
     private static LivesetException invalid(String sentence) {

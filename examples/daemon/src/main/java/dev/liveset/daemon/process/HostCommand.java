@@ -22,13 +22,11 @@ import dev.liveset.daemon.cli.InterimProcess;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatePaths;
-import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.daemon.output.Message;
 import dev.liveset.daemon.output.MessageOutput;
 import dev.liveset.daemon.output.OutputQueue;
 import dev.liveset.daemon.output.PlainOutput;
-import dev.liveset.daemon.setup.JoinRequests;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.daemon.support.LogOptions;
 import dev.liveset.daemon.vms.LibvirtOptions;
@@ -308,21 +306,15 @@ public final class HostCommand implements Callable<Integer> {
                             ? "This is a trial: the host counts as fenced when this daemon dies, even if its VMs run."
                             : "Without --watchdog, this host can never be proven fenced.");
         }
+        Member.Builder member = WatchdogSetup.member(stateDirectory, hardware());
         if (keys.isPresent() && libvirt.given()) {
-            new JoinRequests(libvirt.domains(), keys)
-                    .serve(
-                            () -> ControlClient.ask(stateDirectory, List.of("host", "name"))
-                                            .code()
-                                    == 0,
-                            words -> ControlClient.ask(stateDirectory, words));
+            member.acceptJoins(libvirt.domains());
         }
         OutputQueue outbox = new OutputQueue(System.out);
         Function<PoolConfig, HostOutput> outputs =
                 current -> plain ? new PlainOutput(current, outbox, startNanos) : new MessageOutput(outbox);
         return new HostProcess(given, keys, inLab, faults(), outbox, outputs)
-                .run(
-                        WatchdogSetup.member(stateDirectory, hardware()),
-                        file -> takeOver(options(file, self(file.pool(), given.pool()), keys)));
+                .run(member, file -> takeOver(options(file, self(file.pool(), given.pool()), keys)));
     }
 
     /** Returns null for the keeper. */

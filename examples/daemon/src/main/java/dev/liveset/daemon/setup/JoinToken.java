@@ -2,6 +2,7 @@ package dev.liveset.daemon.setup;
 
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.daemon.config.StatefileDisk;
+import dev.liveset.member.Invitation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -9,11 +10,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -21,9 +21,8 @@ import java.util.zip.InflaterInputStream;
  * Everything that a new host needs to know about the pool, as one word that is easy to paste.
  *
  * @param shared the settings that are the same on all hosts
- * @param keys the content of the key file
  */
-record JoinToken(Settings shared, String keys) {
+record JoinToken(Settings shared, Invitation invitation) {
     private static final String PREFIX = "lvt1-";
     private static final int MOST_BYTES = 1 << 16;
     private static final Set<String> OF_ONE_HOST = Set.of(
@@ -38,29 +37,23 @@ record JoinToken(Settings shared, String keys) {
             "accept",
             "pretimeout");
 
-    /** Returns the token for the pool of the host with this configuration file. */
-    static JoinToken of(Path file) {
-        Settings settings = Settings.read(file);
-        PoolKeys keys = settings.keys();
-        if (!keys.isPresent()) {
-            throw Settings.invalid(
-                    "A token needs a pool with a key. Give the pool one first, or add the host with 'liveset host add'.");
-        }
+    /** Returns those settings of a host's configuration file that are the same on all hosts. */
+    static Settings shared(Settings own, Path file) {
+        Settings settings = new Settings();
+        own.entries().forEach(settings::set);
         settings.set("domains", settings.domains().toAbsolutePath().toString());
         settings.set(
                 "statefile",
                 StatefileDisk.words(
                         StatefileDisk.named(file, settings.get("statefile").orElse(""))));
         settings.entries().keySet().removeAll(OF_ONE_HOST);
-        return new JoinToken(
-                settings,
-                keys.secrets().stream().map(HexFormat.of()::formatHex).collect(Collectors.joining("\n", "", "\n")));
+        return settings;
     }
 
     String text() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (OutputStream out = new DeflaterOutputStream(bytes)) {
-            StringBuilder text = new StringBuilder(keys);
+            StringBuilder text = new StringBuilder(invitation.text());
             shared.entries()
                     .forEach((key, value) ->
                             text.append('\0').append(key).append('\0').append(value));
@@ -81,17 +74,18 @@ record JoinToken(Settings shared, String keys) {
                 for (int at = 1; at + 1 < fields.size(); at += 2) {
                     shared.set(fields.get(at), fields.get(at + 1));
                 }
-                return new JoinToken(shared, fields.get(0));
+                // A token of 0.2.0 has the lines of the key file here, and so can invite its own machine.
+                String first = fields.get(0);
+                return new JoinToken(
+                        shared,
+                        first.endsWith("\n")
+                                ? Invitation.forAny(1, PoolKeys.parse(first), Instant.MAX)
+                                : Invitation.parse(first));
             } catch (IOException | IllegalArgumentException e) {
                 // Reported below.
             }
         }
         throw Settings.invalid(
-                "The token is incomplete or damaged. To print it again, run this on a host of the pool: liveset pool token");
-    }
-
-    @Override
-    public String toString() {
-        return "JoinToken[secret]";
+                "The token is incomplete or damaged. For a new one, run this on a host of the pool: liveset pool token");
     }
 }

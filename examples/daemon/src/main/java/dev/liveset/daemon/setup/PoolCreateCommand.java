@@ -14,8 +14,6 @@ import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -36,8 +34,6 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 public final class PoolCreateCommand implements Callable<Integer> {
-    private static final int KEY_BYTES = 32;
-
     @Spec
     private CommandSpec spec;
 
@@ -71,6 +67,9 @@ public final class PoolCreateCommand implements Callable<Integer> {
     @Mixin
     private HostSetup host;
 
+    @Mixin
+    private TokenOptions token;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         LogOptions.off();
@@ -92,14 +91,13 @@ public final class PoolCreateCommand implements Callable<Integer> {
         }
         host.checkMachine(settings, file.pool(), file.pool().host(0).addresses());
 
-        byte[] key = new byte[KEY_BYTES];
-        new SecureRandom().nextBytes(key);
-        Path keyFile = settings.path("key-file").orElseThrow(() -> Settings.invalid("A new pool needs a key-file."));
-        boolean hasKey = Files.exists(keyFile);
+        boolean hasKey = Files.exists(settings.keyFile());
+        PoolKeys keys = hasKey ? settings.keys() : PoolKeys.random();
+        String instructions = token.instructions(JoinToken.shared(settings, host.config()), keys, 2);
         Files.createDirectories(settings.domains());
-        StatefileFormatter.format(disk, file.pool(), file.maxVms(), hasKey ? settings.keys() : PoolKeys.of(key), false);
+        StatefileFormatter.format(disk, file.pool(), file.maxVms(), keys, false);
         if (!hasKey) {
-            Settings.write(keyFile, HexFormat.of().formatHex(key) + "\n", "rw-------");
+            Settings.write(settings.keyFile(), keys);
         }
         Settings.write(host.config(), settings.text(), "rw-r--r--");
 
@@ -117,7 +115,7 @@ public final class PoolCreateCommand implements Callable<Integer> {
         }
         out.flush();
         start(settings, file, out);
-        out.println(PoolTokenCommand.invitation(host.config()));
+        out.println(instructions);
         out.flush();
         return 0;
     }
@@ -150,7 +148,7 @@ public final class PoolCreateCommand implements Callable<Integer> {
                 .set("pool", poolName == null ? host.name() : poolName)
                 .set("generation", UUID.randomUUID().toString())
                 .set("statefile", StatefileDisk.words(disk))
-                .set("vms", "100")
+                .set("vms", isSmall(StatefileDisk.locate(disk)) ? "100" : "1000")
                 .set("timings", timings == null ? timingsFor(disk) : timings)
                 .set("policy", stalls ? "majority" : "xenserver")
                 .set("host." + host.name(), id + " " + String.join(" ", addresses))
@@ -158,6 +156,16 @@ public final class PoolCreateCommand implements Callable<Integer> {
         ThisMachine.setHypervisor(settings, mounts.root());
         host.complete(settings, id);
         return settings;
+    }
+
+    /** Whether room for 1,000 VMs would keep the pool from growing to 16 hosts. */
+    private static boolean isSmall(Path disk) throws IOException {
+        if (StatefileDisk.isFile(disk)) {
+            return false;
+        }
+        try (StatefileVdi vdi = StatefileDisk.open(disk)) {
+            return vdi.sizeBytes() < 11L << 20;
+        }
     }
 
     private static String timingsFor(Path disk) {

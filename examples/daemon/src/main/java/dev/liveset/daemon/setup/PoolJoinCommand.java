@@ -3,25 +3,26 @@ package dev.liveset.daemon.setup;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
+import dev.liveset.ShellWords;
 import dev.liveset.codec.PoolEditions;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
-import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.ControlClient;
-import dev.liveset.daemon.control.Reply;
+import dev.liveset.daemon.support.Addresses;
 import dev.liveset.daemon.support.LogOptions;
+import dev.liveset.daemon.support.PlainText;
+import dev.liveset.member.Invitation;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -38,15 +39,13 @@ import picocli.CommandLine.Spec;
                 + " the same path as on the other hosts. If the command is interrupted, run it again.",
         mixinStandardHelpOptions = true)
 public final class PoolJoinCommand implements Callable<Integer> {
-    private static final Duration WORK = Duration.ofMinutes(2);
-
     @Spec
     private CommandSpec spec;
 
     @Parameters(
             paramLabel = "TOKEN",
             description = "From 'liveset pool create' or 'liveset pool token'. With -, it is read from standard input,"
-                    + " which keeps it out of the shell's history.")
+                    + " which keeps it out of the process list.")
     private String word;
 
     @Mixin
@@ -65,10 +64,11 @@ public final class PoolJoinCommand implements Callable<Integer> {
             throw Settings.invalid("There is no directory " + settings.domains()
                     + ". Mount the shared storage as on the other hosts.");
         }
-        PoolKeys keys = keys(token);
-        PoolConfig pool = current(isAgain ? HostFile.pool(host.config()) : settings.check(host.config()), keys);
-        if (!isMember(settings, pool)) {
-            add(settings, token, pool, keys, isAgain);
+        // Without the key, this only guides the checks of the machine. The daemon verifies what it reads.
+        PoolConfig pool =
+                current(isAgain ? HostFile.pool(host.config()) : settings.check(host.config()), PoolKeys.none());
+        if (!isAgain || !isMember(settings, pool) || !Files.exists(settings.keyFile())) {
+            add(settings, token.invitation(), pool, isAgain);
         }
         boolean isStarted = host.start(settings, pool);
         spec.commandLine()
@@ -99,11 +99,6 @@ public final class PoolJoinCommand implements Callable<Integer> {
         return settings;
     }
 
-    private static PoolKeys keys(JoinToken token) {
-        List<byte[]> keys = token.keys().lines().map(HexFormat.of()::parseHex).toList();
-        return keys.size() == 1 ? PoolKeys.of(keys.get(0)) : PoolKeys.of(keys.get(0), keys.get(1));
-    }
-
     /** Reads the pool's configuration, which also proves that this machine reaches the statefile. */
     static PoolConfig current(PoolFile file, PoolKeys keys) {
         return PoolEditions.follow(file.pool(), name -> {
@@ -119,11 +114,12 @@ public final class PoolJoinCommand implements Callable<Integer> {
         });
     }
 
-    private void add(Settings settings, JoinToken token, PoolConfig pool, PoolKeys keys, boolean isAgain)
+    private void add(Settings settings, Invitation invitation, PoolConfig pool, boolean isAgain)
             throws IOException, InterruptedException {
+        String name = host.name();
         List<InetSocketAddress> theirs = pool.hosts().stream()
                 .filter(other -> !other.isVacant())
-                .findFirst()
+                .max(Comparator.comparing(other -> other.name().equals(name)))
                 .orElseThrow()
                 .addresses();
         List<String> addresses =
@@ -132,53 +128,35 @@ public final class PoolJoinCommand implements Callable<Integer> {
             addresses.add(HostSetup.words(
                     ThisMachine.addressBeside(other.getAddress(), ThisMachine.links()), other.getPort()));
         }
+        InetSocketAddress[] own = Addresses.parse(addresses);
         if (!ControlClient.isAnswered(settings.stateDirectory())) {
-            host.checkMachine(
-                    settings,
-                    pool,
-                    addresses.stream().map(PoolJoinCommand::address).toList());
+            host.checkMachine(settings, pool, List.of(own));
         }
-        // The id must be on record before the pool has it, so that a second attempt does not add a second host.
-        Path keyFile = settings.path("key-file").orElseThrow(() -> Settings.invalid("This pool needs a key-file."));
-        boolean hadKey = Files.exists(keyFile);
-        if (hadKey
-                && !isAgain
-                && !List.of(TextFile.read(keyFile).text().strip().split("\\s+", -1))
-                        .equals(token.keys().lines().toList())) {
+        Path keyFile = settings.keyFile();
+        Path receipt = Path.of(keyFile + ".join");
+        UUID id = HostId.parse(settings.get("id").orElseThrow()).uuid();
+        System.err.println("Asking the pool to add " + name + " with " + String.join(", ", addresses) + " ...");
+        Invitation.Welcome welcome;
+        try {
+            welcome = invitation.join(settings.domains(), receipt, HostSetup.patience(pool.timings()), id, name, own);
+        } catch (LivesetException e) {
+            throw HostSetup.failed("This host has not joined. " + PlainText.of(e.getMessage())
+                    + " You can run the same command again, or get a new token on a host of the pool:"
+                    + " liveset pool token --for " + ShellWords.quote(name));
+        }
+        if (!isAgain
+                && Files.exists(keyFile)
+                && !settings.keys().text().equals(welcome.keys().text())) {
             throw Settings.invalid(
-                    "The file " + keyFile + " holds a different key. If nothing needs it any more, remove it.");
+                    "The file " + keyFile
+                            + " holds a different key. If nothing needs it any more, remove it, and run the same command again.");
         }
-        Settings.write(keyFile, token.keys(), "rw-------");
-        if (!isAgain) {
-            Settings.write(host.config(), settings.text(), "rw-r--r--");
+        Settings.write(keyFile, welcome.keys());
+        if (!isAgain || !id.equals(welcome.id())) {
+            Settings.write(
+                    host.config(), settings.set("id", welcome.id().toString()).text(), "rw-r--r--");
         }
-        List<String> arguments = new ArrayList<>(List.of(host.name()));
-        arguments.addAll(addresses);
-        arguments.add("id=" + settings.get("id").orElseThrow());
-        System.err.println("Asking the pool to add " + host.name() + " with " + String.join(", ", addresses) + " ...");
-        Reply reply = new JoinRequests(settings.domains(), keys)
-                .ask(
-                        arguments,
-                        HostSetup.patience(pool.timings()),
-                        WORK.plusNanos(2 * pool.timings().bootJoinTimeoutNanos() + 4 * pool.longestWatchdogNanos()));
-        if (reply.code() != 0 && !isMember(settings, current(HostFile.pool(host.config()), keys))) {
-            if (!isAgain) {
-                Files.delete(host.config());
-            }
-            if (!hadKey) {
-                Files.delete(keyFile);
-            }
-            throw HostSetup.failed("This host has not joined; you can run the same command again. " + reply.text());
-        }
-    }
-
-    private static InetSocketAddress address(String word) {
-        int colon = word.lastIndexOf(':');
-        String port = word.substring(colon + 1);
-        if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > 65_535) {
-            throw Settings.invalid("'" + word + "' is not an address. Write it like 10.0.0.4 or 10.0.0.4:21694.");
-        }
-        return new InetSocketAddress(word.substring(0, colon), Integer.parseInt(port));
+        Files.delete(receipt);
     }
 
     private static String tokenOnStandardInput() throws IOException {

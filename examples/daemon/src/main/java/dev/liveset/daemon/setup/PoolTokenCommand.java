@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -11,8 +12,8 @@ import picocli.CommandLine.Spec;
 /** {@code liveset pool token}: prints the command with which another host joins. */
 @Command(
         name = "token",
-        description = "Prints the command with which another machine joins this pool. The token in it contains the"
-                + " pool's key, and is valid until that key is changed.",
+        description = "Prints the command with which another machine joins this pool. Its token expires, and does"
+                + " not contain the pool's key.",
         mixinStandardHelpOptions = true)
 public final class PoolTokenCommand implements Callable<Integer> {
     @Spec
@@ -25,15 +26,17 @@ public final class PoolTokenCommand implements Callable<Integer> {
             description = "The local host's configuration file; ${DEFAULT-VALUE} by default.")
     private Path config;
 
+    @Mixin
+    private TokenOptions token;
+
     @Override
     public Integer call() throws IOException {
-        spec.commandLine().getOut().println(invitation(config));
+        Settings settings = Settings.read(config);
+        if (!settings.keys().isPresent()) {
+            throw Settings.invalid("A token needs a pool with a key. Add the host with 'liveset host add' instead.");
+        }
+        spec.commandLine().getOut().println(token.instructions(JoinToken.shared(settings, config), settings.keys(), 1));
         spec.commandLine().getOut().flush();
         return 0;
-    }
-
-    static String invitation(Path config) throws IOException {
-        return "To add a host, run this on it. Keep the token secret, because it contains the pool's key.\n\n"
-                + "  liveset pool join " + JoinToken.of(config).text();
     }
 }

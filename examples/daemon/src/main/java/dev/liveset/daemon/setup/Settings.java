@@ -71,6 +71,10 @@ public final class Settings {
         return path("state-dir").orElse(Path.of(StatePaths.DEFAULT_DIRECTORY));
     }
 
+    public Path keyFile() {
+        return path("key-file").orElseThrow(() -> invalid("This command needs a pool with a key-file."));
+    }
+
     PoolKeys keys() {
         return path("key-file").map(PoolKeys::read).orElse(PoolKeys.none());
     }
@@ -121,6 +125,10 @@ public final class Settings {
     /** Replaces a file atomically and durably. Its content is never visible to more users than the mode allows. */
     static void write(Path file, String text, String mode) throws IOException {
         AtomicFiles.publish(file, text.getBytes(StandardCharsets.UTF_8), mode);
+    }
+
+    public static void write(Path file, PoolKeys keys) throws IOException {
+        write(file, keys.text(), "rw-------");
     }
 
     static LivesetException invalid(String sentence) {

@@ -14,7 +14,7 @@ public final class Amounts {
     private static final Pattern UNIT = Pattern.compile("(?s).*[mgtMGT]i?[bB]?\\s*");
 
     private static final long MOST_MIB = 1L << 40;
-    private static final Pattern TIME = Pattern.compile("(\\d{1,9})[\\s\\p{Z}]*(ms|s|min)", Pattern.CASE_INSENSITIVE);
+    private static final Pattern TIME = Pattern.compile("(\\d{1,9})[\\s\\p{Z}]*(ms|s|min|h)", Pattern.CASE_INSENSITIVE);
 
     private Amounts() {}
 
@@ -45,12 +45,13 @@ public final class Amounts {
         if (!match.matches()) {
             throw new LivesetException(
                     Code.INVALID_CONFIG,
-                    "'" + text + "' is not a duration; write a whole number and ms, s or min, for example 250 ms.");
+                    "'" + text + "' is not a duration; write a whole number and ms, s, min or h, for example 250 ms.");
         }
         long count = Long.parseLong(match.group(1));
         return switch (match.group(2).toLowerCase(Locale.ROOT)) {
             case "ms" -> Duration.ofMillis(count);
             case "s" -> Duration.ofSeconds(count);
+            case "h" -> Duration.ofHours(count);
             default -> Duration.ofMinutes(count);
         };
     }

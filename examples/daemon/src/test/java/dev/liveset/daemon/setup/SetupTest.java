@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
 import dev.liveset.TimingPresets;
-import dev.liveset.codec.PoolKeys;
-import dev.liveset.daemon.control.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -16,8 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,7 +100,7 @@ class SetupTest {
     }
 
     @Test
-    void shouldCarryTheSharedSettingsAndTheKeyInAToken() throws IOException {
+    void shouldCarryTheSharedSettingsButNotTheKeyInAToken() throws IOException {
         Path config = root.resolve("liveset.conf");
         Settings.write(root.resolve("key"), "ab".repeat(32), "rw-------");
         Files.writeString(
@@ -117,45 +113,18 @@ class SetupTest {
                         .set("key-file", root.resolve("key").toString())
                         .text());
 
-        String text = JoinToken.of(config).text();
+        Settings own = Settings.read(config);
+        String printed = new TokenOptions().instructions(JoinToken.shared(own, config), own.keys(), 1);
+        String text = printed.split("liveset pool join - <<< ", -1)[1];
         JoinToken token = JoinToken.parse(text.substring(0, 30) + "\n " + text.substring(30));
 
-        assertEquals("ab".repeat(32) + "\n", token.keys());
+        assertFalse(token.invitation().text().contains("ab".repeat(32)));
         assertEquals(
                 List.of("statefile", "host.Küche 1", "domains"),
                 List.copyOf(token.shared().entries().keySet()));
         assertEquals(root.resolve("disk"), token.shared().path("statefile").orElseThrow());
         assertEquals(Path.of("/srv/a\\b"), token.shared().domains());
         assertThrows(LivesetException.class, () -> JoinToken.parse(text.substring(0, text.length() - 3)));
-    }
-
-    private Reply join(byte key) throws Exception {
-        byte[] secret = new byte[32];
-        secret[0] = key;
-        FutureTask<Reply> asking = new FutureTask<>(() -> new JoinRequests(root, PoolKeys.of(secret))
-                .ask(List.of("beta", "10.0.0.2:21694"), Duration.ofSeconds(50), Duration.ZERO));
-        new Thread(asking).start();
-        while (!asking.isDone()) {
-            new JoinRequests(root, PoolKeys.of(new byte[32]))
-                    .answerAll(() -> true, words -> Reply.done(String.join(" ", words)));
-            LockSupport.parkNanos(10_000_000);
-        }
-        return asking.get();
-    }
-
-    @Test
-    void shouldAddOnlyAHostThatHasThePoolsKey() throws Exception {
-        assertEquals(Reply.done("host add beta 10.0.0.2:21694"), join((byte) 0));
-        assertEquals(1, join((byte) 1).code());
-        assertEquals(List.of(), Mounts.list(root.resolve(".join")));
-    }
-
-    @Test
-    void shouldWithdrawARequestThatNoHostTakes() throws Exception {
-        Reply reply =
-                new JoinRequests(root, PoolKeys.of(new byte[32])).ask(List.of("beta"), Duration.ZERO, Duration.ZERO);
-        assertTrue(reply.text().startsWith("No host of the pool saw"));
-        assertEquals(List.of(), Mounts.list(root.resolve(".join")));
     }
 
     @Test

@@ -1,10 +1,8 @@
-package dev.liveset.daemon.setup;
+package dev.liveset.member;
 
 import static dev.liveset.io.DirectoryOpens.opensFirst;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.codec.PoolKeys;
-import dev.liveset.daemon.control.Reply;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,7 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 class JoinRequestsOnNfsTest {
     @Test
     void shouldOpenTheSharedDirectoryWhileNoHostHasLeftARequest(@TempDir Path domains) throws Throwable {
-        JoinRequests requests = new JoinRequests(domains, PoolKeys.of(new byte[32]));
-        assertTrue(opensFirst(domains, () -> requests.answerAll(() -> true, words -> Reply.done(""))));
+        assertTrue(opensFirst(domains, () -> new JoinMailbox(domains).answerAll(request -> "")));
     }
 }
