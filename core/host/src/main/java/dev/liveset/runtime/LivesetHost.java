@@ -46,6 +46,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * One host of a pool, embedded in your application. It joins the liveset (the set of hosts known to be alive), sends
@@ -452,6 +453,8 @@ public final class LivesetHost implements AutoCloseable {
 
         private Consumer<PoolConfig> dryRun = next -> {};
         private PoolListener listener = event -> {};
+        private final List<PoolListener> observers = new ArrayList<>();
+        private UnaryOperator<StatefileVdi> diskWrapper = UnaryOperator.identity();
         private PoolKeys keys = PoolKeys.none();
         private FailoverPlanner planner = new SearchingPlanner();
         /** Null for the pool's policy. */
@@ -885,6 +888,28 @@ public final class LivesetHost implements AutoCloseable {
         }
 
         /**
+         * Adds a listener that is called before the application's.
+         *
+         * @hidden
+         */
+        @Internal
+        public Builder observer(PoolListener observer) {
+            observers.add(observer);
+            return this;
+        }
+
+        /**
+         * Wraps each disk that {@link #statefiles} opens.
+         *
+         * @hidden
+         */
+        @Internal
+        public Builder wrapStatefiles(UnaryOperator<StatefileVdi> wrapper) {
+            diskWrapper = wrapper;
+            return this;
+        }
+
+        /**
          * Refuses to build a host whose fencing rests on the default of {@link Hypervisor#runsVmsAsChildren}.
          *
          * @hidden
@@ -941,7 +966,7 @@ public final class LivesetHost implements AutoCloseable {
                     pool,
                     self,
                     statefile,
-                    disks,
+                    disks == null ? null : disks.andThen(diskWrapper),
                     heartbeat,
                     watchdog,
                     hypervisor,
@@ -954,7 +979,7 @@ public final class LivesetHost implements AutoCloseable {
                     resumeDirectory,
                     nextPool,
                     dryRun,
-                    listener,
+                    new ObservedListener(List.copyOf(observers), listener),
                     keys,
                     planner,
                     fencingPolicy,

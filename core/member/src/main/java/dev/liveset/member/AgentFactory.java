@@ -8,6 +8,7 @@ import dev.liveset.fencing.KeptWatchdog;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.runtime.LivesetHost;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -23,7 +24,16 @@ final class AgentFactory {
 
     private final BooleanSupplier isLetIn;
 
-    AgentFactory(MemberSettings settings, MemberWorld world, Consumer<PoolConfig> onChange, BooleanSupplier isLetIn) {
+    /** Adds the member's own observers to each agent. */
+    private final BiConsumer<LivesetHost.Builder, PoolConfig> observe;
+
+    AgentFactory(
+            MemberSettings settings,
+            MemberWorld world,
+            Consumer<PoolConfig> onChange,
+            BooleanSupplier isLetIn,
+            BiConsumer<LivesetHost.Builder, PoolConfig> observe) {
+        this.observe = observe;
         kept = settings.watchdog() == null ? null : new KeptWatchdog(settings.watchdog());
         this.isLetIn = isLetIn;
         this.settings = settings;
@@ -47,6 +57,7 @@ final class AgentFactory {
             builder.letIn();
         }
         settings.custom().accept(builder);
+        observe.accept(builder, pool);
         HeartbeatChannel channel = settings.heartbeat() == null
                 ? world.openChannel(pool, pool.indexOf(self))
                 : settings.heartbeat().apply(pool);

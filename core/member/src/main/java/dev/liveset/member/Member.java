@@ -30,6 +30,7 @@ import dev.liveset.statefile.StatefileVdi;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -66,15 +67,22 @@ public final class Member implements AutoCloseable {
     private final PoolEditor editor;
     private final ProcedureRunner procedures;
     private final PendingCommands commands;
+    private final Views views;
 
-    private Member(MemberSettings settings, MemberWorld world, MemberHooks hooks) {
+    private Member(
+            MemberSettings settings, MemberWorld world, MemberHooks hooks, List<Supplier<List<Problem>>> problems) {
         this.settings = settings;
         this.world = world;
         tasks = new Tasks(world);
-        supervisor = new Supervisor(settings, world, hooks);
+        supervisor = new Supervisor(settings, world, hooks, this::observe);
+        views = new Views(supervisor, settings, world, problems);
         editor = new PoolEditor(supervisor, settings, world);
         procedures = new ProcedureRunner(supervisor, world, settings.hasVms());
         commands = new PendingCommands(supervisor, this::host, world);
+    }
+
+    private void observe(LivesetHost.Builder agent, PoolConfig pool) {
+        views.observe(agent, pool);
     }
 
     /** Returns a builder for a member. */
@@ -126,7 +134,24 @@ public final class Member implements AutoCloseable {
     }
 
     /**
-     * Returns this host's view of the pool and its VMs, which is the last known one during a change of the pool. It is
+     * Takes a view of the pool: its hosts, VMs, capacity and problems. Each call reads the statefile. If that does not
+     * answer within a few seconds, or this host is out of the pool, the view is {@linkplain PoolView#isStale stale};
+     * the future does not fail.
+     */
+    public CompletableFuture<PoolView> view() {
+        return tasks.publish(views.take());
+    }
+
+    /**
+     * Returns this host's metrics in the OpenMetrics text format, which Prometheus reads; see
+     * <a href="{@docRoot}/manual/MONITORING.html">MONITORING</a>. It does not wait for the statefile.
+     */
+    public CompletableFuture<String> metrics() {
+        return tasks.publish(views.metrics());
+    }
+
+    /**
+     * Returns the protocol's state behind a {@link #view}, which is the last known one during a change of the pool. It is
      * empty while this host is out of the pool, and until a new process has read the VMs.
      */
     public Optional<PoolStatus> status() {
@@ -462,6 +487,7 @@ public final class Member implements AutoCloseable {
         private static final int USUAL_MAX_VMS = 1000;
 
         private final Contradictions contradictions = new Contradictions();
+        private final List<Supplier<List<Problem>>> problems = new ArrayList<>();
         private String place;
         private Function<String, StatefileVdi> opener;
         private HostConfig self;
@@ -640,6 +666,16 @@ public final class Member implements AutoCloseable {
         }
 
         /**
+         * Adds problems that your application finds on this host, such as a failed fan, to each {@link Member#view}.
+         *
+         * @param source returns the current problems, made with {@link Problem#of}; it must be thread-safe and not block
+         */
+        public Builder problems(Supplier<List<Problem>> source) {
+            problems.add(Objects.requireNonNull(source, "source"));
+            return this;
+        }
+
+        /**
          * Replaces the UDP heartbeats with your own channel.
          *
          * @param open opens a channel for the given configuration; the member closes it when the pool changes
@@ -732,7 +768,12 @@ public final class Member implements AutoCloseable {
             MemberSettings settings =
                     settings(shadow ? all.andThen(host -> host.shadow().acceptsUnarmed(true)) : all);
             MemberWorld used = world == null ? new RealWorld() : world;
-            Member member = new Member(settings, used, hooks == null ? new RetryPolicy(self, used.log()) : hooks);
+            List<Supplier<List<Problem>>> sources = new ArrayList<>(problems);
+            if (world == null) {
+                sources.add(new FreeSpace(directory)::problems);
+            }
+            Member member =
+                    new Member(settings, used, hooks == null ? new RetryPolicy(self, used.log()) : hooks, sources);
             if (!keys.isPresent()
                     && self != null
                     && self.addresses().stream()

@@ -25,6 +25,9 @@ public interface MemberWorld {
     /** Returns the time on a monotonic clock. */
     long nanoTime();
 
+    /** Returns the time of day, which is only shown to people. */
+    long wallClockMillis();
+
     /** Runs the task after the delay, never within this call. A task that blocks on I/O must not delay other tasks. */
     void schedule(long delayNanos, Runnable task);
 

@@ -30,6 +30,11 @@ final class RealWorld implements MemberWorld {
     }
 
     @Override
+    public long wallClockMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
     public void schedule(long delayNanos, Runnable task) {
         threads.schedule(delayNanos, task);
     }

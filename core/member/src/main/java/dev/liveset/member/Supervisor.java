@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -66,7 +67,11 @@ final class Supervisor {
     private volatile LivesetException failure;
     private volatile String whyNotSwitched = "";
 
-    Supervisor(MemberSettings settings, MemberWorld world, MemberHooks hooks) {
+    Supervisor(
+            MemberSettings settings,
+            MemberWorld world,
+            MemberHooks hooks,
+            BiConsumer<LivesetHost.Builder, PoolConfig> observe) {
         this.world = world;
         this.hooks = hooks;
         tasks = new Tasks(world);
@@ -78,7 +83,8 @@ final class Supervisor {
                 settings,
                 world,
                 hooks.resumes() ? changed -> next = changed : null,
-                () -> lifecycle.isLetIn() || locator.findsNoLiveset(pool));
+                () -> lifecycle.isLetIn() || locator.findsNoLiveset(pool),
+                observe);
     }
 
     void start() {

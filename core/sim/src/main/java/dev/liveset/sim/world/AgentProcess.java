@@ -485,7 +485,13 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
 
     @Override
     public long wallClockMillis() {
-        return EPOCH_MILLIS + host.boots().wallClockErrorMillis() + pool.queue().now() / 1_000_000;
+        return wallClockMillis(host);
+    }
+
+    static long wallClockMillis(SimHost host) {
+        return EPOCH_MILLIS
+                + host.boots().wallClockErrorMillis()
+                + host.pool().queue().now() / 1_000_000;
     }
 
     @Override

@@ -176,6 +176,11 @@ public final class ApplicationHost {
         }
 
         @Override
+        public long wallClockMillis() {
+            return AgentProcess.wallClockMillis(host);
+        }
+
+        @Override
         public void schedule(long delayNanos, Runnable task) {
             pool.queue().after(delayNanos, () -> {
                 if (running == this) {

@@ -1,0 +1,351 @@
+package dev.liveset.member;
+
+import dev.liveset.failover.LeftOver;
+import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.Protection;
+import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.member.Problem.Code;
+import dev.liveset.member.VmView.State;
+import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmRecord;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Explains why VMs are not running. The reasons are derived from the statefile, so every host can give them. */
+final class DownReasons {
+    private static final int NO_HOST = -1;
+
+    /** @param why phrased to follow a colon */
+    private record Reason(Code code, int host, String why, String advice) {
+        Reason(Code code, String why, String advice) {
+            this(code, NO_HOST, why, advice);
+        }
+    }
+
+    /** A plan with one more host, or none. Protected VMs come first, so their plan leaves the others out. */
+    private record Trial(int extraHost, boolean onlyProtected) {}
+
+    private final PoolView view;
+    private final PoolPicture picture;
+    private final List<Integer> unconfirmed;
+    private final List<Integer> rolledBack;
+    private final List<Integer> closed;
+    private final List<Integer> takenOut;
+    private final Optional<VmView> firstToStart;
+
+    /** The VMs without a place, by their index. One plan answers for all VMs, since thousands may be down. */
+    private final Map<Trial, Map<Integer, LeftOver>> plans = new ConcurrentHashMap<>();
+
+    DownReasons(PoolView view) {
+        this.view = view;
+        picture = view.picture();
+        unconfirmed = hosts(host -> !picture.isIn(host) && !picture.isConfirmedDead(host));
+        rolledBack = unconfirmed.stream().filter(picture::isRolledBack).toList();
+        closed = hosts(host -> picture.isIn(host) && !picture.isOff(host) && picture.refusesVms(host));
+        takenOut = hosts(picture::isOff);
+        firstToStart = view.vms().stream()
+                .filter(vm -> vm.shouldRun() && !vm.isUp())
+                .min(Comparator.comparing(VmView::order, Integer::compareUnsigned));
+    }
+
+    private List<Integer> hosts(Predicate<Integer> condition) {
+        return picture.hosts().stream().filter(condition).toList();
+    }
+
+    /** Returns null for a VM that works, or is starting or stopping normally. */
+    Problem of(VmView vm) {
+        if (vm.state() == State.STOPPED && vm.record().gone()) {
+            return gone(vm);
+        }
+        Reason reason = reason(vm);
+        if (reason == null) {
+            return null;
+        }
+        String state = vm.isUp()
+                ? "not working"
+                : vm.state() == State.UNKNOWN
+                        ? "in an unknown state"
+                        : vm.state().name().toLowerCase(Locale.ROOT);
+        Problem problem = Problem.of(
+                        reason.code, "VM " + vm.name() + " is " + state + ": " + reason.why + ".", reason.advice)
+                .about(vm.record());
+        return reason.host == NO_HOST ? problem : problem.on(picture.pool().host(reason.host));
+    }
+
+    static Problem gone(VmView vm) {
+        return Problem.of(
+                        Code.VM_GONE,
+                        "VM " + vm.name()
+                                + ": another tool migrated it out of the pool, or to a host in maintenance, and it"
+                                + " may be running there.",
+                        "The pool manages it again when it returns. If it is not running anywhere, start it.")
+                .about(vm.record());
+    }
+
+    private Reason reason(VmView vm) {
+        if (vm.state() == State.STOPPED) {
+            return vm.record().hold().isOff()
+                    ? new Reason(Code.VM_OFF_WITH_POOL, "the pool is off", "Start it, or all VMs that were running.")
+                    : new Reason(Code.VM_STOPPED, "an operator shut it down", "Start it.");
+        } else if (!picture.hasDisk()) {
+            return new Reason(
+                    Code.VM_STATE_UNKNOWN,
+                    "this host has not read the other hosts' records",
+                    "Check again when it is online and the statefile is available.");
+        } else if (vm.state() == State.DOWN) {
+            Reason held = notWaiting(vm.record());
+            return held == null ? waiting(vm) : held;
+        }
+        Reason reported = picture.isIn(vm.hostIndex()) && vm.shouldRun() ? reportedByHost(vm) : null;
+        return reported == null && vm.state() == State.UNKNOWN ? unknown(vm.hostIndex()) : reported;
+    }
+
+    private Reason reportedByHost(VmView vm) {
+        int host = vm.hostIndex();
+        String name = picture.name(host);
+        return switch (vm.claim().problem()) {
+            case NONE, PAUSED -> null;
+            case CRASHED ->
+                new Reason(
+                        Code.VM_CRASHED,
+                        host,
+                        "its guest has crashed",
+                        "Check its console. Unless the pool restarts it, stop it and start it again.");
+            case KEEPS_ENDING ->
+                new Reason(
+                        Code.VM_KEEPS_ENDING,
+                        host,
+                        "it keeps stopping or crashing soon after it starts on " + name,
+                        "Check its console, and the free memory on " + name + ". The pool will try other hosts.");
+            case DISK_LOCKED ->
+                new Reason(
+                        Code.VM_DISK_LOCKED,
+                        host,
+                        name + " is waiting for the lock on its disk to be released",
+                        "After a host failure, an NFSv4 server releases that host's locks when its lease expires,"
+                                + " usually within 90 s. With NFSv3, start the failed host or clear its locks on the"
+                                + " server. The pool keeps trying.");
+            case DISK_LOST -> diskLost(host, false);
+            case DISK_LOST_TOO_LONG -> diskLost(host, vm.record().hold() == VmRecord.Hold.CANNOT_MOVE);
+            case DISK_FULL ->
+                new Reason(
+                        Code.VM_DISK_FULL,
+                        host,
+                        "it is paused because its storage is full",
+                        "Free some space. It then resumes by itself.");
+            case HUNG ->
+                new Reason(
+                        Code.VM_HUNG,
+                        host,
+                        "its guest is not responding, and " + name + " may not reset it now",
+                        "Check its console, or stop it.");
+        };
+    }
+
+    private Reason diskLost(int host, boolean isStuck) {
+        String name = picture.name(host);
+        return new Reason(
+                Code.VM_DISK_LOST,
+                host,
+                "it is paused because " + name + " cannot reach its disk"
+                        + (isStuck ? ", and no other host has both the disk and room for it" : ""),
+                "Check the storage and the path to it from " + name + ". The VM resumes when its disk is back.");
+    }
+
+    private Reason unknown(int host) {
+        String name = picture.name(host);
+        if (picture.isIn(host)) {
+            return new Reason(
+                    Code.VM_STATE_UNKNOWN,
+                    host,
+                    name + "'s hypervisor does not report whether it is running",
+                    "Check whether the hypervisor on " + name + " is hung.");
+        }
+        return new Reason(
+                Code.VM_ON_UNFENCED_HOST,
+                host,
+                "it was on " + name + ", which is offline and had no armed watchdog, so it may still be running there",
+                "Make sure that " + name + " is powered off, then confirm.");
+    }
+
+    /** Returns null if the VM, which is down, only waits for a place or for its turn. */
+    private Reason notWaiting(VmRecord record) {
+        Answer answer = answer(record);
+        for (int host : unconfirmed) {
+            String why = whyHeldBy(host, record, answer);
+            if (why != null) {
+                return new Reason(
+                        Code.VM_ON_UNFENCED_HOST,
+                        host,
+                        why,
+                        "Start Liveset on " + picture.name(host)
+                                + ", or make sure that it is powered off and confirm.");
+            }
+        }
+        boolean isLost = isLost(record, answer);
+        boolean wasUp = record.hold() != VmRecord.Hold.RESUME
+                && (isLost || answer != null && answer.kind() == Answer.Kind.STOPPED);
+        if (wasUp && record.protection() == VmRecord.Protection.UNPROTECTED) {
+            return new Reason(Code.VM_NOT_RESTARTED, "it is not protected, so it was not restarted", "Start it.");
+        } else if (wasUp && !isLost && record.protection() == VmRecord.Protection.BEST_EFFORT) {
+            return new Reason(
+                    Code.VM_NOT_RESTARTED,
+                    "it is a best-effort VM, which is restarted only when its host fails",
+                    "Start it.");
+        } else if (wasUp && !view.haEnabled()) {
+            return new Reason(Code.VM_HA_OFF, "HA is off, so it was not restarted", "Turn HA on, or start it.");
+        } else if (answer != null && answer.kind() == Answer.Kind.FAILED) {
+            int host = record.assignment().host();
+            String why = "it failed to start on " + picture.name(host)
+                    + (answer.words().isEmpty() ? "" : ": " + answer.words());
+            return isProtected(record)
+                    ? new Reason(
+                            Code.VM_START_FAILING,
+                            host,
+                            why,
+                            "Fix the cause. The pool keeps trying, on other hosts too.")
+                    : new Reason(Code.VM_START_FAILED, host, why, "Fix the cause, then start it.");
+        }
+        return null;
+    }
+
+    private boolean isProtected(VmRecord record) {
+        return record.protection() == VmRecord.Protection.RESTART && view.haEnabled();
+    }
+
+    /** Returns why the VM may still run on this host, which is outside the liveset; null if it cannot. */
+    private String whyHeldBy(int host, VmRecord record, Answer answer) {
+        String name = picture.name(host);
+        Manifest manifest = picture.manifest(host);
+        Permit given = record.assignment();
+        if (rolledBack.contains(host)) {
+            return "the statefile was restored or has lost writes, so it is unknown what runs on " + name;
+        } else if (manifest == null) {
+            return "the statefile's record of what runs on " + name + " cannot be read";
+        } else if (given != null
+                && given.host() == host
+                && given.incarnation() >= manifest.incarnation()
+                && answer == null
+                && !manifest.armed()
+                && manifest.mayClaim()) {
+            return "it was assigned to " + name + ", which is offline, had no armed watchdog and may still start it";
+        }
+        return null;
+    }
+
+    /** Whether the VM's host has failed while running it. The host may have rejoined since. */
+    private boolean isLost(VmRecord record, Answer answer) {
+        Permit given = record.assignment();
+        Manifest manifest = given == null ? null : picture.manifest(given.host());
+        boolean hasRestarted = manifest != null
+                && manifest.incarnation() > given.incarnation()
+                && (answer == null || answer.kind() == Answer.Kind.REFUSED);
+        return given != null && (hasRestarted || picture.isDead(given.host()));
+    }
+
+    /** The answer to the VM's newest permit, from the manifest of that permit's host; null for none. */
+    private Answer answer(VmRecord vm) {
+        Manifest manifest = vm.assignment() == null
+                ? null
+                : picture.manifest(vm.assignment().host());
+        if (manifest != null) {
+            for (Answer answer : manifest.answers()) {
+                if (answer.vm().equals(vm.vm()) && answer.permit().equals(vm.assignment())) {
+                    return answer;
+                }
+            }
+        }
+        return null;
+    }
+
+    private Reason waiting(VmView vm) {
+        LeftOver left = leftOver(vm, NO_HOST);
+        if (left == null) {
+            return firstToStart
+                    .filter(first -> Integer.compareUnsigned(first.order(), vm.order()) < 0)
+                    .map(first -> new Reason(
+                            Code.VM_WAITING,
+                            "it starts after " + first.name() + ", which is not running yet",
+                            "It waits for at most five minutes. Check " + first.name() + "."))
+                    .orElse(new Reason(Code.VM_WAITING, "it is about to start", "Check again in a moment."));
+        }
+        for (int host : closed) {
+            if (leftOver(vm, host) == null) {
+                return new Reason(
+                        Code.VM_NEEDS_CLOSED_HOST,
+                        host,
+                        picture.name(host) + " could run it, but takes no new VMs",
+                        "Fix that host, or uncordon it.");
+            }
+        }
+        for (int host : takenOut) {
+            if (leftOver(vm, host) == null) {
+                String name = picture.name(host);
+                return new Reason(
+                        Code.VM_NEEDS_ABSENT_HOST,
+                        host,
+                        noPlace(left).why,
+                        picture.intent().isInMaintenance(host)
+                                ? name + " could run it, but is in maintenance."
+                                : "It starts when " + name + " is back. Start that machine, or let it rejoin.");
+            }
+        }
+        return noPlace(left);
+    }
+
+    private static Reason noPlace(LeftOver left) {
+        return switch (left.reason()) {
+            case STRANDED ->
+                new Reason(
+                        Code.VM_NO_ALLOWED_HOST,
+                        "none of the hosts that it may run on is online",
+                        "Bring one of them back, or allow all hosts.");
+            case ANTI_AFFINITY ->
+                new Reason(
+                        Code.VM_ANTI_AFFINITY,
+                        "every host with room already runs a VM of its anti-affinity group",
+                        "Add a host, or let the group share one.");
+            case NO_ROOM ->
+                new Reason(
+                        Code.VM_NO_ROOM,
+                        "no host has room for it; the best candidate needs " + left.missing() + " MiB more free memory",
+                        "Stop or shrink other VMs, or bring offline hosts back.");
+        };
+    }
+
+    private LeftOver leftOver(VmView vm, int extraHost) {
+        return plans.computeIfAbsent(new Trial(extraHost, isProtected(vm.record())), this::plan)
+                .get(vm.index());
+    }
+
+    private Map<Integer, LeftOver> plan(Trial trial) {
+        PlannerPool now = view.planned();
+        PlannerPool.Builder starting = now.toBuilder();
+        if (trial.extraHost != NO_HOST) {
+            starting.set(trial.extraHost, now.host(trial.extraHost).alive(true).enabled(true));
+        }
+        for (VmView vm : view.vms()) {
+            if (vm.state() == State.DOWN) {
+                boolean starts = isProtected(vm.record()) || !trial.onlyProtected && notWaiting(vm.record()) == null;
+                starting.set(
+                        vm.index(),
+                        now.vm(vm.index())
+                                .on(PlannerVm.NO_HOST)
+                                .with(starts ? Protection.PROTECTED : Protection.UNPROTECTED));
+            }
+        }
+        return new SearchingPlanner()
+                .plan(starting.build(), new BitSet()).leftOver().stream()
+                        .collect(Collectors.toMap(LeftOver::vm, left -> left));
+    }
+}

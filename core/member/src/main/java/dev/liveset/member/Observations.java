@@ -1,0 +1,187 @@
+package dev.liveset.member;
+
+import dev.liveset.HostId;
+import dev.liveset.HostSet;
+import dev.liveset.PoolConfig;
+import dev.liveset.VmId;
+import dev.liveset.agent.PoolEvent;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.PoolNews;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.runtime.PoolListener;
+import dev.liveset.runtime.ToldVerdict;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Remembers what a view needs and the status lacks: when things changed, and what the agents reported. Thread-safe. */
+final class Observations {
+    private static final long FIRST_START_MILLIS = TimeUnit.MINUTES.toMillis(3);
+
+    enum Change {
+        MASTER,
+        STATEFILE,
+        NETWORK_LOST,
+        OVERCOMMITTED
+    }
+
+    /**
+     * What is known about a host's past.
+     *
+     * @param sinceMillis when the host last joined or left the liveset, or was first seen
+     * @param isExpected whether it is new, and still has time for its first start
+     * @param failure why it is out of the liveset; null if unknown
+     */
+    record Host(long sinceMillis, boolean isExpected, HostFailure failure) {}
+
+    /** An immutable copy for one view. All times are wall-clock times. */
+    record Snapshot(
+            long nowMillis,
+            Map<Change, Long> changes,
+            Map<Integer, Host> hosts,
+            Map<VmId, Long> failedStarts,
+            List<Problem> local) {
+        /** Returns 0 if it has not happened. */
+        long millis(Change change) {
+            return changes.getOrDefault(change, 0L);
+        }
+
+        Host of(HostView host) {
+            return hosts.get(host.index());
+        }
+    }
+
+    private final LongSupplier wallClockMillis;
+    private final LocalProblems local;
+    private final Map<Change, Long> changes = new EnumMap<>(Change.class);
+    private final Map<HostId, Long> hostMillis = new HashMap<>();
+    private final Map<VmId, Long> failedStarts = new HashMap<>();
+
+    /** The hosts that were seen before their first start, and have not joined since. */
+    private final Set<HostId> newcomers = new HashSet<>();
+
+    /** The last status while this host was online; null before the first. */
+    private PoolStatus former;
+
+    Observations(LongSupplier wallClockMillis) {
+        this.wallClockMillis = wallClockMillis;
+        local = new LocalProblems(wallClockMillis);
+    }
+
+    /** Returns the listener for the member's next agent. */
+    synchronized PoolListener onNewAgent(PoolConfig pool, int self) {
+        local.onNewAgent();
+        changes.remove(Change.NETWORK_LOST);
+        List<HostId> hosts = List.copyOf(pool.idsOf(pool.countedHosts()));
+        hostMillis.keySet().retainAll(hosts);
+        newcomers.retainAll(hosts);
+        hosts.forEach(host -> hostMillis.putIfAbsent(host, wallClockMillis.getAsLong()));
+        return new PoolListener() {
+            @Override
+            public void onEvent(PoolEvent event) {
+                take(event, pool);
+            }
+
+            @Override
+            public void onNews(PoolNews news) {
+                take(news, pool, self);
+            }
+        };
+    }
+
+    private synchronized void take(PoolNews news, PoolConfig pool, int self) {
+        if (news instanceof PoolNews.NetworkLost network) {
+            changes.put(Change.NETWORK_LOST, network.lost() ? wallClockMillis.getAsLong() : 0);
+        }
+        local.take(news, pool, self, lastTable());
+    }
+
+    private synchronized void take(PoolEvent event, PoolConfig pool) {
+        long now = wallClockMillis.getAsLong();
+        if (event instanceof PoolEvent.StatusChanged changed && changed.status().online()) {
+            PoolStatus status = changed.status();
+            long moved = status.liveset() ^ (former == null ? HostSet.EMPTY : former.liveset());
+            for (HostId host : pool.idsOf(moved & pool.allHosts())) {
+                hostMillis.put(host, now);
+                newcomers.remove(host);
+            }
+            if (former == null || former.master() != status.master()) {
+                changes.put(Change.MASTER, now);
+            }
+            if (former == null || former.statefileAccess() != status.statefileAccess()) {
+                changes.put(Change.STATEFILE, now);
+            }
+            former = status;
+        } else if (event instanceof PoolEvent.Overcommitted alert) {
+            changes.put(Change.OVERCOMMITTED, alert.raised() ? now : 0);
+        } else if (event instanceof PoolEvent.RestartFailed failed && failedStarts.size() < PoolTable.SUPPORTED_VMS) {
+            failedStarts.put(failed.vm(), now);
+        }
+    }
+
+    /** The table as this host knew it when it was last online. */
+    synchronized PoolTable lastTable() {
+        return former == null ? PoolTable.EMPTY : former.table();
+    }
+
+    /**
+     * Returns what is known now.
+     *
+     * @param picture null until the member has found its pool
+     * @param verdicts what was decided about a host, the newest first
+     * @param others this host's problems from other sources
+     */
+    synchronized Snapshot snapshot(
+            PoolPicture picture, Function<HostId, List<ToldVerdict>> verdicts, List<Problem> others) {
+        long now = wallClockMillis.getAsLong();
+        Map<Integer, Host> hosts = new HashMap<>();
+        if (picture != null && picture.status().online()) {
+            picture.hosts().forEach(host -> hosts.put(host, host(picture, host, verdicts, now)));
+            forgetStartedVms(picture);
+        }
+        return new Snapshot(
+                now,
+                Map.copyOf(changes),
+                hosts,
+                Map.copyOf(failedStarts),
+                Stream.concat(local.now().stream(), others.stream()).toList());
+    }
+
+    private Host host(PoolPicture picture, int host, Function<HostId, List<ToldVerdict>> verdicts, long now) {
+        HostId id = picture.pool().idOf(host);
+        long since = hostMillis.getOrDefault(id, now);
+        if (picture.isIn(host)) {
+            return new Host(since, false, null);
+        }
+        Manifest manifest = picture.manifest(host);
+        if (manifest != null && manifest.incarnation() == 0) {
+            newcomers.add(id);
+        }
+        long limitMillis = FIRST_START_MILLIS + 3 * picture.pool().timings().bootJoinTimeoutNanos() / 1_000_000;
+        List<HostFailure> failures = HostFailure.in(picture.name(host), verdicts.apply(id));
+        return new Host(
+                since,
+                newcomers.contains(id) && now - since < limitMillis,
+                failures.isEmpty() ? null : failures.get(0));
+    }
+
+    private void forgetStartedVms(PoolPicture picture) {
+        if (!failedStarts.isEmpty()) {
+            failedStarts
+                    .keySet()
+                    .retainAll(picture.vms().stream()
+                            .filter(vm -> vm.record().shouldRun() && vm.state() != PoolPicture.VmState.RUNS)
+                            .map(vm -> vm.record().vm())
+                            .collect(Collectors.toSet()));
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package dev.liveset.member;
+
+import dev.liveset.HostSet;
+import dev.liveset.Words;
+import dev.liveset.failover.BrokenRule;
+import dev.liveset.failover.CounterExample;
+import dev.liveset.failover.LeftOver;
+import dev.liveset.failover.PlannerLimits;
+import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.Protection;
+import dev.liveset.failover.RackTolerance;
+import dev.liveset.failover.Rebalancing;
+import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.failover.VmPreference;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.PlacementRules;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecord;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+/** How well the pool's VMs are placed: the rules that they break, the migrations that would help, and rack losses. */
+final class Placements {
+    private final PoolPicture picture;
+    private final PlannerPool pool;
+    private final List<VmPreference> preferences;
+
+    /** The picture must have the manifests. */
+    Placements(PoolPicture picture, PlannerPool pool) {
+        this.picture = picture;
+        this.pool = pool;
+        preferences =
+                picture.table().vms().stream().map(PlacementRules::preference).toList();
+    }
+
+    /** Returns one problem for each broken rule. */
+    List<Problem> brokenRules() {
+        return BrokenRule.in(pool, preferences).stream()
+                .map(rule -> Problem.of(
+                                Problem.Code.VM_MISPLACED,
+                                sentence(rule, vm -> pool.vm(vm).host()),
+                                "Rebalance the pool.")
+                        .about(picture.table().vms().get(rule.vms().get(0)))
+                        .variant(rule.kind().name()))
+                .toList();
+    }
+
+    /** Reports that the pool must tolerate the loss of a rack, but does not. */
+    Optional<Problem> rackProblem() {
+        PoolTable table = picture.table();
+        if (!table.haEnabled() || !table.poolAttributes().isSet(Attribute.TOLERATE_RACK)) {
+            return Optional.empty();
+        }
+        RackTolerance racks = racks();
+        if (racks.racks().isEmpty()) {
+            return Optional.of(Problem.of(
+                    Problem.Code.NO_RACKS,
+                    "The pool must tolerate the loss of a rack, but no host is in a rack.",
+                    "Name the rack of each host."));
+        }
+        return racks.brokenBy()
+                .map(rack -> Problem.of(
+                        Problem.Code.RACK_NOT_TOLERATED,
+                        sentence(racks),
+                        remedy(
+                                        relaxed -> new SearchingPlanner()
+                                                .rackTolerance(relaxed)
+                                                .survives(),
+                                        " in other racks") + ", or drop the target."));
+    }
+
+    /** Advises how to reach a target. More memory does not help if a rule is in the way, so that rule is named. */
+    String remedy(Predicate<PlannerPool> reachesTarget, String where) {
+        List<Integer> apart = protectedVms(
+                vm -> picture.table().vms().get(vm).hardGroup() && pool.vm(vm).group() != PlannerVm.NO_GROUP);
+        if (!apart.isEmpty() && reachesTarget.test(relaxed(apart, vm -> vm.inGroup(PlannerVm.NO_GROUP)))) {
+            return "Add a host" + where + ", relax the anti-affinity rule that always keeps " + names(apart) + " apart";
+        }
+        List<Integer> pinned = protectedVms(vm -> pool.vm(vm).allowedHosts() != null);
+        if (!pinned.isEmpty() && reachesTarget.test(relaxed(pinned, vm -> vm.allowedOn(-1L)))) {
+            return "Let " + names(pinned) + " run on more hosts" + where;
+        }
+        return "Bring offline hosts back, free some memory" + where;
+    }
+
+    private List<Integer> protectedVms(IntPredicate condition) {
+        return IntStream.range(0, picture.table().vms().size())
+                .filter(vm -> pool.vm(vm).protection() == Protection.PROTECTED)
+                .filter(condition)
+                .boxed()
+                .toList();
+    }
+
+    private PlannerPool relaxed(List<Integer> vms, UnaryOperator<PlannerVm> change) {
+        PlannerPool.Builder relaxed = pool.toBuilder();
+        vms.forEach(vm -> relaxed.set(vm, change.apply(pool.vm(vm))));
+        return relaxed.build();
+    }
+
+    RackTolerance racks() {
+        return new SearchingPlanner().rackTolerance(pool);
+    }
+
+    /** Says whether the pool survives the loss of any one rack. */
+    String sentence(RackTolerance racks) {
+        if (racks.survives()) {
+            return "The pool can tolerate the loss of any one of its "
+                    + racks.racks().size() + " racks.";
+        }
+        CounterExample example = racks.counterExample().orElseThrow();
+        return "The pool cannot tolerate the loss of rack "
+                + racks.brokenBy().orElseThrow().name() + ": "
+                + (example.certain() ? "no host could take " : "no host was found for ")
+                + names(example.leftOver().stream().map(LeftOver::vm).toList()) + ".";
+    }
+
+    /** Returns the migrations that restore rules and balance. Only VMs that are running normally take part. */
+    Rebalancing rebalancing() {
+        PlannerPool.Builder movable = pool.toBuilder();
+        for (int host : picture.hosts()) {
+            Manifest manifest = picture.manifest(host);
+            boolean isFit = manifest != null
+                    && !manifest.fitness().degraded()
+                    && !manifest.fitness().unresponsive();
+            if (!isFit || picture.table().hostAttributes(host).isSet(Attribute.CORDONED)) {
+                movable.set(host, pool.host(host).enabled(false));
+            }
+        }
+        List<PoolPicture.Vm> vms = picture.vms();
+        for (int vm = 0; vm < vms.size(); vm++) {
+            int host = pool.vm(vm).host();
+            if (host >= 0 && vms.get(vm).state() != PoolPicture.VmState.RUNS) {
+                movable.set(vm, pool.vm(vm).allowedOn(HostSet.of(host)));
+            }
+        }
+        PoolTable table = picture.table();
+        return Rebalancing.of(
+                movable.build(),
+                preferences,
+                table.haEnabled() ? table.hostFailuresToTolerate() : 0,
+                PlannerLimits.QUICK);
+    }
+
+    /** Describes the rules that stay broken after the migrations. */
+    List<String> stillBroken(Rebalancing rebalancing) {
+        Map<Integer, Integer> moved = new HashMap<>();
+        rebalancing.moves().forEach(move -> moved.put(move.vm(), move.to()));
+        return rebalancing.stillBroken().stream()
+                .map(rule ->
+                        sentence(rule, vm -> moved.getOrDefault(vm, pool.vm(vm).host())))
+                .toList();
+    }
+
+    private String sentence(BrokenRule rule, Function<Integer, Integer> hostOf) {
+        int first = rule.vms().get(0);
+        VmRecord record = picture.table().vms().get(first);
+        List<String> hosts =
+                rule.vms().stream().map(hostOf).distinct().map(picture::name).toList();
+        String vms = names(rule.vms());
+        return switch (rule.kind()) {
+            case ALLOWED_HOSTS -> vms + " runs on " + hosts.get(0) + ", which is not one of its allowed hosts.";
+            case PREFERRED_HOSTS ->
+                vms + " runs on " + hosts.get(0) + ", but prefers "
+                        + Words.few(picture.pool()
+                                .names(preferences.get(first).hosts()
+                                        & picture.pool().countedHosts()))
+                        + ".";
+            case APART ->
+                "The VMs of group " + record.group() + " should be apart, but " + vms + " share "
+                        + (hosts.size() == 1
+                                ? hosts.get(0)
+                                : "rack " + pool.host(hostOf.apply(first)).rack()) + ".";
+            case TOGETHER -> vms + " should share a host, but run on " + Words.few(hosts) + ".";
+        };
+    }
+
+    private String names(List<Integer> vms) {
+        return Words.few(vms.stream().map(vm -> pool.vm(vm).name()).toList());
+    }
+}

@@ -1,0 +1,360 @@
+package dev.liveset.member;
+
+import dev.liveset.HostConfig;
+import dev.liveset.VmId;
+import dev.liveset.fencing.VerdictCode;
+import dev.liveset.recovery.VmRecord;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that is wrong with the pool, a host or a VM, and what to do about it. Immutable. Branch on the
+ * {@link #code}; the sentences are for people, and may change.
+ */
+@NullMarked
+public final class Problem {
+    /** How soon an operator should look at a problem, most urgent first. */
+    public enum Severity {
+        /** A host, a VM or the pool is not working. */
+        CRITICAL,
+        /** Everything works, but may not survive a failure. */
+        WARNING,
+        /** The pool is not in its intended layout. */
+        NOTICE
+    }
+
+    /** Which host raises the alert: the master, the observer, or none. */
+    private enum Scope {
+        POOL,
+        LOCAL,
+        QUIET
+    }
+
+    /** What is wrong. The observer is the host that took the view. Later releases may add codes. */
+    public enum Code {
+        /** All hosts have lost the statefile. */
+        POOL_LOST_STATEFILE("statefile", Severity.CRITICAL, Scope.POOL, "HA_STATEFILE_LOST"),
+        /** No host hears any other. */
+        POOL_LOST_NETWORK("network", Severity.CRITICAL, Scope.POOL, "HA_HEARTBEAT_APPROACHING_TIMEOUT"),
+        /** The pool was declared invalid. */
+        POOL_INVALID("invalid", Severity.CRITICAL, Scope.QUIET, ""),
+        /** VMs were shut down with the pool. */
+        POOL_OFF("off", Severity.NOTICE, Scope.QUIET, ""),
+        /** A change of the configuration is not complete. */
+        POOL_CHANGING("change", Severity.WARNING, Scope.QUIET, "LIVESET"),
+        /** The pool has no master. */
+        NO_MASTER("master", Severity.CRITICAL, Scope.POOL, ""),
+        /** The pool tolerates fewer host failures than its target. */
+        OVERCOMMITTED("capacity", Severity.WARNING, Scope.POOL, "HA_POOL_OVERCOMMITTED"),
+        /** The pool should tolerate the loss of a rack, but does not. */
+        RACK_NOT_TOLERATED("rack", Severity.WARNING, Scope.POOL, "HA_POOL_OVERCOMMITTED"),
+        /** The pool should tolerate the loss of a rack, but no host is in one. */
+        NO_RACKS("rack", Severity.WARNING, Scope.POOL, "LIVESET"),
+        /** A host has dropped out; see {@link Problem#cause}. */
+        HOST_FAILED("host", Severity.CRITICAL, Scope.POOL, "HA_HOST_FAILED"),
+        /** A host without an armed watchdog has dropped out, and must be confirmed dead. */
+        HOST_NOT_FENCED(HOST_FAILED),
+        /** A host was admitted long ago, and has never started. */
+        HOST_NEVER_JOINED(HOST_FAILED),
+        /** A host was just admitted, and has not joined yet. */
+        HOST_NEW("new", Severity.NOTICE, Scope.QUIET, ""),
+        /** A live host is silent on the network, on the statefile, or on both. */
+        HOST_NOT_RESPONDING("silence", Severity.CRITICAL, Scope.QUIET, ""),
+        /** The observer has lost the statefile. */
+        HOST_LOST_STATEFILE(POOL_LOST_STATEFILE),
+        /** A live host has no armed watchdog. */
+        HOST_UNARMED("watchdog", Severity.WARNING, Scope.POOL, ""),
+        /** A host fails its health check. */
+        HOST_DEGRADED("degraded", Severity.WARNING, Scope.POOL, "LIVESET"),
+        /** VMs keep a host from entering maintenance. */
+        HOST_CANNOT_DRAIN("maintenance", Severity.WARNING, Scope.POOL, "LIVESET"),
+        /** A host gets no new VMs, because its hypervisor does not respond. */
+        HOST_HYPERVISOR_SILENT("hypervisor", Severity.WARNING, Scope.POOL, "LIVESET"),
+        /** A host reports an error of its management agent. */
+        HOST_MANAGEMENT_UNHEALTHY("management", Severity.WARNING, Scope.QUIET, ""),
+        /** A VM was shut down on purpose. Only {@link VmView#whyNotRunning} reports this. */
+        VM_STOPPED("vm", Severity.NOTICE, Scope.QUIET, ""),
+        /** A VM was shut down with the pool. Only {@link VmView#whyNotRunning} reports this. */
+        VM_OFF_WITH_POOL(VM_STOPPED),
+        /** A VM is about to start, or waits for its turn in the start order. */
+        VM_WAITING("vm", Severity.CRITICAL, Scope.POOL, "HA_PROTECTED_VM_RESTART_FAILED"),
+        /** A VM is down, and its protection does not restart it. */
+        VM_NOT_RESTARTED(VM_WAITING),
+        /** A VM is down, and is not restarted because HA is off. */
+        VM_HA_OFF(VM_WAITING),
+        /** A VM failed to start, and the pool does not try again. */
+        VM_START_FAILED(VM_WAITING),
+        /** A VM failed to start, and the pool keeps trying. */
+        VM_START_FAILING(VM_WAITING),
+        /** No host has enough free memory for a VM. */
+        VM_NO_ROOM(VM_WAITING),
+        /** None of the hosts that a VM may run on is online. */
+        VM_NO_ALLOWED_HOST(VM_WAITING),
+        /** Every host with room runs a VM of the same anti-affinity group. */
+        VM_ANTI_AFFINITY(VM_WAITING),
+        /** Only a cordoned or unfit host has room for a VM. */
+        VM_NEEDS_CLOSED_HOST(VM_WAITING),
+        /** Only a host that was taken out has room for a VM. */
+        VM_NEEDS_ABSENT_HOST(VM_WAITING),
+        /** A VM may be running on an offline host, which must be confirmed dead. */
+        VM_ON_UNFENCED_HOST(VM_WAITING),
+        /** The hypervisor or the statefile does not say whether a VM is running. */
+        VM_STATE_UNKNOWN(VM_WAITING),
+        /** A guest has crashed. */
+        VM_CRASHED(VM_WAITING),
+        /** A guest is not responding, and may not be reset. */
+        VM_HUNG(VM_WAITING),
+        /** A VM keeps stopping soon after it starts. */
+        VM_KEEPS_ENDING(VM_WAITING),
+        /** A VM waits for the lock on its disk. */
+        VM_DISK_LOCKED(VM_WAITING),
+        /** A VM is paused because its host cannot reach its disk. */
+        VM_DISK_LOST(VM_WAITING),
+        /** A VM is paused because its storage is full. */
+        VM_DISK_FULL(VM_WAITING),
+        /** Another tool has migrated a VM out of the pool. */
+        VM_GONE("gone", Severity.WARNING, Scope.POOL, "LIVESET"),
+        /** Some hosts lack something that a VM needs. */
+        VM_UNFIT_HOSTS("unfit", Severity.WARNING, Scope.QUIET, ""),
+        /** A VM runs without the pool's permit. */
+        VM_UNMANAGED("unmanaged", Severity.WARNING, Scope.QUIET, ""),
+        /** A VM's place breaks one of its rules. */
+        VM_MISPLACED("placement", Severity.NOTICE, Scope.QUIET, ""),
+        /** The observer is not in the liveset, so it knows no problems of the pool. */
+        OBSERVER_OFFLINE("offline", Severity.CRITICAL, Scope.QUIET, ""),
+        /** The observer's reads or writes of the statefile fail or hang. */
+        STORAGE_FAILING("storage", Severity.WARNING, Scope.LOCAL, ""),
+        /** The statefile's storage gives a warning. */
+        STORAGE_WARNING("storage-warning", Severity.WARNING, Scope.LOCAL, ""),
+        /** The statefile came close to its timeout within the last hour. */
+        STATEFILE_SLOW("slow-statefile", Severity.WARNING, Scope.LOCAL, "HA_STATEFILE_APPROACHING_TIMEOUT"),
+        /** The statefile returned to an earlier state within the last hour. */
+        STATEFILE_RESTORED("restored", Severity.WARNING, Scope.LOCAL, ""),
+        /** A host's heartbeats came close to their timeout within the last hour. */
+        HEARTBEATS_LATE("late", Severity.WARNING, Scope.LOCAL, "HA_HEARTBEAT_APPROACHING_TIMEOUT"),
+        /** The disk of the observer's state directory is almost full. */
+        STATE_DIRECTORY_FULL("space", Severity.WARNING, Scope.LOCAL, ""),
+        /** The observer's hypervisor does not respond. */
+        OWN_HYPERVISOR_SILENT("own-hypervisor", Severity.WARNING, Scope.LOCAL, ""),
+        /** The observer's management agent failed a check within the last hour. */
+        OWN_MANAGEMENT_UNHEALTHY(
+                "own-management", Severity.WARNING, Scope.LOCAL, "HA_XAPI_HEALTHCHECK_APPROACHING_TIMEOUT"),
+        /** A VM on the observer is paused. */
+        VM_PAUSED("paused", Severity.WARNING, Scope.LOCAL, ""),
+        /** Another tool started a second copy of a VM on the observer within the last hour. */
+        VM_RAN_TWICE("copies", Severity.CRITICAL, Scope.LOCAL, ""),
+        /** A VM kept stopping on the observer within the last hour. */
+        VM_ENDED_OFTEN("ends", Severity.WARNING, Scope.LOCAL, "HA_PROTECTED_VM_RESTART_FAILED"),
+        /** The application has reported it; see {@link Member.Builder#problems}. */
+        APPLICATION("application", Severity.WARNING, Scope.LOCAL, "");
+
+        private final String kind;
+        private final Severity severity;
+        private final Scope scope;
+        private final String alertName;
+
+        Code(String kind, Severity severity, Scope scope, String alertName) {
+            this.kind = kind;
+            this.severity = severity;
+            this.scope = scope;
+            this.alertName = alertName;
+        }
+
+        /** Another cause of the same problem. */
+        Code(Code like) {
+            this(like.kind, like.severity, like.scope, like.alertName);
+        }
+    }
+
+    private record Subject(
+            String kind,
+            String id,
+            String name,
+            @Nullable UUID host,
+            @Nullable UUID vm) {}
+
+    private record Origin(long sinceMillis, @Nullable VerdictCode cause, String detail) {
+        static final Origin UNKNOWN = new Origin(0, null, "");
+    }
+
+    private final Code code;
+    private final Subject subject;
+    private final String message;
+    private final String advice;
+    private final Origin origin;
+
+    private Problem(Code code, Subject subject, String message, String advice, Origin origin) {
+        this.code = code;
+        this.subject = subject;
+        this.message = Objects.requireNonNull(message, "message");
+        this.advice = Objects.requireNonNull(advice, "advice");
+        this.origin = origin;
+    }
+
+    /**
+     * Returns a problem that your application has found on this host, for {@link Member.Builder#problems}.
+     *
+     * @param kind a word for all problems of this sort
+     * @param subject tells problems of one kind apart; may be empty
+     */
+    public static Problem of(String kind, String subject, String message, String advice) {
+        Objects.requireNonNull(kind, "kind");
+        Objects.requireNonNull(subject, "subject");
+        Subject about = new Subject(Code.APPLICATION.kind + "." + kind, subject, subject, null, null);
+        return new Problem(Code.APPLICATION, about, message, advice, Origin.UNKNOWN);
+    }
+
+    static Problem of(Code code, String message, String advice) {
+        return new Problem(code, new Subject(code.kind, "", "", null, null), message, advice, Origin.UNKNOWN);
+    }
+
+    /** Takes the last sentence of a report as the advice. A report of one sentence gets {@code otherwise}. */
+    static Problem ofReport(Code code, String report, String otherwise) {
+        int last = report.lastIndexOf(". ");
+        return last < 0
+                ? of(code, report, otherwise)
+                : of(code, report.substring(0, last + 1), report.substring(last + 2));
+    }
+
+    Problem about(HostConfig host) {
+        UUID id = host.id().uuid();
+        return with(new Subject(code.kind, id.toString(), host.name(), id, null));
+    }
+
+    Problem about(VmRecord vm) {
+        return about(vm.vm(), vm.name());
+    }
+
+    Problem about(VmId vm, String name) {
+        return with(new Subject(code.kind, vm.toString(), name, null, vm.uuid()));
+    }
+
+    /** Names the host that the advice refers to. */
+    Problem on(HostConfig host) {
+        return with(
+                new Subject(subject.kind, subject.id, subject.name, host.id().uuid(), subject.vm));
+    }
+
+    /** Tells apart the problems of one kind that a subject can have at the same time. */
+    Problem variant(String name) {
+        return with(new Subject(subject.kind, subject.id + " " + name, subject.name, subject.host, subject.vm));
+    }
+
+    private Problem with(Subject other) {
+        return new Problem(code, other, message, advice, origin);
+    }
+
+    Problem causedBy(HostFailure failure) {
+        return new Problem(
+                code, subject, message, advice, new Origin(failure.atMillis(), failure.code(), failure.detail()));
+    }
+
+    /** @param millis the wall-clock time; 0 if unknown */
+    Problem withSince(long millis) {
+        return new Problem(code, subject, message, advice, new Origin(millis, origin.cause, origin.detail));
+    }
+
+    /** Returns a copy that began at the given time. */
+    public Problem withSince(Instant time) {
+        return withSince(time.toEpochMilli());
+    }
+
+    /** Returns what is wrong. It may change while the problem lasts, as when a VM is down for another reason. */
+    public Code code() {
+        return code;
+    }
+
+    /** Returns how urgent the problem is. */
+    public Severity severity() {
+        return code.severity;
+    }
+
+    /** Returns a word that similar problems share, such as all VMs that are down. Use it to group a long list. */
+    public String kind() {
+        return subject.kind;
+    }
+
+    /** Returns a text that identifies the problem in every view, for as long as it lasts. */
+    public String key() {
+        return subject.id.isEmpty() ? subject.kind : subject.kind + " " + subject.id;
+    }
+
+    /** Returns the name of the VM or host that has the problem, or an empty string. */
+    public String subject() {
+        return subject.name;
+    }
+
+    /** Returns the host that has the problem. For the problem of a VM, it is the host that the advice refers to. */
+    public Optional<UUID> host() {
+        return Optional.ofNullable(subject.host);
+    }
+
+    /** Returns the VM that has the problem. */
+    public Optional<UUID> vm() {
+        return Optional.ofNullable(subject.vm);
+    }
+
+    /** Returns when the problem began, if the observer knows. */
+    public Optional<Instant> since() {
+        return origin.sinceMillis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(origin.sinceMillis));
+    }
+
+    /** Returns what is wrong, in full sentences. Names in it are not escaped. */
+    public String message() {
+        return message;
+    }
+
+    /** Returns what to do, in full sentences. */
+    public String advice() {
+        return advice;
+    }
+
+    /** Returns why a host has dropped out, if that is the problem and the reason is known. */
+    public Optional<VerdictCode> cause() {
+        return Optional.ofNullable(origin.cause);
+    }
+
+    /** Returns the evidence for the {@link #cause} in the protocol's terms, or an empty string. */
+    public String detail() {
+        return origin.detail;
+    }
+
+    /** Returns whether only the observer can raise the alert. Leave other alerts to the master, to get each once. */
+    public boolean isLocal() {
+        return code.scope == Scope.LOCAL;
+    }
+
+    /** Returns whether the problem deserves an alert if it lasts. The others are only worth showing. */
+    public boolean isAlert() {
+        return code.scope != Scope.QUIET;
+    }
+
+    /** Returns the name of XenServer's alert for this problem. If there is none, it is empty or {@code LIVESET}. */
+    public String alertName() {
+        return code.alertName;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Problem that
+                && code == that.code
+                && subject.equals(that.subject)
+                && message.equals(that.message)
+                && advice.equals(that.advice)
+                && origin.equals(that.origin);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(key(), message);
+    }
+
+    @Override
+    public String toString() {
+        return code + ": " + message + " " + advice;
+    }
+}

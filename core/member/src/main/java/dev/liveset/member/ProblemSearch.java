@@ -1,0 +1,272 @@
+package dev.liveset.member;
+
+import dev.liveset.HostConfig;
+import dev.liveset.PoolState;
+import dev.liveset.Timings;
+import dev.liveset.Words;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.member.Problem.Code;
+import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.VmRecord;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds the problems of the pool in the view of a host that is online. Pure. */
+final class ProblemSearch {
+    private final PoolView view;
+    private final PoolPicture picture;
+    private final Observations.Snapshot seen;
+    private final List<Problem> found = new ArrayList<>();
+
+    private ProblemSearch(PoolView view, Observations.Snapshot seen) {
+        this.view = view;
+        this.seen = seen;
+        picture = view.picture();
+    }
+
+    /** Causes come before their effects. */
+    static List<Problem> in(PoolView view, Observations.Snapshot seen) {
+        ProblemSearch search = new ProblemSearch(view, seen);
+        search.outages();
+        view.hosts().forEach(search::host);
+        view.vms().forEach(search::vm);
+        search.capacity();
+        search.unfinishedCommands();
+        return search.found;
+    }
+
+    private void outages() {
+        PoolStatus status = picture.status();
+        if (status.poolState() == PoolState.INVALID) {
+            add(
+                    Code.POOL_INVALID,
+                    0,
+                    "The pool was declared invalid, so its hosts stop.",
+                    "Format the statefile to start again.");
+        }
+        if (status.sr2()) {
+            add(
+                    Code.POOL_LOST_STATEFILE,
+                    seen.millis(Observations.Change.STATEFILE),
+                    "The whole pool has lost the statefile. VMs keep running, but none can be started or migrated.",
+                    "Restore the storage, and do not shut down any host until then. If it is permanently lost,"
+                            + " replace it.");
+        } else if (!status.statefileAccess()) {
+            HostConfig self = picture.pool().host(status.host());
+            found.add(Problem.of(
+                            Code.HOST_LOST_STATEFILE,
+                            self.name() + " has lost access to the statefile.",
+                            "Check " + self.name()
+                                    + "'s path to the storage. It will be fenced if other hosts still have access.")
+                    .on(self)
+                    .withSince(seen.millis(Observations.Change.STATEFILE)));
+        }
+        if (seen.millis(Observations.Change.NETWORK_LOST) > 0) {
+            add(
+                    Code.POOL_LOST_NETWORK,
+                    seen.millis(Observations.Change.NETWORK_LOST),
+                    "The network between all hosts is down. VMs keep running, but none can be started or migrated.",
+                    "Check the switch of the heartbeat network, and do not touch the storage until it works.");
+        }
+        if (status.master() < 0) {
+            add(
+                    Code.NO_MASTER,
+                    seen.millis(Observations.Change.MASTER),
+                    "The pool has no master, so it cannot restart VMs or accept commands.",
+                    "Wait a few seconds; a new master is elected as soon as the hosts reach the statefile.");
+        }
+    }
+
+    private void host(HostView host) {
+        if (host.isLive() && !host.isTakenOut()) {
+            silence(host);
+            fitness(host);
+        } else if (!host.isTakenOut()) {
+            found.add(offline(host).about(host.config()));
+        } else if (host.state() == HostView.State.ENTERING_MAINTENANCE
+                && !stuck(host).isEmpty()) {
+            add(
+                    Code.HOST_CANNOT_DRAIN,
+                    host,
+                    0,
+                    host.name() + " is entering maintenance, but these VMs cannot migrate: " + stuck(host) + ".",
+                    "Make room on other hosts, stop these VMs, or cancel the maintenance.");
+        }
+    }
+
+    private static String stuck(HostView host) {
+        return Words.few(host.vms().stream()
+                .filter(vm -> vm.record().hold().isStuck())
+                .map(VmView::name)
+                .toList());
+    }
+
+    private void silence(HostView host) {
+        Timings timings = picture.pool().timings();
+        int unheard = picture.heartbeatAgeMillis(host.index());
+        int unseen = view.hasStatefileAccess() ? picture.statefileAgeMillis(host.index()) : -1;
+        boolean isUnheard = PoolPicture.isLate(unheard, timings.heartbeatIntervalNanos());
+        boolean isUnseen = PoolPicture.isLate(unseen, timings.statefileIntervalNanos());
+        if (host.index() != picture.status().host() && (isUnheard || isUnseen)) {
+            String what = !isUnseen
+                    ? " is not responding on the network."
+                    : !isUnheard ? " has stopped writing to the statefile." : " is not responding.";
+            add(
+                    Code.HOST_NOT_RESPONDING,
+                    host,
+                    seen.nowMillis() - Math.max(unheard, unseen),
+                    host.name() + what,
+                    "Check its power, network and storage. If this continues, a host will be fenced and its"
+                            + " VMs restarted.");
+        }
+    }
+
+    private void fitness(HostView host) {
+        String name = host.name();
+        Manifest manifest = picture.manifest(host.index());
+        if (manifest != null && !manifest.armed() && !manifest.haOff()) {
+            add(
+                    Code.HOST_UNARMED,
+                    host,
+                    seen.of(host).sinceMillis(),
+                    name + " has no armed watchdog, so its VMs will not restart elsewhere if it fails.",
+                    "Set up a hardware watchdog on " + name + "; see WATCHDOG.md in the manual.");
+        }
+        Manifest.Fitness fitness = picture.fitness(host.index());
+        if (fitness.unresponsive()) {
+            add(
+                    Code.HOST_HYPERVISOR_SILENT,
+                    host,
+                    0,
+                    "The hypervisor on " + name + " is not responding. Its VMs keep running, but it gets no new ones.",
+                    "Check the hypervisor's service and storage on " + name + ".");
+        } else if (fitness.degraded()) {
+            add(
+                    Code.HOST_DEGRADED,
+                    host,
+                    0,
+                    name + " is degraded: " + (fitness.reason().isEmpty() ? "its health check fails" : fitness.reason())
+                            + "." + (stuck(host).isEmpty() ? "" : " These VMs cannot migrate: " + stuck(host) + "."),
+                    "Fix the host. Until then its VMs move to healthy hosts, if there are any and HA is on.");
+        }
+        String error = picture.reports().isEmpty()
+                ? ""
+                : picture.reports().get(host.index()).errString();
+        if (!error.isEmpty()) {
+            add(
+                    Code.HOST_MANAGEMENT_UNHEALTHY,
+                    host,
+                    0,
+                    "The management agent of " + name + " is unhealthy: " + error + ".",
+                    "Check its log.");
+        }
+    }
+
+    private Problem offline(HostView host) {
+        String name = host.name();
+        Observations.Host known = seen.of(host);
+        Manifest manifest = picture.manifest(host.index());
+        if (known.isExpected()) {
+            return Problem.of(
+                    Code.HOST_NEW,
+                    name + " is new, and has not joined the pool yet.",
+                    "Start Liveset on " + name + ", unless it is already starting.");
+        } else if (manifest != null && manifest.incarnation() == 0) {
+            return Problem.of(
+                            Code.HOST_NEVER_JOINED,
+                            name + " has never joined the pool.",
+                            "Start Liveset on " + name + ". If it does not join, check its status there.")
+                    .withSince(known.sinceMillis());
+        }
+        HostFailure failure = known.failure();
+        String message = failure == null ? name + " is offline." : failure.withoutTime();
+        String advice = failure == null
+                ? "Check " + name + "'s power. If it is running, check its status there."
+                : failure.advice();
+        boolean isUnfenced = manifest != null
+                && !manifest.armed()
+                && manifest.claims().stream().anyMatch(claim -> claim.state() != ClaimState.INCOMING)
+                && !picture.isConfirmedDead(host.index());
+        Problem problem = isUnfenced
+                ? Problem.of(
+                        Code.HOST_NOT_FENCED,
+                        message,
+                        "Its watchdog was not armed, so its VMs cannot restart yet. Make sure that it is powered"
+                                + " off, then confirm.")
+                : Problem.of(Code.HOST_FAILED, message, advice);
+        return failure == null ? problem.withSince(known.sinceMillis()) : problem.causedBy(failure);
+    }
+
+    private void vm(VmView vm) {
+        VmRecord record = vm.record();
+        if (record.gone()) {
+            found.add(DownReasons.gone(vm));
+        } else if (vm.shouldRun() && view.knowsVmStates()) {
+            vm.whyNotRunning()
+                    .ifPresent(
+                            why -> found.add(why.withSince(seen.failedStarts().getOrDefault(record.vm(), 0L))));
+        } else if (vm.isUp() && !record.desiredRunning() && vm.claim().permit().epoch() == 0) {
+            found.add(Problem.of(
+                            Code.VM_UNMANAGED,
+                            "VM " + vm.name() + " runs without the pool's permit, so it would not be restarted.",
+                            "To hand it to the pool as it runs, start it.")
+                    .about(record));
+        }
+        if (!vm.unfitHosts().isEmpty()) {
+            String hosts =
+                    Words.few(vm.unfitHosts().stream().map(HostView::name).toList());
+            found.add(Problem.of(
+                            Code.VM_UNFIT_HOSTS,
+                            "VM " + vm.name() + " cannot start on " + hosts + ".",
+                            "Find out what is missing there.")
+                    .about(record));
+        }
+    }
+
+    private void capacity() {
+        int target = view.haEnabled() ? view.failuresToTolerate() : 0;
+        int now = target == 0 ? 0 : view.failuresTolerated().orElse(target);
+        if (now < target) {
+            add(
+                    Code.OVERCOMMITTED,
+                    seen.millis(Observations.Change.OVERCOMMITTED),
+                    "The pool can tolerate " + Words.count(now, "host failure") + ", but its target is " + target + ".",
+                    view.placements().remedy(pool -> new SearchingPlanner().toleratedHostFailures(pool) >= target, "")
+                            + ", or lower the target.");
+        }
+        if (view.knowsVmStates()) {
+            view.placements().rackProblem().ifPresent(found::add);
+            found.addAll(view.placements().brokenRules());
+        }
+    }
+
+    private void unfinishedCommands() {
+        long waiting =
+                view.vms().stream().filter(vm -> vm.record().hold().isOff()).count();
+        if (picture.intent().poolOff() || waiting > 0) {
+            add(
+                    Code.POOL_OFF,
+                    0,
+                    waiting + (waiting == 1 ? " VM was" : " VMs were") + " shut down with the pool.",
+                    "To start them again, turn the pool on.");
+        }
+        if (picture.pool().edition().isUnderWay()) {
+            add(
+                    Code.POOL_CHANGING,
+                    0,
+                    "A change of the timings, the policy or the statefile is in progress.",
+                    "Do not touch the storage until it is complete. If the command was interrupted, run it again"
+                            + " on any host.");
+        }
+    }
+
+    private void add(Code code, long sinceMillis, String message, String advice) {
+        found.add(Problem.of(code, message, advice).withSince(sinceMillis));
+    }
+
+    private void add(Code code, HostView host, long sinceMillis, String message, String advice) {
+        found.add(Problem.of(code, message, advice).about(host.config()).withSince(sinceMillis));
+    }
+}

@@ -1,0 +1,126 @@
+package dev.liveset.member;
+
+import dev.liveset.IoReason;
+import dev.liveset.statefile.StatefileVdi;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Watches this host's statefile I/O, so that failures and storage warnings appear in the view.
+ * Thread-safe.
+ */
+final class StatefileWatch {
+    /** A failure is still shown for this long, because reads may succeed between writes that fail. */
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long HANGS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final List<Watched> open = new CopyOnWriteArrayList<>();
+    private final LongSupplier clock;
+
+    StatefileWatch(LongSupplier clock) {
+        this.clock = clock;
+    }
+
+    /** The same disk, watched until it is closed. */
+    StatefileVdi watch(StatefileVdi disk) {
+        Watched watched = new Watched(disk);
+        open.add(watched);
+        return watched;
+    }
+
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        long now = clock.getAsLong();
+        open.stream()
+                .map(disk -> disk.failure(now))
+                .filter(reason -> !reason.isEmpty())
+                .findFirst()
+                .ifPresent(reason -> problems.add(Problem.of(
+                        Problem.Code.STORAGE_FAILING,
+                        "This host cannot access the statefile: " + reason + ".",
+                        "Check the storage and this host's path to it.")));
+        open.stream()
+                .map(disk -> disk.warning)
+                .filter(warning -> !warning.isEmpty())
+                .findFirst()
+                .ifPresent(warning ->
+                        problems.add(Problem.ofReport(Problem.Code.STORAGE_WARNING, warning, "Check the storage.")));
+        return problems;
+    }
+
+    private final class Watched implements StatefileVdi {
+        private final StatefileVdi disk;
+        private volatile boolean busy;
+        private volatile long beganNanos;
+        private volatile boolean lastFailed;
+        private volatile long failedNanos;
+        private volatile String reason = "";
+        private volatile String warning = "";
+
+        Watched(StatefileVdi disk) {
+            this.disk = disk;
+        }
+
+        /** Empty while the disk works. */
+        String failure(long now) {
+            if (busy && now - beganNanos > HANGS_NANOS && !lastFailed) {
+                return "it does not answer";
+            }
+            return lastFailed || now - failedNanos < RECENT_NANOS ? reason : "";
+        }
+
+        @Override
+        public long sizeBytes() throws IOException {
+            return disk.sizeBytes();
+        }
+
+        @Override
+        public void read(long offset, ByteBuffer into) throws IOException {
+            transfer(false, offset, into);
+        }
+
+        @Override
+        public void write(long offset, ByteBuffer from) throws IOException {
+            transfer(true, offset, from);
+        }
+
+        private void transfer(boolean writes, long offset, ByteBuffer buffer) throws IOException {
+            beganNanos = clock.getAsLong();
+            busy = true;
+            try {
+                if (writes) {
+                    disk.write(offset, buffer);
+                } else {
+                    disk.read(offset, buffer);
+                }
+                lastFailed = false;
+            } catch (IOException e) {
+                failedNanos = clock.getAsLong();
+                reason = IoReason.of(e);
+                lastFailed = true;
+                throw e;
+            } finally {
+                busy = false;
+            }
+        }
+
+        @Override
+        public String warning() {
+            String current = disk.warning();
+            warning = current;
+            return current;
+        }
+
+        @Override
+        public void close() throws IOException {
+            open.remove(this);
+            disk.close();
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package dev.liveset.member;
+
+import dev.liveset.HostId;
+import dev.liveset.HostSet;
+import dev.liveset.Phase;
+import dev.liveset.PoolConfig;
+import dev.liveset.PoolState;
+import dev.liveset.agent.LivesetReport;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.PoolIntent;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.runtime.LivesetHost;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Takes a member's views. It only asks the agent for a report; all other work runs as the member's own tasks. */
+final class Views {
+    private static final long REPORT_NANOS = 1_000_000_000L;
+
+    /** A statefile that the agent has lost is not worth a long wait. */
+    private static final long LOST_STATEFILE_NANOS = 300_000_000L;
+
+    private final Supervisor supervisor;
+    private final MemberSettings settings;
+    private final MemberWorld world;
+    private final Tasks tasks;
+    private final Observations observations;
+    private final List<Supplier<List<Problem>>> sources;
+    private volatile StatefileWatch statefile;
+
+    Views(Supervisor supervisor, MemberSettings settings, MemberWorld world, List<Supplier<List<Problem>>> sources) {
+        this.supervisor = supervisor;
+        this.settings = settings;
+        this.world = world;
+        this.sources = List.copyOf(sources);
+        tasks = new Tasks(world);
+        observations = new Observations(world::wallClockMillis);
+        statefile = new StatefileWatch(world::nanoTime);
+    }
+
+    /** Follows the agent that is being built. */
+    void observe(LivesetHost.Builder agent, PoolConfig pool) {
+        StatefileWatch watch = new StatefileWatch(world::nanoTime);
+        statefile = watch;
+        agent.observer(observations.onNewAgent(pool, pool.indexOf(supervisor.self())))
+                .wrapStatefiles(watch::watch);
+    }
+
+    CompletableFuture<PoolView> take() {
+        PoolStatus status = supervisor.view();
+        if (status == null) {
+            return tasks.call(this::offline);
+        }
+        Agent agent = supervisor.agent();
+        CompletableFuture<List<Manifest>> read = supervisor.readManifests(agent.pool());
+        return (status.statefileAccess() ? read : tasks.within(read, LOST_STATEFILE_NANOS, List.<Manifest>of()))
+                .thenCompose(manifests -> report(agent)
+                        .thenCompose(report -> tasks.call(() -> online(agent, status, manifests, report))));
+    }
+
+    /** Completes on the agent's thread, or with null if the agent does not answer. */
+    private CompletableFuture<LivesetReport> report(Agent agent) {
+        return tasks.within(agent.host().report().exceptionally(ended -> null), REPORT_NANOS, null);
+    }
+
+    private PoolView online(Agent agent, PoolStatus last, List<Manifest> manifests, LivesetReport report) {
+        if (supervisor.view() == null) {
+            return offline();
+        }
+        // A successor shows its predecessor's table until it has read one.
+        PoolStatus status = agent.online();
+        String whyStale = "";
+        if (status == null) {
+            whyStale = "This host is switching to a new configuration of the pool.";
+        } else if (report == null) {
+            whyStale = "This host's agent is not responding.";
+        } else if (manifests.isEmpty() || !status.statefileAccess()) {
+            whyStale = "The statefile is not responding.";
+        } else if (!agent.host().knowsVms()) {
+            whyStale = "This host has not read the pool's VMs yet.";
+        }
+        PoolPicture picture = new PoolPicture(
+                agent.pool(), status == null ? last : status, manifests, report == null ? List.of() : report.hosts());
+        return new PoolView(
+                self(), picture, observations.snapshot(picture, agent.host()::why, ownProblems()), whyStale);
+    }
+
+    /** Without the liveset, the manifests do not tell which VMs run. */
+    private PoolView offline() {
+        PoolConfig pool = supervisor.pool();
+        int self = supervisor.index();
+        MemberState state = supervisor.state();
+        boolean staysOut = state == MemberState.IN_MAINTENANCE || state == MemberState.OUT_UNTIL_REBOOT;
+        long excluded = staysOut && self >= 0 ? HostSet.of(self) : HostSet.EMPTY;
+        PoolStatus status = new PoolStatus(
+                self,
+                state == MemberState.JOINING ? Phase.STARTING : Phase.STARTED,
+                PoolState.ACTIVE,
+                0,
+                0,
+                0,
+                0,
+                excluded,
+                false,
+                false,
+                -1,
+                false,
+                0,
+                -1,
+                lastTable(state == MemberState.IN_MAINTENANCE ? excluded : HostSet.EMPTY),
+                List.of(),
+                false);
+        PoolPicture picture = pool == null ? null : new PoolPicture(pool, status, List.of());
+        String why = Stream.concat(
+                        Stream.of("This host is not online, so its view may be out of date."), supervisor.problems())
+                .collect(Collectors.joining(" "));
+        return new PoolView(self(), picture, observations.snapshot(picture, host -> List.of(), ownProblems()), why);
+    }
+
+    /** A host can leave before it has read that it is in maintenance, and knows nothing current about the others. */
+    private PoolTable lastTable(long inMaintenance) {
+        PoolTable last = observations.lastTable();
+        PoolIntent intent = new PoolIntent(inMaintenance, 0, 0, 0, last.intent().poolOff());
+        return new PoolTable(
+                last.epoch(),
+                last.sequence(),
+                last.haEnabled(),
+                last.hostFailuresToTolerate(),
+                last.confirmedDead(),
+                last.vms(),
+                last.haOff(),
+                intent,
+                last.poolAttributes(),
+                last.hostAttributes());
+    }
+
+    /** The daemon learns its id from the pool. */
+    private UUID self() {
+        HostId id =
+                settings.self() == null ? supervisor.self() : settings.self().id();
+        return id == null ? new UUID(0, 0) : id.uuid();
+    }
+
+    private List<Problem> ownProblems() {
+        List<Problem> found = new ArrayList<>(statefile.problems());
+        for (Supplier<List<Problem>> source : sources) {
+            try {
+                found.addAll(List.copyOf(source.get()));
+            } catch (RuntimeException e) {
+                supervisor.report("A source of problems has failed", e);
+            }
+        }
+        return found;
+    }
+
+    /** Does not read the statefile, so that monitoring keeps working while the storage hangs. */
+    CompletableFuture<String> metrics() {
+        Agent agent = supervisor.agent();
+        if (agent == null
+                || agent.host().status() == null
+                || agent.host().ended().isDone()) {
+            return tasks.call(() -> {
+                PoolView view = offline();
+                String given = settings.self() == null ? "" : settings.self().name();
+                return HostMetrics.none(
+                        view.name(), view.host(self()).map(HostView::name).orElse(given));
+            });
+        }
+        LivesetHost host = agent.host();
+        return report(agent)
+                .thenCompose(report -> tasks.call(() -> HostMetrics.of(
+                        new PoolPicture(
+                                agent.pool(), host.status(), List.of(), report == null ? List.of() : report.hosts()),
+                        host.figures("metrics"),
+                        host.times())));
+    }
+}

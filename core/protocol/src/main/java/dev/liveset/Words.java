@@ -1,0 +1,33 @@
+package dev.liveset;
+
+import java.util.List;
+
+/**
+ * Lists and counts for messages.
+ *
+ * @hidden
+ */
+@Internal
+public final class Words {
+    private static final int FEW = 5;
+
+    private Words() {}
+
+    /** Lists the first names and counts the rest. */
+    public static String few(List<String> names) {
+        return names.size() <= FEW + 1
+                ? String.join(", ", names)
+                : String.join(", ", names.subList(0, FEW)) + " and " + (names.size() - FEW) + " more";
+    }
+
+    /** Like {@link #few}, with "and" before the last name. */
+    public static String and(List<String> names) {
+        int last = names.size() - 1;
+        return last < 1 || last > FEW ? few(names) : few(names.subList(0, last)) + " and " + names.get(last);
+    }
+
+    /** For example "1 VM" or "2 VMs". */
+    public static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+}

@@ -1,0 +1,80 @@
+package dev.liveset.daemon.status;
+
+import dev.liveset.ShellWords;
+import dev.liveset.daemon.support.TimeText;
+import dev.liveset.fencing.VerdictCode;
+import dev.liveset.member.HostView;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Words the library's problems for an operator, and adds the commands that carry out their advice. */
+public final class ProblemText {
+    private ProblemText() {}
+
+    /** Groups the problems that differ only in their host or VM, and keeps their order. */
+    public static Collection<List<Problem>> byKind(List<Problem> problems) {
+        return problems.stream()
+                .collect(Collectors.groupingBy(Problem::kind, LinkedHashMap::new, Collectors.toList()))
+                .values();
+    }
+
+    /** What is wrong, and since when. */
+    public static String headline(Problem problem) {
+        return problem.message()
+                + problem.since()
+                        .map(time -> " (Since " + TimeText.at(time.toEpochMilli()) + ".)")
+                        .orElse("");
+    }
+
+    /** What is wrong and what to do, as one text. */
+    public static String of(Problem problem, PoolView view) {
+        return headline(problem) + " " + toDo(problem, view);
+    }
+
+    /** The advice. A command comes last, so that it can be copied. */
+    public static String toDo(Problem problem, PoolView view) {
+        String command = command(problem, view);
+        return command.isEmpty() ? problem.advice() : problem.advice().replaceFirst("\\.$", ": ") + command;
+    }
+
+    private static String command(Problem problem, PoolView view) {
+        String vm = problem.subject();
+        String host = problem.host().flatMap(view::host).map(HostView::name).orElse("HOST");
+        return switch (problem.code()) {
+            case POOL_LOST_STATEFILE -> "liveset ha disk PATH";
+            case POOL_OFF, VM_OFF_WITH_POOL -> "liveset pool on";
+            case OVERCOMMITTED ->
+                "liveset ha tolerate " + view.failuresTolerated().orElse(0);
+            case RACK_NOT_TOLERATED -> "liveset ha tolerate-rack no";
+            case NO_RACKS -> "liveset host set HOST rack=NAME";
+            case HOST_FAILED -> problem.cause().map(ProblemText::command).orElse("liveset status");
+            case HOST_NEVER_JOINED, OBSERVER_OFFLINE -> "liveset status";
+            case HOST_NOT_FENCED, VM_ON_UNFENCED_HOST -> ShellWords.command("confirm-dead", host);
+            case HOST_CANNOT_DRAIN, VM_NEEDS_ABSENT_HOST -> ShellWords.command("host", "on", host);
+            case VM_NEEDS_CLOSED_HOST -> ShellWords.command("host", "uncordon", host);
+            case VM_STOPPED, VM_NOT_RESTARTED, VM_HA_OFF, VM_START_FAILED, VM_GONE, VM_UNMANAGED ->
+                ShellWords.command("vm", "start", vm);
+            case VM_HUNG, VM_PAUSED -> ShellWords.command("vm", "stop", vm);
+            case VM_NO_ALLOWED_HOST -> ShellWords.command("vm", "set", vm, "hosts=all");
+            case VM_ANTI_AFFINITY -> ShellWords.command("vm", "set", vm, "apart=if-possible");
+            case VM_UNFIT_HOSTS -> "liveset doctor";
+            case VM_MISPLACED -> "liveset rebalance";
+            default -> "";
+        };
+    }
+
+    private static String command(VerdictCode cause) {
+        return switch (cause) {
+            case RULE2_BROKEN -> "liveset ha policy majority";
+            case AGENT_FAILED -> "journalctl -u liveset";
+            case OPERATOR, LEFT -> "systemctl start liveset";
+            case START_REFUSED -> "liveset status";
+            case HOST_RESTARTED, NO_LAST_WORDS -> "journalctl -b -1";
+            default -> "";
+        };
+    }
+}
