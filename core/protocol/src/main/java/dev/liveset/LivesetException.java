@@ -17,10 +17,10 @@ public final class LivesetException extends RuntimeException {
         /** The watchdog could not be opened or configured, or it is not reliable. */
         WATCHDOG_ERROR("The watchdog could not be opened, set or trusted."),
         /** The host could not read or write the statefile. */
-        CANNOT_ACCESS_STATEFILE("The host could not join the liveset because it could not access the heartbeat disk."),
+        CANNOT_ACCESS_STATEFILE("The host could not join the liveset because it could not access the statefile."),
         /** The disk does not hold a valid statefile for this configuration and key. */
         INVALID_STATEFILE(
-                "The heartbeat disk holds no valid statefile; check that this host has the same disk, configuration"
+                "The configured disk holds no valid statefile; check that this host has the same disk, configuration"
                         + " and key as the pool's other hosts."),
         /**
          * The statefile was formatted with a different id ({@link Generation}) from the one in this host's

@@ -24,7 +24,7 @@ final class ForcedLeave {
                 RuleBranch.LEAVES_EXCLUDED,
                 Code.EXCLUDED_SET_WHILE_RUNNING,
                 "This host was excluded while it ran, so it stopped; start it again if it is to take part.",
-                "This host was excluded on the heartbeat disk while it runs, but protected VMs run on it;"
+                "This host was excluded on the statefile while it runs, but protected VMs run on it;"
                         + " it stops once they are moved or shut down.");
 
         final RuleBranch reason;

@@ -73,7 +73,7 @@ final class SectionRepair {
             warnedNanos[host] = triedOrUnreadable(host);
             String name = pool.host(host).name();
             effects.add(new Effect.Notify(new PoolEvent.Warning("The section of host " + name
-                    + " on the heartbeat disk " + trouble + ": repair the disk and overwrite that section with zeros"
+                    + " on the statefile " + trouble + ": repair the disk and overwrite that section with zeros"
                     + " (statefile dump tells where it lies), or start " + name + " again; until then " + name
                     + " stays in the liveset and its VMs are not started elsewhere.")));
         }

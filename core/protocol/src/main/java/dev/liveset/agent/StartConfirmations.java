@@ -33,7 +33,7 @@ final class StartConfirmations {
                         .map(name -> ShellWords.cited("confirm-dead", name))
                         .toList());
         return "This host cannot form the pool, because " + String.join(", ", names)
-                + " may still run without the heartbeat disk. Start a missing host ('liveset host on' there, if it is in maintenance), or make sure that "
+                + " may still run without the statefile. Start a missing host ('liveset host on' there, if it is in maintenance), or make sure that "
                 + (names.size() == 1 ? "it has" : "they have") + " no power and say so here while this host starts: "
                 + commands + ".";
     }

@@ -10,17 +10,17 @@ public enum VerdictCode {
      * not let it survive.
      */
     STATEFILE_LOST(
-            "this host lost the heartbeat disk while another host still has it",
+            "this host lost the statefile while another host still has it",
             "PROTOCOL.md 5, step 3: survival rules 1 and 2",
             "a working path to the statefile within T2"),
     /** The host fenced itself because it was cut off from the network partition that survived. */
     NETWORK_LOST(
-            "this host was cut off from the hosts that go on, although it reaches the heartbeat disk",
+            "this host was cut off from the hosts that go on, although it reaches the statefile",
             "PROTOCOL.md 5, step 3: survival rules 1 and 2",
             "a network path to the surviving hosts within T1, or a higher weight"),
     /** The host fenced itself because it lost both the network and the statefile. */
     BOTH_LOST(
-            "this host lost the network and the heartbeat disk",
+            "this host lost the network and the statefile",
             "PROTOCOL.md 5, step 3: survival rules 1 and 2",
             "a working network or statefile"),
     /** The host fenced itself because no host that it heard had the statefile, and another host was missing. */
@@ -52,7 +52,7 @@ public enum VerdictCode {
             "a pause shorter than the watchdog timeout"),
     /** The host fenced itself because the statefile was replaced while its watchdog was armed. */
     STATEFILE_REPLACED(
-            "the heartbeat disk shows another generation or version",
+            "the statefile shows another generation or version",
             "PROTOCOL.md 1: another generation is fatal",
             "the pool's own statefile left in its place"),
     /**

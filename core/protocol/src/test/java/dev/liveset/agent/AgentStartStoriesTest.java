@@ -33,7 +33,7 @@ class AgentStartStoriesTest {
         pool.run(10 * SECOND);
         assertFalse(pool.agents[0].ended());
         pool.run(SECOND);
-        assertStopped(0, Code.CANNOT_ACCESS_STATEFILE, "heartbeat disk");
+        assertStopped(0, Code.CANNOT_ACCESS_STATEFILE, "statefile");
     }
 
     @Test

@@ -134,7 +134,7 @@ class HostAgentTest {
             List<PoolEvent.Warning> warnings = pool.news(host, PoolEvent.Warning.class);
             assertEquals(1, warnings.size(), "told once");
             String sentence = warnings.get(0).sentence();
-            assertTrue(sentence.contains("host2 on the heartbeat disk can neither be read nor overwritten"), sentence);
+            assertTrue(sentence.contains("host2 on the statefile can neither be read nor overwritten"), sentence);
         }
         pool.restart(2, 2);
         pool.off = 0;

@@ -126,7 +126,7 @@ public final class HealthCheck {
                             + (anotherIsWell
                                     ? "that did not help " + resets + " times since yesterday."
                                     : "the agents of the other hosts are not well either.")
-                            + " Look after the agent.";
+                            + " Check the agent.";
             effects.add(new Effect.Notify(new PoolEvent.Warning(sentence), new PoolNews.ManagementIll(self, sentence)));
         }
         isUnhealthy = false;

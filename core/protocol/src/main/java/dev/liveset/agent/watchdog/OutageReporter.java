@@ -93,22 +93,21 @@ public final class OutageReporter {
         }
         if (diskLost != quorum.sr2()) {
             diskLost = quorum.sr2();
-            add(effects, new PoolNews.DiskLost(diskLost, diskLost ? diskLost() : "The heartbeat disk is back."));
+            add(effects, new PoolNews.DiskLost(diskLost, diskLost ? diskLost() : "The statefile is back."));
         }
         if (networkLost != quorum.networkLost()) {
             networkLost = quorum.networkLost();
-            String lost =
-                    "No host hears the others, and all see each other on the heartbeat disk: the network is lost as a"
-                            + " whole. VMs run on, and nothing is started or moved until it is back.";
+            String lost = "No host hears the others, and all see each other on the statefile: the network is lost as a"
+                    + " whole. VMs keep running, and nothing is started or moved until it is back.";
             add(effects, new PoolNews.NetworkLost(networkLost, networkLost ? lost : "The network is back."));
         }
     }
 
     private void reportNearTimeout(long nowNanos, List<Output> effects) {
         if (HostSet.contains(near, self) && isNew(nowNanos, HostSet.of(self))) {
-            String sentence = "The heartbeat disk did not answer this host for more than half of the "
+            String sentence = "The statefile did not answer this host for more than half of the "
                     + seconds(timings.statefileTimeoutNanos())
-                    + " after which the host is lost. Look after the storage and the path to it.";
+                    + " after which the host is lost. Check the storage and the path to it.";
             add(effects, new PoolNews.LimitNear(self, true, sentence));
         }
         long peers = HostSet.without(near, self);
@@ -125,7 +124,7 @@ public final class OutageReporter {
                             : "the network between the two";
             String sentence = "Packets of " + who + " were missing for more than half of the "
                     + seconds(timings.heartbeatTimeoutNanos())
-                    + " after which a host is lost. Look after " + where + ".";
+                    + " after which a host is lost. Check " + where + ".";
             add(effects, new PoolNews.LimitNear(host, sentence));
         }
     }
@@ -144,7 +143,7 @@ public final class OutageReporter {
 
     private String diskLost() {
         String lost =
-                "The whole pool has lost the heartbeat disk. VMs run on, and nothing is started or moved until it is"
+                "The whole pool has lost the statefile. VMs keep running, and nothing is started or moved until it is"
                         + " back.";
         long outside = pool.countedHosts() & ~quorum.currentLiveset() & ~quorum.keptOut();
         if (outside == 0) {

@@ -230,7 +230,7 @@ public final class AgentStart {
             former = new KnownManifest(Manifest.initial(settings.self()));
             return RuleBranch.E8_LOST_MANIFEST_OF_AN_OLD_BOOT;
         }
-        refusal = "The manifest of this host on the heartbeat disk has no valid slot, so it is unknown which VMs"
+        refusal = "The manifest of this host on the statefile has no valid slot, so it is unknown which VMs"
                 + " may run here; check the disk, and reboot this machine: then nothing of before runs,"
                 + " and a new manifest is written. " + OLD_KEY;
         return RuleBranch.E8_REFUSED_MANIFEST_LOST;

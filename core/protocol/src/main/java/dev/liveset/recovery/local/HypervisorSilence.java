@@ -43,7 +43,7 @@ final class HypervisorSilence {
             reportSilence(
                     true,
                     "does not tell which VMs run; those go on, but none is started, stopped or restarted in place there."
-                            + " Look after its service",
+                            + " Check its service",
                     actions);
         } else if (!reportedSilent) {
             wake.at(silentNanos + RunningList.REPORT_SILENCE_NANOS);

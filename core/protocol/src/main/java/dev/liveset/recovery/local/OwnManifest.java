@@ -343,7 +343,7 @@ public final class OwnManifest {
     public void pump(long nowNanos, RecoveryActions actions) {
         if (armedMayLand && armStamp != 0 && watchdogTimeoutMillis == 0 && hasPoolVms() && !toldMayLand) {
             toldMayLand = true;
-            actions.warn("This host's watchdog is not disarmed while VMs run here, for a write to the heartbeat disk"
+            actions.warn("This host's watchdog is not disarmed while VMs run here, for a write to the statefile"
                     + " failed and may still land; move the VMs away or shut them down.");
         }
         if (inFlight != null || writtenVersion == version || !retry.isDue(nowNanos, wake)) {

@@ -60,7 +60,7 @@ public final class RegionCheck {
             differs = false;
         }
         if (different != null) {
-            actions.warn("The " + different + " of this host on the heartbeat disk is not what it last wrote (a lost,"
+            actions.warn("The " + different + " of this host on the statefile is not what it last wrote (a lost,"
                     + " late or rolled-back write); it is written again. Check the disk and its caches.");
             different = null;
         }

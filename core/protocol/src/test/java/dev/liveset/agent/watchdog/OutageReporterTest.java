@@ -49,7 +49,7 @@ class OutageReporterTest {
         hearsAfter(1_001);
         tells(
                 1,
-                "Packets of host host1 were missing for more than half of the 2 s after which a host is lost. Look after the"
+                "Packets of host host1 were missing for more than half of the 2 s after which a host is lost. Check the"
                         + " network between the two.");
     }
 
@@ -60,7 +60,7 @@ class OutageReporterTest {
         fixture.pass(1_500);
         fixture.peers[1].beats = true;
         hearsAfter(1_550);
-        tells(1, "Look after that host");
+        tells(1, "Check that host");
     }
 
     @Test
@@ -101,7 +101,7 @@ class OutageReporterTest {
         assertEquals(List.of(), told());
         fixture.pass(1_000);
         outages.onReadBack(began + 1_901 * MILLI, began + 1_800 * MILLI);
-        tells(0, "The heartbeat disk did not answer this host");
+        tells(0, "The statefile did not answer this host");
     }
 
     @Test

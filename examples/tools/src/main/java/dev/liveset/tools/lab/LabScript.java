@@ -184,7 +184,7 @@ final class LabScript {
                 "storage cable",
                 in -> victim.storage(in ? "PLUGGED" : storageOut),
                 "reports that it cannot reach the statefile",
-                () -> victim.lastFailure().contains("could not access the heartbeat disk"),
+                () -> victim.lastFailure().contains("could not access the statefile"),
                 List.of("HOST_REMOVED", "HOST_RESTARTED"),
                 List.of("STATEFILE_LOST", "WATCHDOG_STARVED", "FENCE_REQUESTED", "NO_LAST_WORDS"));
         begin(step + " Storage cable of " + victim.name + (master ? ", the master" : ""), victim, master);
