@@ -9,13 +9,11 @@ import dev.liveset.PoolState;
 import dev.liveset.VmId;
 import dev.liveset.agent.HostReport;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.daemon.status.PoolHistory;
-import dev.liveset.daemon.status.StatusTimestamps;
-import dev.liveset.daemon.status.Trouble;
-import dev.liveset.daemon.status.Troubles;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
-import dev.liveset.member.PoolPicture;
+import dev.liveset.member.PaperViews;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Claim;
@@ -39,9 +37,9 @@ import java.util.stream.Stream;
 /** A pool on paper, told by its master h1: what a page shows of it can be changed at will. */
 final class FakePool implements PageSource {
     volatile PoolConfig config;
-    final List<RecentEvents.Item> news = new ArrayList<>();
-    final List<PoolHistory.Entry> failovers = new CopyOnWriteArrayList<>();
-    final List<Trouble> otherTroubles = new ArrayList<>();
+    final List<PageJson.Item> news = new ArrayList<>();
+    final List<PageJson.Item> failovers = new CopyOnWriteArrayList<>();
+    final List<Problem> otherProblems = new ArrayList<>();
     final List<PoolCommand> commands = new CopyOnWriteArrayList<>();
     private final long all;
     private volatile long liveset;
@@ -105,7 +103,7 @@ final class FakePool implements PageSource {
         table = new PoolTable(table.epoch(), table.sequence() + 1, ha, target, List.of(), records);
     }
 
-    PoolPicture picture() {
+    private PoolView view() {
         PoolStatus status = new PoolStatus(
                 0,
                 Phase.STARTED,
@@ -128,7 +126,7 @@ final class FakePool implements PageSource {
                 .mapToObj(host -> HostSet.contains(liveset, host) ? 100 : 60_000)
                 .map(age -> new HostReport(age, age, -1, "", all, all, all, all, true, false))
                 .toList();
-        return new PoolPicture(config, status, manifests(status, config.hostCount(), true, 16_384), reports);
+        return view(status, manifests(status, config.hostCount(), true, 16_384), reports);
     }
 
     /**
@@ -141,7 +139,9 @@ final class FakePool implements PageSource {
         for (int host = 0; host < hosts; host++) {
             List<Claim> claims = new ArrayList<>();
             for (VmRecord vm : status.table().vms()) {
-                if (PoolPicture.assignedHost(vm) == host && HostSet.contains(status.liveset(), host)) {
+                if (vm.assignment() != null
+                        && vm.assignment().host() == host
+                        && HostSet.contains(status.liveset(), host)) {
                     claims.add(new Claim(vm.vm(), vm.assignment(), ClaimState.RUNNING));
                 }
             }
@@ -153,30 +153,22 @@ final class FakePool implements PageSource {
     }
 
     /** Every host that is out of the liveset was removed for its silence. */
-    static List<Trouble> troubles(PoolPicture picture) {
-        List<Trouble> troubles = new ArrayList<>(Troubles.in(
-                picture,
-                new StatusTimestamps(0, event -> {}, () -> 1),
-                host -> List.of(new ToldVerdict(0, 1, new Verdict(VerdictCode.HOST_REMOVED, host, List.of())))));
-        troubles.addAll(Troubles.ofSilence(picture, 60_000));
-        return troubles;
+    PoolView view(PoolStatus status, List<Manifest> manifests, List<HostReport> reports) {
+        return new PaperViews(
+                        config,
+                        () -> 60_000,
+                        host -> List.of(new ToldVerdict(0, 1, new Verdict(VerdictCode.HOST_REMOVED, host, List.of()))))
+                .of(status, manifests, reports, otherProblems);
     }
 
     @Override
     public String picture(String knownVms) {
-        PoolPicture picture = picture();
-        List<Trouble> troubles = new ArrayList<>(otherTroubles);
-        troubles.addAll(troubles(picture));
-        PageSurvey survey = PageSurvey.of(picture, troubles, new PoolHistory(), List.of(), news);
-        survey = new PageSurvey(
-                picture, survey.vms(), survey.troubles(), survey.tolerates(), failovers, survey.events());
-        return PageJson.of(picture, survey, "/srv/nfs/liveset/statefile")
-                + (survey.version().equals(knownVms) ? "}" : ",\"vms\":" + PageJson.vms(survey) + "}");
+        return new PageJson(view(), config, "/srv/nfs/liveset/statefile", failovers, news).text(knownVms);
     }
 
     @Override
     public String metrics() {
-        return HostMetrics.none(config, "h1");
+        return "# TYPE liveset_online gauge\nliveset_online{host=\"h1\"} 0\n# EOF\n";
     }
 
     @Override

@@ -8,7 +8,7 @@ import dev.liveset.Phase;
 import dev.liveset.PoolState;
 import dev.liveset.agent.HostReport;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.member.PoolPicture;
+import dev.liveset.member.PoolView;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import java.util.List;
@@ -52,10 +52,8 @@ class PageAlertsTest {
                 .map(host -> HostSet.contains(heard, host) ? 100 : 60_000)
                 .mapToObj(age -> new HostReport(age, age, -1, "", ALL, ALL, ALL, ALL, true, false))
                 .toList();
-        PoolPicture picture = new PoolPicture(pool.config, status, FakePool.manifests(status, 3, armed, 1024), reports);
-        return PageJson.alerts(picture, FakePool.troubles(picture)).stream()
-                .map(PageJson.Alert::sentence)
-                .toList();
+        PoolView view = pool.view(status, FakePool.manifests(status, 3, armed, 1024), reports);
+        return PageJson.alerts(view).stream().map(PageJson.Alert::sentence).toList();
     }
 
     private void assertOne(String part) {
@@ -93,7 +91,7 @@ class PageAlertsTest {
         assertOne("h3 is not responding.");
         phase = Phase.STARTED;
         liveset = heard;
-        assertOne("h3 stopped responding at ");
+        assertOne("h3 stopped responding: ");
         excluded = HostSet.of(2);
         assertEquals(List.of(), alerts());
     }

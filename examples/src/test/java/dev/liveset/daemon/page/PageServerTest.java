@@ -77,8 +77,8 @@ class PageServerTest {
         assertTrue(picture.contains("\"vm2\""), picture);
         String version = picture.replaceFirst("(?s).*\"table\":\"([^\"]+)\".*", "$1");
         assertFalse(get("/picture?vms=" + version).contains("\"vm2\""));
-        answers(200, order("Authorization: Bearer " + token + "\r\n", "ha=off"));
-        assertTrue(get("/picture?vms=" + version).contains("\"vm2\""), "the table was written since");
+        pool.live(0b001);
+        assertTrue(get("/picture?vms=" + version).contains("\"vm2\""), "its host has failed since");
     }
 
     @Test

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.HostSet;
-import dev.liveset.daemon.status.PoolHistory;
-import dev.liveset.daemon.status.Trouble;
 import dev.liveset.examples.Browser;
+import dev.liveset.member.PaperViews;
+import dev.liveset.member.Problem;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmRecord;
 import java.nio.file.Files;
@@ -85,7 +85,7 @@ class PoolInBrowserTest {
             }
             assertTrue(soonest < 1, soonest + " s");
             String alerts = browser.read(ALERTS);
-            assertTrue(alerts.contains("h3 stopped responding at "), alerts);
+            assertTrue(alerts.contains("h3 stopped responding: "), alerts);
             assertTrue(alerts.contains("VM vm3 is down:"), alerts);
             assertTrue(row("hosts", 2).contains("○offline"), row("hosts", 2));
             assertTrue(row("vms", 0).startsWith("vm3 ○down"), "what is amiss comes first");
@@ -157,7 +157,7 @@ class PoolInBrowserTest {
         String name = "<img src=x onerror=alert(1)> \"&amp;\"";
         FakePool pool = new FakePool(2, 0);
         pool.vms(List.of(FakePool.vm(1, name, 1)));
-        pool.news.add(new RecentEvents.Item(0, name));
+        pool.news.add(new PageJson.Item(0, name, ""));
         try (PageServer server = serve(pool)) {
             show(server);
             assertEquals(name, browser.read("document.querySelector('#vms tbody th').textContent"));
@@ -252,8 +252,7 @@ class PoolInBrowserTest {
         FakePool pool = new FakePool(3, 0);
         pool.vms(List.of(FakePool.vm(1, "x".repeat(63), 0), FakePool.vm(2, "mail server", 1), FakePool.vm(3, "db", 2)));
         pool.live(HostSet.firstHosts(2));
-        pool.failovers.add(new PoolHistory.Entry(
-                0, PoolHistory.Kind.FAILOVER, "h3", "1 VM restarted on h2 in 21 s.", "On h2: mail server."));
+        pool.failovers.add(new PageJson.Item(0, "1 VM restarted on h2 in 21 s.", "On h2: mail server."));
         try (PageServer server = serve(pool)) {
             show(server);
             signIn();
@@ -290,11 +289,10 @@ class PoolInBrowserTest {
     @Test
     void ranksProblemsAndSortsAndPagesThreeHundredVms() throws Exception {
         FakePool pool = new FakePool(4, 300);
-        pool.otherTroubles.add(
-                new Trouble("placement vm1", "", 0, "vm1 is not on a preferred host.", "Run: liveset rebalance"));
+        pool.otherProblems.add(PaperViews.problem(Problem.Code.VM_MISPLACED, "vm1 is not on a preferred host."));
         pool.racks("a1", "a1", "b2", "b2");
         pool.live(HostSet.firstHosts(3));
-        pool.news.add(new RecentEvents.Item(0, "h1 is master."));
+        pool.news.add(new PageJson.Item(0, "h1 is master.", ""));
         try (PageServer server = serve(pool)) {
             show(server);
             assertEquals(

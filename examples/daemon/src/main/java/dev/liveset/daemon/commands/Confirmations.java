@@ -3,8 +3,8 @@ package dev.liveset.daemon.commands;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.ShellWords;
-import dev.liveset.daemon.status.Trouble;
 import dev.liveset.daemon.support.Names;
+import dev.liveset.daemon.support.TextTable;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import java.util.List;
@@ -71,6 +71,7 @@ public final class Confirmations {
     private static String tolerated(int failures) {
         return failures == 0
                 ? "The target is 0 host failures, so the pool will not warn about capacity."
-                : "The pool will raise an alert when it cannot tolerate " + Trouble.failures(failures) + ".";
+                : "The pool will raise an alert when it cannot tolerate " + TextTable.count(failures, "host failure")
+                        + ".";
     }
 }

@@ -9,17 +9,14 @@ import dev.liveset.daemon.compat.OlderHosts;
 import dev.liveset.daemon.control.Redirect;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;
-import dev.liveset.daemon.status.AlertTracker;
-import dev.liveset.daemon.status.DownReason;
 import dev.liveset.daemon.status.History;
 import dev.liveset.daemon.status.HistoryLookup;
 import dev.liveset.daemon.status.NewsText;
 import dev.liveset.daemon.status.Placements;
+import dev.liveset.daemon.status.ProblemText;
 import dev.liveset.daemon.status.StatefileReader;
 import dev.liveset.daemon.status.StatusFormatter;
 import dev.liveset.daemon.status.StatusTimestamps;
-import dev.liveset.daemon.status.Trouble;
-import dev.liveset.daemon.status.Troubles;
 import dev.liveset.daemon.support.Backoff;
 import dev.liveset.daemon.support.JsonText;
 import dev.liveset.daemon.support.PlainText;
@@ -28,6 +25,9 @@ import dev.liveset.failover.RackTolerance;
 import dev.liveset.member.Member;
 import dev.liveset.member.MemberState;
 import dev.liveset.member.PoolPicture;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
+import dev.liveset.member.VmView;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
@@ -39,10 +39,12 @@ import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.PoolOrders;
 import dev.liveset.runtime.VmOrder;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +59,8 @@ public final class ControlHandler {
     private static final Duration MOVE_LIMIT = Duration.ofMinutes(30);
     private static final long LOOK_FOR_PLACE_SECONDS = 5;
     private static final long HOST_ON_SECONDS = 60;
+    private static final Set<Problem.Code> NO_PLACE =
+            EnumSet.range(Problem.Code.VM_NO_ROOM, Problem.Code.VM_NEEDS_ABSENT_HOST);
     private static final long NEXT_AGENT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final PoolConfig pool;
@@ -158,8 +162,7 @@ public final class ControlHandler {
                 Reply.done(json ? answers().vmsJson() : answers().vms().stripTrailing());
             case "host list" ->
                 Reply.done(json ? answers().hostsJson() : answers().hosts().stripTrailing());
-            case "ha timings", "ha policy", "ha disk" ->
-                Reply.done(json ? answers().settingsJson() : answers().settings());
+            case "ha timings", "ha policy", "ha disk" -> Reply.done(StatusFormatter.settings(pool, json));
             case "ha max" -> Reply.done(max(json));
             case "rebalance", "rebalance moves" -> RebalanceReply.to(request, picture(current));
             case "pool get" -> get(words);
@@ -168,7 +171,8 @@ public final class ControlHandler {
             case "pool waiting" -> Reply.done(Integer.toString(waiting(newestTable(status))));
             case "pool on" -> request.formatted(new PoolSwitch(member, current, pendingStarts).on(newestTable(status)));
             case "why", "why-all" -> {
-                History story = new HistoryLookup(current, picture(current), timestamps)
+                History story = new HistoryLookup(
+                                current, picture(current), member.view().join(), timestamps)
                         .about(words.size() == 2 ? words.get(1) : "");
                 yield Reply.done(json ? story.json() : story.text(verb.equals("why-all"), request.verbose()));
             }
@@ -344,33 +348,14 @@ public final class ControlHandler {
     }
 
     private StatusFormatter answers() {
-        return new StatusFormatter(picture());
-    }
-
-    /** The pool's troubles. Empty unless this host is master, because only the master raises their alerts. */
-    public Optional<AlertTracker.Scan> scanForAlerts() {
-        LivesetHost current = host.get();
-        PoolStatus status = current == null || current.ended().isDone() ? null : current.status();
-        boolean isMaster = status != null && status.online() && status.master() == status.host();
-        if (!isMaster) {
-            return Optional.empty();
-        }
-        PoolPicture picture = picture(current);
-        return Optional.of(new AlertTracker.Scan(Troubles.in(picture, timestamps, current), picture.hasDisk()));
+        return new StatusFormatter(member.view().join());
     }
 
     private Reply status(Request request) {
-        LivesetHost current = host.get();
-        PoolPicture picture = PoolPicture.of(pool, current, disk.manifests());
-        List<Trouble> troubles = Troubles.all(picture, timestamps, current, System.currentTimeMillis());
-        if (pendingStarts.waiting() > 0 && !picture.intent().poolOff()) {
-            troubles.add(Troubles.ofPoolOff(pendingStarts.waiting()));
-        }
-        StatusFormatter answers = new StatusFormatter(picture);
         return Reply.done(
                 request.json()
-                        ? answers.statusJson(troubles)
-                        : answers.status(troubles, request.verbose()).stripTrailing());
+                        ? answers().statusJson()
+                        : answers().status(request.verbose()).stripTrailing());
     }
 
     private String max(boolean json) {
@@ -386,7 +371,7 @@ public final class ControlHandler {
             return JsonText.of(out);
         }
         if (tolerates >= 0) {
-            return "The pool can tolerate " + Trouble.failures(tolerates) + " now."
+            return "The pool can tolerate " + TextTable.count(tolerates, "host failure") + " now."
                     + racks.map(found -> "\n" + PlainText.of(placements.sentence(found)))
                             .orElse("");
         }
@@ -521,7 +506,7 @@ public final class ControlHandler {
             try {
                 result = end.get(LOOK_FOR_PLACE_SECONDS, TimeUnit.SECONDS);
             } catch (TimeoutException e) {
-                result = words.get(1).equals("start") ? withoutPlace(picture(current), words.get(2)) : null;
+                result = words.get(1).equals("start") ? withoutPlace(named(words, current.status())) : null;
             } catch (ExecutionException e) {
                 throw new IllegalStateException(e);
             }
@@ -541,14 +526,14 @@ public final class ControlHandler {
      * Returns the reply for a VM that should run but fits on no host; null for any other VM. The start command stays in
      * effect.
      */
-    private CommandResult withoutPlace(PoolPicture picture, String name) {
-        VmRecord record = CommandParser.known(name, picture.table());
-        PoolPicture.Vm now = picture.vm(record);
-        if (now.state() != PoolPicture.VmState.DOWN || picture.withoutPlace(record) == null) {
-            return null;
-        }
-        DownReason why = DownReason.of(picture, now);
-        return CommandResult.refused(why.sentence(now) + " It will start as soon as it can. " + why.toDo());
+    private CommandResult withoutPlace(VmRecord vm) {
+        PoolView view = member.view().join();
+        return view.vm(vm.vm().uuid())
+                .flatMap(VmView::whyNotRunning)
+                .filter(why -> NO_PLACE.contains(why.code()))
+                .map(why -> CommandResult.refused(
+                        why.message() + " It will start as soon as it can. " + ProblemText.toDo(why, view)))
+                .orElse(null);
     }
 
     private Reply submitCommand(List<String> words, LivesetHost current, boolean json, boolean wait)

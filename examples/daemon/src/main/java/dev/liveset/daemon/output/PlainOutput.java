@@ -7,8 +7,8 @@ import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.daemon.status.HostFailure;
 import dev.liveset.daemon.status.NewsText;
-import dev.liveset.daemon.status.Trouble;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.daemon.support.TextTable;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
@@ -137,8 +137,9 @@ public final class PlainOutput implements HostOutput {
         } else if (event instanceof PoolEvent.Overcommitted alert) {
             say(
                     alert.raised()
-                            ? "overcommitted: the pool can tolerate " + Trouble.failures(alert.planExistsFor())
-                                    + ", but its target is " + alert.target()
+                            ? "overcommitted: the pool can tolerate "
+                                    + TextTable.count(alert.planExistsFor(), "host failure") + ", but its target is "
+                                    + alert.target()
                             : "overcommitted no more",
                     0);
         } else if (event instanceof PoolEvent.RestartFailed failed) {

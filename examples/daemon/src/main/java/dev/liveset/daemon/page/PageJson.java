@@ -1,20 +1,23 @@
 package dev.liveset.daemon.page;
 
+import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
-import dev.liveset.PoolState;
+import dev.liveset.Timings;
+import dev.liveset.daemon.status.ProblemText;
 import dev.liveset.daemon.status.StatusFormatter;
-import dev.liveset.daemon.status.Trouble;
-import dev.liveset.daemon.status.Trouble.Urgency;
 import dev.liveset.daemon.support.JsonText;
-import dev.liveset.daemon.support.TextTable;
-import dev.liveset.member.PoolPicture;
-import dev.liveset.recovery.Attribute;
-import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.VmRecord;
+import dev.liveset.member.HostView;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
+import dev.liveset.member.Problem.Severity;
+import dev.liveset.member.VmView;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.UUID;
 
 /**
  * The pool as JSON for the page's script:
@@ -34,137 +37,132 @@ import java.util.stream.Collectors;
  * An unknown number is -1.
  */
 final class PageJson {
-    /** The page describes at most this many troubles of one kind, because thousands of VMs may be down. */
+    /** The page describes at most this many problems of one kind, because thousands of VMs may be down. */
     private static final int OF_A_KIND = 5;
 
-    record Alert(Urgency urgency, String sentence) {}
+    record Alert(Severity severity, String sentence) {}
 
-    private PageJson() {}
+    /** An event or a failover. Only a failover has a detail. */
+    record Item(long atMillis, String sentence, String detail) {}
 
-    /** Returns the JSON object without the VMs and without its closing brace. */
-    static String of(PoolPicture picture, PageSurvey survey, String statefile) {
-        List<Alert> alerts = alerts(picture, survey.troubles());
-        int master = picture.status().master();
-        return "{\"pool\":" + JsonText.of(picture.pool().name())
-                + ",\"by\":" + JsonText.of(picture.name(picture.status().host()))
-                + ",\"master\":" + (master < 0 ? "null" : JsonText.of(picture.name(master)))
-                + ",\"ha\":" + picture.table().haEnabled()
-                + ",\"tolerate\":" + picture.table().hostFailuresToTolerate()
-                + ",\"tolerates\":" + survey.tolerates()
-                + ",\"timeouts\":[" + picture.pool().timings().heartbeatTimeoutNanos() / 1_000_000
-                + "," + picture.pool().timings().statefileTimeoutNanos() / 1_000_000
-                + "],\"hosts\":" + hosts(picture, survey)
-                + ",\"alerts\":" + texts(alerts.stream().map(Alert::sentence).toList())
-                + ",\"urgencies\":"
-                + texts(alerts.stream()
-                        .map(alert -> alert.urgency().name().toLowerCase(Locale.ROOT))
-                        .toList())
-                + ",\"statefile\":" + JsonText.of(statefile)
-                + ",\"statefileAccess\":" + picture.status().statefileAccess()
-                + ",\"failovers\":"
-                + JsonText.of(survey.failovers().stream()
-                        .map(entry -> List.of(entry.atMillis(), entry.sentence(), entry.detail()))
-                        .toList())
-                + ",\"news\":" + news(survey.events()) + ",\"table\":" + JsonText.of(survey.version());
+    private final String withoutVms;
+    private final String version;
+    private final String vms;
+
+    /** @param pool gives the timeouts, and the place of each host in the list */
+    PageJson(PoolView view, PoolConfig pool, String statefile, List<Item> failovers, List<Item> news) {
+        List<UUID> slots = pool.hosts().stream().map(host -> host.id().uuid()).toList();
+        vms = JsonText.of(view.vms().stream().map(vm -> vm(vm, slots)).toList());
+        version = UUID.nameUUIDFromBytes(vms.getBytes(StandardCharsets.UTF_8)).toString();
+        List<Alert> alerts = alerts(view);
+        Timings timings = pool.timings();
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("pool", pool.name());
+        all.put("by", view.host(view.observer()).map(HostView::name).orElse(null));
+        all.put("master", view.master().map(HostView::name).orElse(null));
+        all.put("ha", view.isOnline() ? view.haEnabled() : null);
+        all.put("tolerate", view.failuresToTolerate());
+        all.put("tolerates", view.failuresTolerated().orElse(-1));
+        all.put(
+                "timeouts",
+                List.of(timings.heartbeatTimeoutNanos() / 1_000_000, timings.statefileTimeoutNanos() / 1_000_000));
+        all.put(
+                "hosts",
+                pool.hosts().stream()
+                        .map(slot ->
+                                view.host(slot.id().uuid()).map(PageJson::host).orElse(unknown(slot)))
+                        .toList());
+        all.put("alerts", alerts.stream().map(Alert::sentence).toList());
+        all.put(
+                "urgencies",
+                alerts.stream()
+                        .map(alert -> StatusFormatter.word(alert.severity))
+                        .toList());
+        all.put("statefile", view.isOnline() ? statefile : "");
+        all.put("statefileAccess", view.hasStatefileAccess());
+        all.put(
+                "failovers",
+                failovers.stream()
+                        .map(item -> List.of(item.atMillis, item.sentence, item.detail))
+                        .toList());
+        all.put(
+                "news",
+                news.stream().map(item -> List.of(item.atMillis, item.sentence)).toList());
+        all.put("table", version);
+        withoutVms = JsonText.of(all);
     }
 
-    /** Returns the JSON for a host whose agent is not running. */
-    static String empty(PoolConfig pool, String sentence, List<RecentEvents.Item> news) {
-        String hosts = pool.hosts().stream()
-                .map(host -> "[" + JsonText.of(host.name()) + (host.isVacant() ? ",\"vacant\"" : ",\"unknown\"")
-                        + ",-1,-1,\"unknown\",-1,-1,0]")
-                .collect(Collectors.joining(",", "[", "]"));
+    /** Leaves the VMs out if the client has this version of them. */
+    String text(String knownVms) {
+        return version.equals(knownVms)
+                ? withoutVms
+                : withoutVms.substring(0, withoutVms.length() - 1) + ",\"vms\":" + vms + "}";
+    }
+
+    /** Returns the JSON for a pool in which no host answers. */
+    static String empty(PoolConfig pool, String sentence) {
         return "{\"pool\":" + JsonText.of(pool.name())
                 + ",\"by\":null,\"master\":null,\"ha\":null,\"tolerate\":0,\"tolerates\":-1,\"timeouts\":[0,0],\"hosts\":"
-                + hosts + ",\"alerts\":" + texts(List.of(sentence))
-                + ",\"urgencies\":[\"critical\"],\"failovers\":[],\"news\":" + news(news)
-                + ",\"table\":\"\",\"vms\":[]}";
+                + JsonText.of(pool.hosts().stream().map(PageJson::unknown).toList()) + ",\"alerts\":"
+                + JsonText.of(List.of(sentence))
+                + ",\"urgencies\":[\"critical\"],\"failovers\":[],\"news\":[],\"table\":\"\",\"vms\":[]}";
     }
 
-    /** Returns a version that changes with the pool table and the liveset. */
-    static String version(PoolTable table, long liveset) {
-        return table.epoch() + "." + table.sequence() + "." + Long.toHexString(liveset);
-    }
-
-    /** Returns one line for each trouble, plus the conditions that only the page lists as alerts. */
-    static List<Alert> alerts(PoolPicture picture, List<Trouble> troubles) {
+    static List<Alert> alerts(PoolView view) {
         List<Alert> alerts = new ArrayList<>();
-        if (picture.status().poolState() == PoolState.INVALID) {
-            alerts.add(new Alert(
-                    Urgency.CRITICAL,
-                    "The pool was declared invalid, so its hosts stop. Format the statefile to start again."));
+        if (view.isOnline() && !view.haEnabled() && !view.isLivesetOnly()) {
+            alerts.add(new Alert(Severity.WARNING, StatusFormatter.HA_OFF));
         }
-        if (!picture.table().haEnabled() && !picture.isLivesetOnly()) {
-            alerts.add(new Alert(Urgency.WARNING, StatusFormatter.HA_OFF));
+        if (view.problems().isEmpty()) {
+            view.whyStale().ifPresent(why -> alerts.add(new Alert(Severity.WARNING, why)));
         }
-        for (List<Trouble> alike : Trouble.byKind(troubles)) {
-            alike.stream()
-                    .limit(OF_A_KIND)
-                    .forEach(trouble -> alerts.add(new Alert(trouble.urgency(), trouble.words())));
+        for (List<Problem> alike : ProblemText.byKind(view.problems())) {
+            Severity severity = alike.get(0).severity();
+            alike.stream().limit(OF_A_KIND).forEach(one -> alerts.add(new Alert(severity, ProblemText.of(one, view))));
             if (alike.size() > OF_A_KIND) {
-                List<String> names =
-                        alike.stream().skip(OF_A_KIND).map(Trouble::subject).toList();
-                alerts.add(new Alert(alike.get(0).urgency(), "Also affected: " + TextTable.few(names) + "."));
-            }
-        }
-        for (int host = 0; host < picture.reports().size(); host++) {
-            String error = picture.reports().get(host).errString();
-            if (!error.isEmpty()) {
-                alerts.add(new Alert(
-                        Urgency.WARNING, "The management agent of " + picture.name(host) + " is unhealthy: " + error));
+                alerts.add(new Alert(severity, ProblemText.rest(alike, OF_A_KIND)));
             }
         }
         return alerts;
     }
 
-    private static String hosts(PoolPicture picture, PageSurvey survey) {
-        List<List<Object>> hosts = new ArrayList<>();
-        for (int index = 0; index < picture.pool().hostCount(); index++) {
-            int host = index;
-            List<PoolPicture.Vm> vms =
-                    survey.vms().stream().filter(vm -> vm.host() == host).toList();
-            hosts.add(List.of(
-                    picture.name(host),
-                    picture.state(host).name().toLowerCase(Locale.ROOT),
-                    picture.heartbeatAgeMillis(host),
-                    picture.statefileAgeMillis(host),
-                    picture.stateWord(host),
-                    vms.stream().mapToLong(vm -> vm.record().memoryMib()).sum(),
-                    survey.picture().memoryMib(host),
-                    vms.size(),
-                    picture.table().hostAttributes(host).get(Attribute.RACK)));
-        }
-        return JsonText.of(hosts);
+    private static List<Object> unknown(HostConfig slot) {
+        return List.of(slot.name(), slot.isVacant() ? "vacant" : "unknown", -1, -1, "unknown", -1, -1, 0, "");
     }
 
-    private static String texts(List<String> sentences) {
-        return sentences.stream().map(JsonText::of).collect(Collectors.joining(",", "[", "]"));
+    private static List<Object> host(HostView host) {
+        String state = switch (host.state()) {
+            case ONLINE, LEAVING, ENTERING_MAINTENANCE -> "online";
+            case NOT_RESPONDING -> "silent";
+            case JOINING -> "starting";
+            case SHUT_DOWN, MAINTENANCE -> "excluded";
+            case OFFLINE -> "absent";
+            case UNKNOWN -> "unknown";
+        };
+        return List.of(
+                host.name(),
+                state,
+                host.heartbeatAge().map(Duration::toMillis).orElse(-1L),
+                host.statefileAge().map(Duration::toMillis).orElse(-1L),
+                StatusFormatter.word(host.state()),
+                host.usedMemoryMib(),
+                host.memoryMib().orElse(-1),
+                host.vms().size(),
+                host.rack());
     }
 
-    private static String news(List<RecentEvents.Item> news) {
-        return news.stream()
-                .map(item -> "[" + item.wallClockMillis() + "," + JsonText.of(item.sentence()) + "]")
-                .collect(Collectors.joining(",", "[", "]"));
-    }
-
-    /** The list of VMs alone. */
-    static String vms(PageSurvey survey) {
-        List<List<Object>> vms = new ArrayList<>();
-        for (PoolPicture.Vm vm : survey.vms()) {
-            VmRecord record = vm.record();
-            String assigned = !record.shouldRun() ? "down" : survey.picture().isWaiting(record) ? "waits" : "runs";
-            vms.add(List.of(
-                    record.vm(),
-                    record.name(),
-                    PageCommand.word(record.protection()),
-                    PoolPicture.assignedHost(record),
-                    assigned,
-                    record.memoryMib(),
-                    survey.picture().stateWord(vm),
-                    vm.host(),
-                    record.order(),
-                    record.startDelayMillis()));
-        }
-        return JsonText.of(vms);
+    private static List<Object> vm(VmView vm, List<UUID> slots) {
+        boolean hasHost = vm.assignedHost().filter(HostView::isLive).isPresent();
+        return List.of(
+                vm.id(),
+                vm.name(),
+                PageCommand.word(vm.protection()),
+                vm.assignedHost().map(HostView::id).map(slots::indexOf).orElse(-1),
+                !vm.shouldRun() ? "down" : hasHost ? "runs" : "waits",
+                vm.memoryMib(),
+                StatusFormatter.word(vm.state()),
+                vm.host().map(HostView::id).map(slots::indexOf).orElse(-1),
+                vm.order(),
+                vm.startDelay().toMillis());
     }
 }

@@ -45,10 +45,8 @@ public final class PageMessages {
         return question.toArray();
     }
 
-    /** The metrics of several hosts, from their answers. */
-    public static String metrics(List<Message> answers) {
-        return MetricText.merge(answers.stream()
-                .map(answer -> answer.text("sentence").replace(NEXT, '\n'))
-                .toList());
+    /** The text of an answer, with its lines. */
+    public static String text(Message answer) {
+        return answer.text("sentence").replace(NEXT, '\n');
     }
 }

@@ -3,7 +3,7 @@ package dev.liveset.daemon.page;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.daemon.status.HostFailure;
-import dev.liveset.daemon.status.Trouble;
+import dev.liveset.daemon.support.TextTable;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import java.util.ArrayDeque;
@@ -49,9 +49,9 @@ final class RecentEvents {
     private String sentence(PoolEvent event) {
         if (event instanceof PoolEvent.Overcommitted alert) {
             return alert.raised()
-                    ? "The pool can tolerate " + Trouble.failures(alert.planExistsFor()) + ", but its target is "
-                            + alert.target() + "."
-                    : "The pool can tolerate " + Trouble.failures(alert.target()) + " again.";
+                    ? "The pool can tolerate " + TextTable.count(alert.planExistsFor(), "host failure")
+                            + ", but its target is " + alert.target() + "."
+                    : "The pool can tolerate " + TextTable.count(alert.target(), "host failure") + " again.";
         } else if (event instanceof PoolEvent.RestartFailed failed) {
             VmRecord vm = table.find(failed.vm());
             return "VM " + (vm == null ? failed.vm().toString() : vm.name()) + " was not restarted: " + failed.why()

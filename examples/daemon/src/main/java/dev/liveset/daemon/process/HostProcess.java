@@ -19,6 +19,7 @@ import dev.liveset.runtime.LivesetHost;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -79,6 +80,7 @@ final class HostProcess implements MemberHooks {
                 .watchdog(() -> run.openWatchdog())
                 .heartbeat(pool -> run.openChannel())
                 .customize(this::configure)
+                .problems(() -> run == null ? List.of() : run.problems())
                 .hooks(this)
                 .start());
         try {

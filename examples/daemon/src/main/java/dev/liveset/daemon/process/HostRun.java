@@ -25,7 +25,6 @@ import dev.liveset.daemon.page.HostPage;
 import dev.liveset.daemon.page.PageServer;
 import dev.liveset.daemon.status.AlertProgram;
 import dev.liveset.daemon.status.AlertWatch;
-import dev.liveset.daemon.status.FreeSpace;
 import dev.liveset.daemon.status.HistoryWatch;
 import dev.liveset.daemon.status.StatefileReader;
 import dev.liveset.daemon.status.StatusTimestamps;
@@ -39,6 +38,7 @@ import dev.liveset.io.FireDrill;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.ProcessGroup;
 import dev.liveset.member.Member;
+import dev.liveset.member.Problem;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.replay.HostRecorder;
 import dev.liveset.runtime.LivesetHost;
@@ -194,19 +194,13 @@ final class HostRun {
                 ? options.vms().hypervisor(name, this::shellDisks, options.hardware() != null)
                 : previous.hypervisor;
         parser = new CommandParser(file.pool(), options.vms().ids(file.pool()), options.vms()::definedMemoryMib);
-        timestamps = new StatusTimestamps(self, output, System::currentTimeMillis);
-        timestamps.watch(watchdog::troubles);
-        if (options.vms().libvirt() != null) {
-            timestamps.watch(options.vms().libvirt()::troubles);
-        }
+        timestamps = new StatusTimestamps(output);
         // Alerts that are waiting for a retry must survive a change of the pool.
         alertProgram = previous == null
                 ? new AlertProgram(options.reporting().alertProgram(), output::warning)
                 : previous.alertProgram;
-        timestamps.watch(alertProgram::troubles);
-        timestamps.watch(new FreeSpace(options.stateDirectory())::troubles);
         disk = new StatefileReader(file, self, options.keys());
-        pageSource = new HostPage(file.pool(), options.self(), () -> host, disk, timestamps);
+        pageSource = new HostPage(member, file.pool(), disk.location(), () -> host, timestamps);
         pendingStarts = new LegacyStartList(file.pool(), options.stateDirectory());
         handler = new ControlHandler(
                 file.pool(), self, () -> host, () -> joinFailure, disk, timestamps, parser, member, pendingStarts);
@@ -249,7 +243,7 @@ final class HostRun {
             open.add(
                     ControlSocket.open(options.stateDirectory(), words -> answer(Request.of(words), changes, fates))
                             ::close);
-            AlertWatch alerts = new AlertWatch(handler::scanForAlerts, timestamps::own, alertProgram, output::warning);
+            AlertWatch alerts = new AlertWatch(member, alertProgram, output::warning);
             alerts.start();
             open.add(alerts::close);
         }
@@ -260,6 +254,21 @@ final class HostRun {
             page().ifPresent(page -> open.add(page::close));
         }
         isOpen = true;
+    }
+
+    /** The problems of the daemon's own parts. */
+    List<Problem> problems() {
+        List<Problem> found = new ArrayList<>(watchdog.problems());
+        if (options.vms().libvirt() != null) {
+            found.addAll(options.vms().libvirt().problems());
+        }
+        found.addAll(alertProgram.problems());
+        int waiting = pendingStarts.waiting();
+        if (waiting > 0) {
+            String message = waiting + (waiting == 1 ? " VM was" : " VMs were") + " shut down with the pool.";
+            found.add(Problem.of("off", "", message, "To start them again: liveset pool on"));
+        }
+        return found;
     }
 
     boolean serves(PoolConfig pool) {
@@ -448,7 +457,7 @@ final class HostRun {
         }
         PoolFile file = options.file();
         watchdog.apply(builder)
-                .statefiles(name -> timestamps.watched(faults.wrap(StatefileDisk.open(given.disk(name)))))
+                .statefiles(name -> faults.wrap(StatefileDisk.open(given.disk(name))))
                 .vmDeadlines(options.vms().deadlines())
                 .maxVms(file.maxVms())
                 .recorder(options.reporting().recorder())

@@ -10,7 +10,7 @@ import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.io.BootClock;
-import dev.liveset.member.PoolPicture;
+import dev.liveset.member.PoolView;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.statefile.StatefileVdi;
@@ -40,7 +40,7 @@ final class WarmUp {
             PoolTable.class,
             SearchingPlanner.class,
             ControlHandler.class,
-            PoolPicture.class,
+            PoolView.class,
             HostOutput.class,
             HostPage.class);
 
@@ -53,7 +53,7 @@ final class WarmUp {
 
     /** Loads what a host first needs when it becomes master and restarts VMs, so that they do not wait for that. */
     static void forFailover() throws IOException {
-        load(List.of(PoolTable.class, SearchingPlanner.class, PoolPicture.class));
+        load(List.of(PoolTable.class, SearchingPlanner.class, PoolView.class));
     }
 
     private static void load(List<Class<?>> packages) throws IOException {

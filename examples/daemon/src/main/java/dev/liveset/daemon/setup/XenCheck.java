@@ -1,7 +1,7 @@
 package dev.liveset.daemon.setup;
 
-import dev.liveset.daemon.status.Trouble;
 import dev.liveset.daemon.xen.XenHost;
+import dev.liveset.member.Problem;
 import java.io.IOException;
 import java.util.List;
 
@@ -11,7 +11,7 @@ final class XenCheck {
 
     static void run(XenHost xen, String uri, XenHost.Managed libvirt, List<Finding> findings)
             throws IOException, InterruptedException {
-        xen.xendomains().ifPresent(trouble -> findings.add(Finding.problem(trouble.what(), trouble.toDo())));
+        xen.xendomains().ifPresent(trouble -> findings.add(Finding.problem(trouble.message(), trouble.advice())));
         if (!xen.hasFixedDom0()) {
             findings.add(Finding.warning(
                     "dom0 has no fixed size, so each start of a guest takes memory from it and can stall Liveset.",
@@ -23,8 +23,8 @@ final class XenCheck {
                     "Set libvirt = " + XenHost.LIBVIRT + " in the configuration file."));
             return;
         }
-        for (Trouble stray : xen.strayGuests(libvirt)) {
-            findings.add(Finding.problem(stray.what(), stray.toDo()));
+        for (Problem stray : xen.strayGuests(libvirt)) {
+            findings.add(Finding.problem(stray.message(), stray.advice()));
         }
         if (findings.isEmpty()) {
             findings.add(Finding.ok("libvirt knows all Xen guests, xendomains is off, and dom0 has a fixed size."));

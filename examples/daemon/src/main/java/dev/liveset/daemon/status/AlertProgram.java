@@ -6,12 +6,14 @@ import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.Programs;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.daemon.support.TimeText;
+import dev.liveset.member.Problem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -28,7 +30,8 @@ import java.util.stream.Stream;
  * program that is missing or fails is itself reported as a trouble. Thread-safe.
  */
 public final class AlertProgram {
-    /** {@link Trouble#about} of the trouble with the program itself. */
+    /** {@link Problem#about} of the trouble with the program itself. */
+    /** The subject of the problem that the program fails. */
     static final String ABOUT = "alert-program";
 
     private static final Duration RUN_LIMIT = Duration.ofSeconds(30);
@@ -67,7 +70,7 @@ public final class AlertProgram {
         this.warnings = warnings;
         this.wallClockMillis = wallClockMillis;
         this.runLimit = runLimit;
-        troubles().forEach(trouble -> warnings.accept(trouble.words()));
+        problems().forEach(problem -> warnings.accept(problem.message() + " " + problem.advice()));
     }
 
     /** Queues an alert for {@link #deliver}. */
@@ -142,21 +145,19 @@ public final class AlertProgram {
     }
 
     /** Reports a program that is missing, or that has failed to deliver an alert. */
-    public List<Trouble> troubles() {
+    public List<Problem> problems() {
         String missing = program == null ? "" : whyNotRunnable();
         synchronized (this) {
             String reason = missing.isEmpty() ? failure : missing;
             String backlog = waiting.isEmpty()
                     ? ""
                     : " " + TextTable.count(waiting.size(), "alert") + " could not be delivered yet.";
+            String advice = "Fix the program or the alert-program setting, then try it: liveset alert test";
+            Problem problem = Problem.of(ABOUT, ABOUT, sentence(reason) + backlog, advice);
             return reason.isEmpty()
                     ? List.of()
-                    : List.of(new Trouble(
-                            ABOUT,
-                            "",
-                            failure.isEmpty() ? 0 : failingSinceMillis,
-                            sentence(reason) + backlog,
-                            "Fix the program or the alert-program setting, then try it: liveset alert test"));
+                    : List.of(
+                            failure.isEmpty() ? problem : problem.withSince(Instant.ofEpochMilli(failingSinceMillis)));
         }
     }
 

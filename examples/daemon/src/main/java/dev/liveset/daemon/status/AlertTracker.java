@@ -1,5 +1,6 @@
 package dev.liveset.daemon.status;
 
+import dev.liveset.member.Problem;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,28 +14,28 @@ import java.util.Set;
  */
 public final class AlertTracker {
     /** @param isOver whether the trouble has ended */
-    record Alert(Trouble trouble, boolean isOver) {}
+    record Alert(Problem trouble, boolean isOver) {}
 
     /** @param seesVms false while the statefile does not answer: nothing is known of VMs then */
-    public record Scan(List<Trouble> troubles, boolean seesVms) {}
+    public record Scan(List<Problem> problems, boolean seesVms) {}
 
-    private final Map<String, Trouble> raised = new HashMap<>();
+    private final Map<String, Problem> raised = new HashMap<>();
     private Set<String> previous = Set.of();
 
     /** Returns the alerts to report, given the result of the latest scan. */
     List<Alert> scan(Scan scan) {
         List<Alert> alerts = new ArrayList<>();
         Set<String> now = new HashSet<>();
-        for (Trouble trouble : scan.troubles()) {
-            now.add(trouble.about());
-            raised.replace(trouble.about(), trouble); // Its end is reported with the latest facts.
-            if (previous.contains(trouble.about()) && !raised.containsKey(trouble.about())) {
-                raised.put(trouble.about(), trouble);
+        for (Problem trouble : scan.problems()) {
+            now.add(trouble.key());
+            raised.replace(trouble.key(), trouble); // Its end is reported with the latest facts.
+            if (previous.contains(trouble.key()) && !raised.containsKey(trouble.key())) {
+                raised.put(trouble.key(), trouble);
                 alerts.add(new Alert(trouble, false));
             }
         }
         raised.values().removeIf(trouble -> {
-            boolean isOver = isVisible(trouble, scan, now) && !now.contains(trouble.about());
+            boolean isOver = isVisible(trouble, scan, now) && !now.contains(trouble.key());
             if (isOver) {
                 alerts.add(new Alert(trouble, true));
             }
@@ -45,14 +46,14 @@ public final class AlertTracker {
     }
 
     /** Whether the scan would have found the trouble. A host that is offline, for example, shows no watchdog. */
-    private static boolean isVisible(Trouble trouble, Scan scan, Set<String> found) {
-        if (trouble.about().startsWith("watchdog ")) {
-            return scan.seesVms() && !found.contains("host " + trouble.subject());
+    private static boolean isVisible(Problem trouble, Scan scan, Set<String> found) {
+        if (trouble.code() == Problem.Code.HOST_UNARMED) {
+            return scan.seesVms() && !found.contains("host " + trouble.host().orElseThrow());
         }
-        return scan.seesVms() || !trouble.about().startsWith(Troubles.ABOUT_A_VM);
+        return scan.seesVms() || trouble.vm().isEmpty();
     }
 
-    /** Forgets all troubles, because another host reports them from now on. */
+    /** Forgets all problems, because another host reports them from now on. */
     void forget() {
         raised.clear();
         previous = Set.of();

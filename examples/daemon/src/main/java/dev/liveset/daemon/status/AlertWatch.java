@@ -1,11 +1,14 @@
 package dev.liveset.daemon.status;
 
+import dev.liveset.member.Member;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Scans for problems periodically, and reports them to the journal and to the administrator's alert program. Every host
@@ -14,26 +17,16 @@ import java.util.function.Supplier;
 public final class AlertWatch {
     private static final long SCAN_SECONDS = 10;
 
-    private final Supplier<Optional<AlertTracker.Scan>> troubles;
+    private final Member member;
     private final AlertProgram program;
     private final Consumer<String> warnings;
-    private final Supplier<List<Trouble>> own;
+
     private final AlertTracker alerts = new AlertTracker();
     private final AlertTracker ownAlerts = new AlertTracker();
     private final Thread thread = new Thread(this::run, "alerts");
 
-    /**
-     * @param troubles the pool's present troubles; empty while this host is not master
-     * @param own the troubles that only this host knows
-     * @param program receives every alert
-     */
-    public AlertWatch(
-            Supplier<Optional<AlertTracker.Scan>> troubles,
-            Supplier<List<Trouble>> own,
-            AlertProgram program,
-            Consumer<String> warnings) {
-        this.own = own;
-        this.troubles = troubles;
+    public AlertWatch(Member member, AlertProgram program, Consumer<String> warnings) {
+        this.member = member;
         this.program = program;
         this.warnings = warnings;
     }
@@ -52,15 +45,21 @@ public final class AlertWatch {
         try {
             while (true) {
                 TimeUnit.SECONDS.sleep(SCAN_SECONDS);
-                Optional<AlertTracker.Scan> found = troubles.get();
-                List<AlertTracker.Alert> news = new ArrayList<>(ownAlerts.scan(new AlertTracker.Scan(own.get(), true)));
-                if (found.isEmpty()) {
+                PoolView view = member.view().join();
+                Map<Boolean, List<Problem>> byLocal = view.problems().stream()
+                        .filter(Problem::isAlert)
+                        .collect(Collectors.partitioningBy(Problem::isLocal));
+                List<AlertTracker.Alert> news =
+                        new ArrayList<>(ownAlerts.scan(new AlertTracker.Scan(byLocal.get(true), true)));
+                if (view.master()
+                        .filter(master -> master.id().equals(view.observer()))
+                        .isEmpty()) {
                     alerts.forget();
                 } else {
-                    news.addAll(alerts.scan(found.get()));
+                    news.addAll(alerts.scan(new AlertTracker.Scan(byLocal.get(false), view.knowsVmStates())));
                 }
                 for (AlertTracker.Alert alert : news) {
-                    report(alert);
+                    report(alert, view);
                 }
                 program.deliver();
             }
@@ -69,13 +68,13 @@ public final class AlertWatch {
         }
     }
 
-    private void report(AlertTracker.Alert alert) {
-        Trouble trouble = alert.trouble();
-        String sentence = alert.isOver() ? "Resolved: " + trouble.headline() : trouble.words();
-        String code = trouble.code().isEmpty() ? "LIVESET" : trouble.code();
+    private void report(AlertTracker.Alert alert, PoolView view) {
+        Problem trouble = alert.trouble();
+        String sentence = alert.isOver() ? "Resolved: " + ProblemText.headline(trouble) : ProblemText.of(trouble, view);
+        String code = trouble.alertName().isEmpty() ? "LIVESET" : trouble.alertName();
         warnings.accept(code + ": " + sentence);
-        if (!trouble.about().equals(AlertProgram.ABOUT)) { // It cannot deliver the news of its own failure.
-            program.add(trouble.about(), code, alert.isOver(), sentence);
+        if (!trouble.subject().equals(AlertProgram.ABOUT)) { // It cannot deliver the news of its own failure.
+            program.add(trouble.key(), code, alert.isOver(), sentence);
         }
     }
 }

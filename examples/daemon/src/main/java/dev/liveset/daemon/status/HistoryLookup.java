@@ -6,6 +6,9 @@ import dev.liveset.PoolConfig;
 import dev.liveset.daemon.support.Names;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.PoolPicture;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
+import dev.liveset.member.VmView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.ToldOfVm;
@@ -18,9 +21,11 @@ public final class HistoryLookup {
     private final PoolConfig pool;
     private final LivesetHost agent;
     private final PoolPicture picture;
+    private final PoolView view;
     private final StatusTimestamps timestamps;
 
-    public HistoryLookup(LivesetHost agent, PoolPicture picture, StatusTimestamps timestamps) {
+    public HistoryLookup(LivesetHost agent, PoolPicture picture, PoolView view, StatusTimestamps timestamps) {
+        this.view = view;
         this.pool = picture.pool();
         this.agent = agent;
         this.picture = picture;
@@ -52,9 +57,9 @@ public final class HistoryLookup {
         String name = picture.name(host);
         String state = picture.stateWord(host);
         StringBuilder now = new StringBuilder(name + (state.equals("maintenance") ? " is in " : " is ") + state + ".");
-        for (Trouble trouble : Troubles.in(picture, timestamps, agent)) {
-            if (trouble.subject().equals(name) && !trouble.about().startsWith(Troubles.ABOUT_A_VM)) {
-                now.append('\n').append(trouble.headline()).append('\n').append(trouble.toDo());
+        for (Problem problem : view.problems()) {
+            if (problem.subject().equals(name) && problem.vm().isEmpty()) {
+                now.append("\n" + ProblemText.headline(problem) + "\n" + ProblemText.toDo(problem, view));
             }
         }
         History history = new History(now + more);
@@ -82,12 +87,13 @@ public final class HistoryLookup {
     }
 
     private History of(PoolPicture.Vm vm) {
-        DownReason why = DownReason.of(picture, vm);
+        Problem why =
+                view.vm(vm.record().vm().uuid()).flatMap(VmView::whyNotRunning).orElse(null);
         String where = vm.state() == PoolPicture.VmState.MOVES ? " from " : " on ";
         History history = new History(
                 why == null
                         ? vm.record().name() + " is " + picture.stateWord(vm) + where + picture.name(vm.host()) + "."
-                        : why.sentence(vm) + "\n" + why.toDo());
+                        : why.message() + "\n" + ProblemText.toDo(why, view));
         timestamps
                 .history()
                 .about(PoolHistory.Kind.VM, vm.record().vm().toString())

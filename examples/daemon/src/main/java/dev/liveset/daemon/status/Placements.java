@@ -20,7 +20,6 @@ import dev.liveset.recovery.VmRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** How well the pool's VMs are placed: the rules that they break, the migrations that would help, and rack losses. */
@@ -35,44 +34,6 @@ public final class Placements {
         pool = picture.planned();
         preferences =
                 picture.table().vms().stream().map(PlacementRules::preference).toList();
-    }
-
-    /** Returns one trouble for each broken rule. */
-    List<Trouble> brokenRules() {
-        return BrokenRule.in(pool, preferences).stream()
-                .map(rule -> new Trouble(
-                        "placement " + pool.vm(rule.vms().get(0)).name(),
-                        "",
-                        0,
-                        sentence(rule, vm -> pool.vm(vm).host()),
-                        "To see which migrations fix this: liveset rebalance"))
-                .toList();
-    }
-
-    /** Reports that the pool must tolerate the loss of a rack, but does not. */
-    static Optional<Trouble> ofRacks(PoolPicture picture) {
-        PoolTable table = picture.table();
-        if (!picture.hasDisk() || !table.haEnabled() || !table.poolAttributes().isSet(Attribute.TOLERATE_RACK)) {
-            return Optional.empty();
-        }
-        Placements placements = new Placements(picture);
-        RackTolerance racks = placements.racks();
-        if (racks.racks().isEmpty()) {
-            return Optional.of(new Trouble(
-                    "rack",
-                    "LIVESET",
-                    0,
-                    "The pool must tolerate the loss of a rack, but no host is in a rack.",
-                    "Name the rack of each host: liveset host set HOST rack=NAME"));
-        }
-        return racks.brokenBy()
-                .map(
-                        rack -> new Trouble(
-                                "rack",
-                                "HA_POOL_OVERCOMMITTED",
-                                0,
-                                placements.sentence(racks),
-                                "Bring offline hosts back, free some memory in other racks, or drop the target: liveset ha tolerate-rack no"));
     }
 
     public RackTolerance racks() {

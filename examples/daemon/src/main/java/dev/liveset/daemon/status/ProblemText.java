@@ -1,6 +1,7 @@
 package dev.liveset.daemon.status;
 
 import dev.liveset.ShellWords;
+import dev.liveset.daemon.support.TextTable;
 import dev.liveset.daemon.support.TimeText;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.HostView;
@@ -20,6 +21,12 @@ public final class ProblemText {
         return problems.stream()
                 .collect(Collectors.groupingBy(Problem::kind, LinkedHashMap::new, Collectors.toList()))
                 .values();
+    }
+
+    /** Names the subjects of the problems that follow those shown. */
+    public static String rest(List<Problem> alike, int shown) {
+        List<String> names = alike.stream().skip(shown).map(Problem::subject).toList();
+        return "Also affected: " + TextTable.few(names) + ".";
     }
 
     /** What is wrong, and since when. */

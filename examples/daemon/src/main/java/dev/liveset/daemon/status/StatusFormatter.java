@@ -1,26 +1,27 @@
 package dev.liveset.daemon.status;
 
-import dev.liveset.HostSet;
+import dev.liveset.HostId;
+import dev.liveset.PoolConfig;
 import dev.liveset.PoolSteps;
 import dev.liveset.TimingPresets;
 import dev.liveset.daemon.support.JsonText;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
-import dev.liveset.member.PoolPicture;
-import dev.liveset.member.PoolPicture.VmState;
-import dev.liveset.recovery.Attribute;
-import dev.liveset.recovery.Manifest;
-import dev.liveset.recovery.VmRecord;
-import java.util.ArrayList;
+import dev.liveset.member.HostView;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
+import dev.liveset.member.VmView;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 
-/** Formats a {@link PoolPicture} as text or JSON for {@code status}, {@code host list} and {@code vm list}. */
+/** Formats a {@link PoolView} as text or JSON for {@code status}, {@code host list} and {@code vm list}. */
 public final class StatusFormatter {
     /** What {@code status} and the page say while HA is off. */
     public static final String HA_OFF =
@@ -33,162 +34,137 @@ public final class StatusFormatter {
 
     private static final int HOSTS_IN_STATUS = 8;
 
-    private final PoolPicture picture;
-    private final List<PoolPicture.Vm> vms;
+    private final PoolView view;
 
-    public StatusFormatter(PoolPicture picture) {
-        this.picture = picture;
-        vms = picture.vms();
+    public StatusFormatter(PoolView view) {
+        this.view = view;
+    }
+
+    /** The word for the state of a host or a VM, in all messages and on the page. */
+    public static String word(Enum<?> state) {
+        return state.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     /** @param verbose whether to include protocol detail */
-    public String status(List<Trouble> troubles, boolean verbose) {
+    public String status(boolean verbose) {
         StringBuilder text = new StringBuilder(summary()).append("\n\n");
-        if (troubles.isEmpty()) {
+        view.whyStale().ifPresent(why -> text.append(PlainText.of(why)).append(" This status may be incomplete.\n"));
+        if (view.problems().isEmpty() && !view.isStale()) {
             text.append("No problems.\n");
         }
-        for (List<Trouble> alike : Trouble.byKind(troubles)) {
+        for (List<Problem> alike : ProblemText.byKind(view.problems())) {
             int shown = alike.size() <= OF_A_KIND + 1 ? alike.size() : OF_A_KIND;
-            alike.subList(0, shown).forEach(trouble -> report(trouble, verbose, text));
+            alike.subList(0, shown).forEach(problem -> report(problem, verbose, text));
             if (shown < alike.size()) {
-                List<String> names = alike.subList(shown, alike.size()).stream()
-                        .map(Trouble::subject)
-                        .toList();
-                text.append("! Also affected: ")
-                        .append(PlainText.of(TextTable.few(names)))
-                        .append(".\n  For each of them: liveset why NAME\n");
+                text.append("! ").append(PlainText.of(ProblemText.rest(alike, shown)));
+                text.append("\n  For each of them: liveset why NAME\n");
             }
         }
-        boolean fits = picture.hosts().size() <= HOSTS_IN_STATUS;
-        return text.append('\n')
-                .append(fits ? hosts() : "To list the hosts: liveset host list\n")
-                .toString();
+        boolean fits = view.hosts().size() <= HOSTS_IN_STATUS;
+        return text + "\n" + (fits ? hosts() : "To list the hosts: liveset host list\n");
     }
 
-    private static void report(Trouble trouble, boolean verbose, StringBuilder text) {
-        text.append("! ").append(PlainText.of(trouble.headline()));
-        text.append("\n  ").append(PlainText.of(trouble.toDo())).append('\n');
-        if (verbose && !trouble.detail().isEmpty()) {
-            text.append("  Detail: ").append(PlainText.of(trouble.detail())).append('\n');
+    private void report(Problem problem, boolean verbose, StringBuilder text) {
+        text.append("! ").append(PlainText.of(ProblemText.headline(problem)));
+        text.append("\n  " + PlainText.of(ProblemText.toDo(problem, view)) + "\n");
+        if (verbose && !problem.detail().isEmpty()) {
+            text.append("  Detail: ").append(PlainText.of(problem.detail())).append('\n');
         }
     }
 
     /** Two lines on the hosts, the VMs and HA. */
     private String summary() {
-        int master = picture.status().master();
-        long online = picture.hosts().stream()
-                .filter(host -> picture.isIn(host) && !picture.isSilent(host))
-                .count();
-        return "Pool " + picture.pool().name() + ": " + online + " of "
-                + TextTable.count(picture.hosts().size(), "host") + " online" + leaving()
-                + (master < 0 ? ", no master. " : ", master " + picture.name(master) + ". ") + vmCounts() + "\n" + ha();
+        List<String> online = names(host -> host.isLive() && host.state() != HostView.State.NOT_RESPONDING);
+        List<String> leaving = names(host -> host.isLive() && host.isTakenOut());
+        return "Pool " + view.name() + ": " + online.size() + " of "
+                + TextTable.count(view.hosts().size(), "host") + " online"
+                + (leaving.isEmpty() ? "" : " (leaving: " + TextTable.few(leaving) + ")")
+                + view.master().map(master -> ", master " + master.name()).orElse(", no master") + ". " + vmCounts()
+                + "\n" + ha();
+    }
+
+    private List<String> names(Predicate<HostView> condition) {
+        return view.hosts().stream().filter(condition).map(HostView::name).toList();
     }
 
     private String vmCounts() {
-        if (vms.isEmpty()) {
-            return "No VMs.";
-        }
-        Map<VmState, Long> counts =
-                vms.stream().collect(Collectors.groupingBy(PoolPicture.Vm::state, TreeMap::new, Collectors.counting()));
-        return counts.entrySet().stream()
-                .map(count -> count.getValue() + " " + count.getKey().word())
-                .collect(Collectors.joining(", ", "VMs: ", "."));
+        Map<VmView.State, Integer> counts = new TreeMap<>();
+        view.vms().forEach(vm -> counts.merge(vm.state(), 1, Integer::sum));
+        StringJoiner text = new StringJoiner(", ", "VMs: ", ".").setEmptyValue("No VMs.");
+        counts.forEach((state, count) -> text.add(count + " " + word(state)));
+        return text.toString();
     }
 
     private String ha() {
-        if (picture.isLivesetOnly()) {
+        if (view.isLivesetOnly()) {
             return "Liveset-only mode: other software runs the VMs. To see which hosts are fenced: liveset fate";
-        }
-        if (!picture.table().haEnabled()) {
+        } else if (!view.haEnabled()) {
             return HA_OFF;
         }
-        int tolerates = vms.stream().anyMatch(vm -> vm.record().shouldRun()) ? picture.tolerates() : -1;
-        return tolerates < 0 ? "HA is on." : "HA is on. The pool can tolerate " + Trouble.failures(tolerates) + ".";
+        boolean isKnown = view.vms().stream().anyMatch(VmView::shouldRun) && tolerated() != null;
+        return "HA is on."
+                + (isKnown ? " The pool can tolerate " + TextTable.count(tolerated(), "host failure") + "." : "");
     }
 
-    private String leaving() {
-        List<String> names = picture.hosts().stream()
-                .filter(host -> picture.isIn(host) && picture.isOff(host))
-                .map(picture::name)
-                .toList();
-        return names.isEmpty() ? "" : " (leaving: " + TextTable.few(names) + ")";
+    private Integer tolerated() {
+        return view.failuresTolerated().isPresent() ? view.failuresTolerated().getAsInt() : null;
     }
 
-    public String settings() {
-        String disk = picture.pool().edition().statefile().disk();
-        return "Timings: " + preset().orElse("as in the configuration file") + ". Policy: " + policy() + ". Statefile: "
-                + (disk.isEmpty() ? "as in the configuration file" : PlainText.of(disk)) + ".";
-    }
-
-    /** A null value means that the setting comes from the host's file. */
-    public String settingsJson() {
-        String disk = picture.pool().edition().statefile().disk();
+    /** In JSON, a null value means that the setting comes from the host's file. */
+    public static String settings(PoolConfig pool, boolean json) {
+        String disk = pool.edition().statefile().disk();
+        Optional<String> preset = TimingPresets.NAMES.stream()
+                .filter(name -> PoolSteps.isSame(TimingPresets.named(name), pool.timings()))
+                .findFirst();
+        String policy = pool.policy().name().toLowerCase(Locale.ROOT);
+        if (!json) {
+            return "Timings: " + preset.orElse("as in the configuration file") + ". Policy: " + policy + ". Statefile: "
+                    + (disk.isEmpty() ? "as in the configuration file" : PlainText.of(disk)) + ".";
+        }
         Map<String, Object> all = new LinkedHashMap<>();
-        all.put("timings", preset().orElse(null));
-        all.put("policy", policy());
+        all.put("timings", preset.orElse(null));
+        all.put("policy", policy);
         all.put("disk", disk.isEmpty() ? null : disk);
         return JsonText.of(all);
     }
 
-    private Optional<String> preset() {
-        return TimingPresets.NAMES.stream()
-                .filter(name -> PoolSteps.isSame(
-                        TimingPresets.named(name), picture.pool().timings()))
-                .findFirst();
-    }
-
-    private String policy() {
-        return picture.pool().policy().name().toLowerCase(Locale.ROOT);
-    }
-
     public String hosts() {
         TextTable table = new TextTable("HOST", "STATE", "VMS", "MEMORY FOR VMS", "");
-        for (int host : picture.hosts()) {
-            Manifest manifest = picture.manifest(host);
-            long used =
-                    on(host).stream().mapToLong(vm -> vm.record().memoryMib()).sum();
-            String rack = picture.table().hostAttributes(host).get(Attribute.RACK);
+        for (HostView host : view.hosts()) {
+            long memory = host.memoryMib().orElse(-1);
+            String rack = host.rack().isEmpty() ? "" : "rack " + host.rack();
             table.add(
-                    picture.name(host),
-                    state(host),
-                    Integer.toString(on(host).size()),
-                    manifest == null ? "?" : amount(used) + " of " + amount(manifest.memoryMib()),
-                    ((rack.isEmpty() ? "" : "rack " + rack)
-                                    + (host == picture.status().host() ? " (this host)" : ""))
-                            .strip());
+                    host.name(),
+                    word(host.state())
+                            + (host.isDegraded() ? ", degraded" : "")
+                            + (host.isCordoned() ? ", cordoned" : "")
+                            + (host.isMaster() ? ", master" : ""),
+                    Integer.toString(host.vms().size()),
+                    memory < 0 ? "?" : amount(host.usedMemoryMib()) + " of " + amount(memory),
+                    (rack + (host.id().equals(view.observer()) ? " (this host)" : "")).strip());
         }
         return table.toString();
     }
 
-    private List<PoolPicture.Vm> on(int host) {
-        return vms.stream().filter(vm -> vm.host() == host).toList();
-    }
-
-    private String state(int host) {
-        return picture.stateWord(host)
-                + (picture.fitness(host).degraded() ? ", degraded" : "")
-                + (picture.isCordoned(host) ? ", cordoned" : "")
-                + (host == picture.status().master() ? ", master" : "");
-    }
-
     public String vms() {
         TextTable table = new TextTable("VM", "STATE", "HOST", "MEMORY", "PROTECTION", "ORDER");
-        for (PoolPicture.Vm vm : vms) {
-            VmRecord record = vm.record();
+        for (VmView vm : view.vms()) {
             table.add(
-                    PlainText.of(record.name()),
-                    picture.stateWord(vm),
-                    picture.name(vm.host()),
-                    amount(record.memoryMib()),
-                    protection(record),
-                    Integer.toString(record.order()));
+                    PlainText.of(vm.name()),
+                    word(vm.state()),
+                    vm.host().map(HostView::name).orElse("-"),
+                    amount(vm.memoryMib()),
+                    protection(vm),
+                    Integer.toString(vm.order()));
         }
         String warning =
-                picture.hasDisk() ? "" : "The statefile is not responding, so HOST is where each VM is assigned.\n";
-        return vms.isEmpty() ? "The pool has no VMs yet. Add one: liveset vm add NAME MEMORY\n" : warning + table;
+                view.knowsVmStates() ? "" : "The statefile is not responding, so HOST is where each VM is assigned.\n";
+        return view.vms().isEmpty()
+                ? "The pool has no VMs yet. Add one: liveset vm add NAME MEMORY\n"
+                : warning + table;
     }
 
-    private static String protection(VmRecord vm) {
+    private static String protection(VmView vm) {
         return switch (vm.protection()) {
             case RESTART -> "restart";
             case BEST_EFFORT -> "best-effort";
@@ -196,97 +172,92 @@ public final class StatusFormatter {
         };
     }
 
-    static String amount(long mib) {
-        return mib >= 10 * MIB_PER_GIB || mib >= MIB_PER_GIB && mib % MIB_PER_GIB == 0
-                ? String.format(Locale.ROOT, "%d GiB", mib / MIB_PER_GIB)
-                : mib + " MiB";
+    private static String amount(long mib) {
+        boolean isRound = mib >= 10 * MIB_PER_GIB || mib >= MIB_PER_GIB && mib % MIB_PER_GIB == 0;
+        return isRound ? mib / MIB_PER_GIB + " GiB" : mib + " MiB";
     }
 
-    public String statusJson(List<Trouble> troubles) {
+    public String statusJson() {
         Map<String, Object> all = new LinkedHashMap<>();
-        all.put("pool", picture.pool().name());
-        all.put("host", picture.name(picture.status().host()));
-        all.put("online", picture.status().online());
-        all.put(
-                "master",
-                picture.status().master() < 0
-                        ? null
-                        : picture.name(picture.status().master()));
-        all.put("ha_enabled", picture.table().haEnabled());
-        all.put("ha_host_failures_to_tolerate", picture.table().hostFailuresToTolerate());
-        all.put("ha_plan_exists_for", picture.tolerates() < 0 ? null : picture.tolerates());
-        all.put(
-                "troubles",
-                troubles.stream()
-                        .map(trouble -> {
-                            Map<String, Object> one = new LinkedHashMap<>();
-                            one.put("code", trouble.code());
-                            one.put("since_ms", trouble.sinceMillis() == 0 ? null : trouble.sinceMillis());
-                            one.put("what", trouble.what());
-                            one.put("to_do", trouble.toDo());
-                            one.put("detail", trouble.detail().isEmpty() ? null : trouble.detail());
-                            return one;
-                        })
-                        .toList());
-        all.put("hosts", hostMaps());
+        all.put("pool", view.name());
+        all.put("host", view.host(view.observer()).map(HostView::name).orElse(null));
+        all.put("online", view.isOnline());
+        all.put("master", view.master().map(HostView::name).orElse(null));
+        all.put("ha_enabled", view.haEnabled());
+        all.put("ha_host_failures_to_tolerate", view.failuresToTolerate());
+        all.put("ha_plan_exists_for", tolerated());
+        all.put("troubles", view.problems().stream().map(this::problemMap).toList());
+        all.put("hosts", view.hosts().stream().map(StatusFormatter::hostMap).toList());
         return JsonText.of(all);
     }
 
-    public String hostsJson() {
-        return JsonText.of(hostMaps());
+    private Map<String, Object> problemMap(Problem problem) {
+        Map<String, Object> one = new LinkedHashMap<>();
+        one.put("code", problem.alertName());
+        one.put("since_ms", problem.since().map(Instant::toEpochMilli).orElse(null));
+        one.put("what", problem.message());
+        one.put("to_do", ProblemText.toDo(problem, view));
+        one.put("detail", problem.detail().isEmpty() ? null : problem.detail());
+        return one;
     }
 
-    private List<Map<String, Object>> hostMaps() {
-        List<Map<String, Object>> hosts = new ArrayList<>();
-        for (int host : picture.hosts()) {
-            Manifest manifest = picture.manifest(host);
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("name", picture.name(host));
-            one.put("uuid", picture.pool().host(host).id());
-            one.put(
-                    "addresses",
-                    picture.pool().host(host).addresses().stream()
-                            .map(address -> address.getAddress().getHostAddress() + ":" + address.getPort())
-                            .toList());
-            one.put("in", picture.isIn(host));
-            one.put("off", picture.isOff(host));
-            one.put("maintenance", picture.intent().isInMaintenance(host));
-            one.put("settings", picture.table().hostAttributes(host).format(picture::name));
-            one.put("armed", manifest == null ? null : manifest.armed());
-            one.put("memory_mib", manifest == null ? null : manifest.memoryMib());
-            one.put("vms", on(host).stream().map(vm -> vm.record().name()).toList());
-            hosts.add(one);
-        }
-        return hosts;
+    public String hostsJson() {
+        return JsonText.of(view.hosts().stream().map(StatusFormatter::hostMap).toList());
+    }
+
+    private static Map<String, Object> hostMap(HostView host) {
+        Map<String, Object> one = new LinkedHashMap<>();
+        one.put("name", host.name());
+        one.put("uuid", HostId.of(host.id()));
+        one.put(
+                "addresses",
+                host.addresses().stream()
+                        .map(address -> address.getAddress().getHostAddress() + ":" + address.getPort())
+                        .toList());
+        one.put("in", host.isLive());
+        one.put("off", host.isTakenOut());
+        one.put("maintenance", host.isInMaintenance());
+        one.put("settings", pairs(host.settings()));
+        one.put("armed", host.armed().orElse(null));
+        one.put("memory_mib", host.memoryMib().isPresent() ? host.memoryMib().getAsLong() : null);
+        one.put("vms", host.vms().stream().map(VmView::name).toList());
+        return one;
+    }
+
+    private static List<String> pairs(Map<String, String> settings) {
+        return settings.entrySet().stream().map(Object::toString).toList();
     }
 
     public String vmsJson() {
-        return JsonText.of(vms.stream()
-                .map(vm -> {
-                    VmRecord record = vm.record();
-                    Map<String, Object> one = new LinkedHashMap<>();
-                    one.put("name", record.name());
-                    one.put("uuid", record.vm());
-                    one.put("state", vm.state().name().toLowerCase(Locale.ROOT));
-                    one.put("host", vm.host() < 0 ? null : picture.name(vm.host()));
-                    one.put("guest", picture.stateWord(vm));
-                    one.put("to_run", record.shouldRun());
-                    one.put("memory_mib", record.memoryMib());
-                    one.put("protection", protection(record));
-                    one.put("order", record.order());
-                    one.put("start_delay_ms", record.startDelayMillis());
-                    one.put(
-                            "hosts",
-                            picture.hosts().stream()
-                                    .filter(host -> HostSet.contains(record.allowedHosts(), host))
-                                    .map(picture::name)
-                                    .toList());
-                    one.put("group", record.group() == 0 ? null : record.group());
-                    one.put("always_apart", record.hardGroup());
-                    one.put("stays_down", record.haltedStaysDown());
-                    one.put("settings", record.attributes().format(picture::name));
-                    return one;
-                })
-                .toList());
+        return JsonText.of(view.vms().stream().map(StatusFormatter::vmMap).toList());
+    }
+
+    private static Map<String, Object> vmMap(VmView vm) {
+        String state = switch (vm.state()) {
+            case RUNNING, PAUSED, CRASHED -> "runs";
+            case STARTING -> "starts";
+            case MIGRATING -> "moves";
+            case STOPPING -> "stops";
+            case DOWN -> "down";
+            case UNKNOWN -> "unclear";
+            case STOPPED -> "off";
+        };
+        Map<String, Object> one = new LinkedHashMap<>();
+        one.put("name", vm.name());
+        one.put("uuid", vm.id());
+        one.put("state", state);
+        one.put("host", vm.host().map(HostView::name).orElse(null));
+        one.put("guest", word(vm.state()));
+        one.put("to_run", vm.shouldRun());
+        one.put("memory_mib", vm.memoryMib());
+        one.put("protection", protection(vm));
+        one.put("order", vm.order());
+        one.put("start_delay_ms", vm.startDelay().toMillis());
+        one.put("hosts", vm.allowedHosts().stream().map(HostView::name).toList());
+        one.put("group", vm.group() == 0 ? null : vm.group());
+        one.put("always_apart", vm.isAlwaysApart());
+        one.put("stays_down", vm.staysDown());
+        one.put("settings", pairs(vm.settings()));
+        return one;
     }
 }

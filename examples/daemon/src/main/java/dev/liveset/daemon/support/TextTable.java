@@ -1,12 +1,12 @@
 package dev.liveset.daemon.support;
 
+import dev.liveset.Words;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /** Formats a table for a terminal. Each column is as wide as its widest cell. */
 public final class TextTable {
-    private static final int FEW = 5;
 
     private final List<String[]> rows = new ArrayList<>();
 
@@ -16,9 +16,7 @@ public final class TextTable {
 
     /** Joins the first few names, and says how many more there are. */
     public static String few(List<String> names) {
-        return names.size() <= FEW + 1
-                ? String.join(", ", names)
-                : String.join(", ", names.subList(0, FEW)) + " and " + (names.size() - FEW) + " more";
+        return Words.few(names);
     }
 
     public void add(String... cells) {
@@ -45,12 +43,11 @@ public final class TextTable {
 
     /** Like {@link #few}, but with "and" before the last name, for use within a sentence. */
     public static String and(List<String> names) {
-        int last = names.size() - 1;
-        return last < 1 || last > FEW ? few(names) : few(names.subList(0, last)) + " and " + names.get(last);
+        return Words.and(names);
     }
 
     /** A number with its noun, such as "1 VM" or "12 VMs". */
     public static String count(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
+        return Words.count(number, noun);
     }
 }

@@ -4,12 +4,12 @@ import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.VmId;
-import dev.liveset.daemon.status.Trouble;
 import dev.liveset.daemon.xen.XenHost;
 import dev.liveset.daemon.xen.XenWatch;
 import dev.liveset.io.libvirt.LibvirtDomains;
 import dev.liveset.io.libvirt.LibvirtHypervisor;
 import dev.liveset.io.libvirt.LibvirtRoute;
+import dev.liveset.member.Problem;
 import dev.liveset.recovery.VmRecord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -96,8 +96,8 @@ public final class LibvirtOptions {
     }
 
     /** Returns the problems that libvirt itself cannot see. */
-    public List<Trouble> troubles() {
-        return xen == null ? List.of() : xen.troubles();
+    public List<Problem> problems() {
+        return xen == null ? List.of() : xen.problems();
     }
 
     /** The domain that is defined under this name. */

@@ -1,7 +1,6 @@
 package dev.liveset.daemon.watchdog;
 
 import dev.liveset.daemon.output.HostOutput;
-import dev.liveset.daemon.status.Trouble;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.io.HardwareWatchdog;
 import dev.liveset.io.HardwareWatchdogConfig;
@@ -12,6 +11,7 @@ import dev.liveset.io.ProcessGroup;
 import dev.liveset.io.WatchdogDoubt;
 import dev.liveset.io.WatchdogFinding;
 import dev.liveset.member.Member;
+import dev.liveset.member.Problem;
 import dev.liveset.runtime.LivesetHost;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,18 +92,18 @@ public final class WatchdogSetup {
         return new ReportingWatchdog(device, output::fencing, false);
     }
 
-    /** Troubles of the process that holds the hardware watchdog. Without that process every failover takes longer. */
-    public List<Trouble> troubles() {
+    /** Problems of the process that holds the hardware watchdog. Without that process every failover takes longer. */
+    public List<Problem> problems() {
         HardwareWatchdog armed = device;
-        List<Trouble> troubles = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         for (WatchdogFinding found : armed == null ? List.<WatchdogFinding>of() : armed.findings()) {
             if (found.doubt() == WatchdogDoubt.NO_HOLDER || found.doubt() == WatchdogDoubt.HOLDER_KILLED) {
                 String name = found.doubt().name();
-                troubles.add(new Trouble(
-                        name, "", 0, name + ": " + found.sentence() + ".", "See WATCHDOG.md in the manual."));
+                problems.add(Problem.of(
+                        "watchdog", name, name + ": " + found.sentence() + ".", "See WATCHDOG.md in the manual."));
             }
         }
-        return troubles;
+        return problems;
     }
 
     /** Called when the host has joined. From then on it may start VMs, so its boot id must stay. */

@@ -2,10 +2,10 @@ package dev.liveset.daemon.xen;
 
 import dev.liveset.ShellWords;
 import dev.liveset.VmId;
-import dev.liveset.daemon.status.Trouble;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.Programs;
 import dev.liveset.daemon.support.SystemdUnits;
+import dev.liveset.member.Problem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -81,12 +81,11 @@ public final class XenHost {
     }
 
     /** Reports {@code xendomains} if it is enabled. Debian installs it as a SysV script, others as a unit. */
-    public Optional<Trouble> xendomains() throws IOException {
+    public Optional<Problem> xendomains() throws IOException {
         return SystemdUnits.isEnabled(root, "xendomains.service")
-                ? Optional.of(new Trouble(
+                ? Optional.of(Problem.of(
                         "xendomains",
                         "",
-                        0,
                         "xendomains is enabled. It saves guests at shutdown and restores them at boot, when they may"
                                 + " already be running on another host.",
                         "Disable it: systemctl disable xendomains"))
@@ -94,7 +93,7 @@ public final class XenHost {
     }
 
     /** Reports each guest that libvirt does not know. */
-    public List<Trouble> strayGuests(Managed libvirt) throws IOException, InterruptedException {
+    public List<Problem> strayGuests(Managed libvirt) throws IOException, InterruptedException {
         List<Domain> strays = new ArrayList<>();
         for (Domain guest : guests()) {
             if (!libvirt.test(guest.uuid)) {
@@ -108,11 +107,10 @@ public final class XenHost {
         return strays.stream().map(guest -> stray(PlainText.of(guest.name))).toList();
     }
 
-    private static Trouble stray(String name) {
-        return new Trouble(
-                "xl " + name,
-                "",
-                0,
+    private static Problem stray(String name) {
+        return Problem.of(
+                "xl",
+                name,
                 "The guest " + name + " was started outside libvirt, for example by xl. The pool does not protect it,"
                         + " count its memory, or notice if it is a second copy of a VM.",
                 "Shut it down, and start it through libvirt or the pool: xl shutdown " + ShellWords.quote(name));

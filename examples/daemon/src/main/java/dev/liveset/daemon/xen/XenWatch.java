@@ -1,6 +1,6 @@
 package dev.liveset.daemon.xen;
 
-import dev.liveset.daemon.status.Trouble;
+import dev.liveset.member.Problem;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -17,8 +17,8 @@ public final class XenWatch {
     private final Executor background;
     private final LongSupplier nanoTime;
 
-    private volatile List<Trouble> xendomains = List.of();
-    private volatile List<Trouble> strays = List.of();
+    private volatile List<Problem> xendomains = List.of();
+    private volatile List<Problem> strays = List.of();
     private boolean isScanning;
     private long dueNanos;
 
@@ -41,7 +41,7 @@ public final class XenWatch {
     }
 
     /** Returns the result of the last scan without blocking, and starts the next scan if it is due. */
-    public synchronized List<Trouble> troubles() {
+    public synchronized List<Problem> problems() {
         if (!isScanning && nanoTime.getAsLong() - dueNanos >= 0) {
             isScanning = true;
             background.execute(this::scan);

@@ -48,7 +48,7 @@ class AlertProgramTest {
         program.add("host h3", "HA_HOST_FAILED", false, "down");
         program.add("host h3", "HA_HOST_FAILED", true, "back");
         program.deliver();
-        assertTrue(program.troubles().get(0).what().endsWith("2 alerts could not be delivered yet."));
+        assertTrue(program.problems().get(0).message().endsWith("2 alerts could not be delivered yet."));
 
         install("cat");
         program.deliver();
@@ -56,7 +56,7 @@ class AlertProgramTest {
         now += 10_000;
         program.deliver();
         assertEquals(List.of("HA_HOST_FAILED raised", "HA_HOST_FAILED over"), delivered());
-        assertEquals(List.of(), program.troubles());
+        assertEquals(List.of(), program.problems());
     }
 
     @Test
@@ -68,7 +68,7 @@ class AlertProgramTest {
         program.add("b", "B", false, "");
         program.deliver();
         assertEquals(List.of("B raised"), delivered());
-        assertTrue(program.troubles().get(0).what().contains("failed with exit code 3: no route."));
+        assertTrue(program.problems().get(0).message().contains("failed with exit code 3: no route."));
 
         now += TimeUnit.HOURS.toMillis(25);
         program.deliver();

@@ -3,7 +3,6 @@ package dev.liveset.daemon.xen;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.daemon.status.Trouble;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,9 +22,11 @@ class XenWatchTest {
 
     private List<String> afterNextScan(XenWatch watch) {
         nowNanos += TimeUnit.MINUTES.toNanos(1);
-        assertEquals(watch.troubles(), watch.troubles());
+        assertEquals(watch.problems(), watch.problems());
         scans.remove().run();
-        List<String> found = watch.troubles().stream().map(Trouble::about).toList();
+        List<String> found = watch.problems().stream()
+                .map(problem -> problem.key().replace("application.", ""))
+                .toList();
         assertTrue(scans.isEmpty(), "one scan at a time, and a pause after each");
         return found;
     }

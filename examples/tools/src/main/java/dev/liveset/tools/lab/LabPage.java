@@ -5,6 +5,9 @@ import dev.liveset.daemon.page.HostPage;
 import dev.liveset.daemon.page.PageMessages;
 import dev.liveset.daemon.page.PageSource;
 import dev.liveset.recovery.CommandResult;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,6 +19,8 @@ import java.util.function.Predicate;
  * cover all hosts.
  */
 final class LabPage implements PageSource {
+    private static final String END = "# EOF\n";
+
     private final Lab lab;
 
     LabPage(Lab lab) {
@@ -45,11 +50,38 @@ final class LabPage implements PageSource {
 
     @Override
     public String metrics() {
-        return PageMessages.metrics(lab.machines().stream()
+        return merge(lab.machines().stream()
                 .filter(Machine::alive)
                 .map(machine -> lab.ask(machine, PageMessages.VERB, "what", "metrics"))
                 .filter(Objects::nonNull)
+                .map(PageMessages::text)
                 .toList());
+    }
+
+    /** Merges the metrics of several hosts. The format requires the samples of a family to be adjacent. */
+    static String merge(List<String> texts) {
+        Map<String, StringBuilder> heads = new LinkedHashMap<>();
+        Map<String, StringBuilder> samples = new HashMap<>();
+        for (String each : texts) {
+            String family = "";
+            boolean fresh = false;
+            for (String line : each.replace(END, "").lines().toList()) {
+                if (line.startsWith("# TYPE ")) {
+                    family = line;
+                    fresh = !heads.containsKey(family);
+                    heads.computeIfAbsent(family, any -> new StringBuilder());
+                    samples.computeIfAbsent(family, any -> new StringBuilder());
+                }
+                if (!line.startsWith("# ")) {
+                    samples.get(family).append(line).append('\n');
+                } else if (fresh) {
+                    heads.get(family).append(line).append('\n');
+                }
+            }
+        }
+        StringBuilder merged = new StringBuilder();
+        heads.forEach((family, head) -> merged.append(head).append(samples.get(family)));
+        return merged + END;
     }
 
     @Override

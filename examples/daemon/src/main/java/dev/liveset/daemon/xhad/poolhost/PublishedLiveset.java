@@ -2,15 +2,13 @@ package dev.liveset.daemon.xhad.poolhost;
 
 import dev.liveset.agent.LivesetReport;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.daemon.page.HostMetrics;
 import dev.liveset.daemon.xhad.XhadConf;
-import dev.liveset.member.PoolPicture;
+import dev.liveset.member.HostMetrics;
 import dev.liveset.runtime.HostFigures;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.files.AtomicFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -56,8 +54,7 @@ final class PublishedLiveset {
         try {
             write(QUERY, LivesetQuery.of(conf, report, recent.figures(), recent.checks()) + "\n");
             written = status;
-            PoolPicture picture = new PoolPicture(conf.pool(), status, List.of(), report.hosts());
-            write(METRICS, HostMetrics.withoutVms(picture, figures, host.times()));
+            write(METRICS, HostMetrics.withoutVms(conf.pool(), report, figures, host.times()));
             failing = false;
         } catch (IOException e) {
             if (!failing) {

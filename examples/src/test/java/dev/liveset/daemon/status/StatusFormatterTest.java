@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Phase;
+import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.ShellWords;
 import dev.liveset.VmId;
@@ -12,13 +13,16 @@ import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.daemon.commands.Confirmations;
 import dev.liveset.daemon.commands.VmSettings;
-import dev.liveset.daemon.support.TestPool;
 import dev.liveset.daemon.support.TimeText;
 import dev.liveset.failover.Rebalancing;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
+import dev.liveset.member.PaperViews;
 import dev.liveset.member.PoolPicture;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
+import dev.liveset.member.VmView;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
@@ -28,14 +32,15 @@ import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.ToldVerdict;
+import dev.liveset.sim.SimPools;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a person reads of a pool of three hosts with 1 GiB each. */
 class StatusFormatterTest {
+    private static final PoolConfig POOL = SimPools.fast(3);
     private static final long MINUTE = 60_000;
     private static final VmId WEB = new VmId(0, 1);
     private static final VmId DB = new VmId(0, 2);
@@ -49,7 +54,7 @@ class StatusFormatterTest {
     private int target;
     private boolean haEnabled = true;
     private long now = 1_000 * MINUTE;
-    private final StatusTimestamps timestamps = new StatusTimestamps(0, event -> {}, () -> now);
+    private final PaperViews views = new PaperViews(POOL, () -> now, host -> host == 2 ? verdicts : List.of());
 
     StatusFormatterTest() {
         for (int host = 0; host < 3; host++) {
@@ -99,15 +104,19 @@ class StatusFormatterTest {
     }
 
     private PoolPicture picture() {
-        return new PoolPicture(TestPool.POOL, status(), Arrays.asList(manifests));
+        return new PoolPicture(POOL, status(), Arrays.asList(manifests));
     }
 
-    private List<Trouble> troubles() {
-        return Troubles.in(picture(), timestamps, host -> host == 2 ? verdicts : List.of());
+    private PoolView view() {
+        return views.of(status(), Arrays.asList(manifests), List.of(), List.of());
+    }
+
+    private List<Problem> alerts() {
+        return view().problems().stream().filter(Problem::isAlert).toList();
     }
 
     private String text() {
-        return new StatusFormatter(picture()).status(troubles(), false);
+        return new StatusFormatter(view()).status(false);
     }
 
     @Test
@@ -128,15 +137,17 @@ class StatusFormatterTest {
         liveset = 0b011;
         Verdict verdict = new Verdict(VerdictCode.HOST_REMOVED, 2, List.of(new Evidence("h3", "was silent")));
         verdicts.add(new ToldVerdict(1, now - 7 * MINUTE, verdict));
-        List<Trouble> troubles = troubles();
+        List<Problem> problems = alerts();
         assertEquals(
                 List.of("HA_HOST_FAILED", "HA_PROTECTED_VM_RESTART_FAILED"),
-                troubles.stream().map(Trouble::code).toList());
+                problems.stream().map(Problem::alertName).toList());
         String text = text();
         assertTrue(
-                text.contains("! h3 stopped responding at " + TimeText.at(now - 7 * MINUTE) + ": it lost power"), text);
+                text.contains("! h3 stopped responding: it lost power, crashed or hung. (Since "
+                        + TimeText.at(now - 7 * MINUTE)),
+                text);
         assertFalse(text.contains("was silent"), text);
-        assertTrue(new StatusFormatter(picture()).status(troubles, true).contains("h3 was silent"));
+        assertTrue(new StatusFormatter(view()).status(true).contains("h3 was silent"));
         assertTrue(text.contains("liveset confirm-dead h3"), text);
         host(2, true, runs(DB, 2));
         assertTrue(!text().contains("confirm-dead"), "an armed host is reset by its watchdog, nobody need confirm it");
@@ -145,7 +156,9 @@ class StatusFormatterTest {
     @Test
     void shouldTellOnAnyHostWhyAVmDoesNotRun() {
         vm(WEB, "web", 2048, -1);
-        assertEquals("no host has room for it; the best candidate needs 1024 MiB more free memory", why(WEB).why());
+        assertEquals(
+                "VM web is down: no host has room for it; the best candidate needs 1024 MiB more free memory.",
+                why(WEB).message());
         vms.clear();
         vm(MAIL, "mail", 512, 1);
         manifests[1] = new Manifest(
@@ -160,13 +173,14 @@ class StatusFormatterTest {
                 1024,
                 List.of(),
                 List.of(new Answer(MAIL, permit(1), Answer.Kind.FAILED, "no such disk")));
-        assertEquals("it failed to start on h2: no such disk", why(MAIL).why());
-        assertTrue(why(MAIL).toDo().contains("keeps trying"), why(MAIL)::toDo);
-        haEnabled = false;
         assertEquals(
-                "Fix the cause, then start it: liveset vm start mail", why(MAIL).toDo());
+                "VM mail is down: it failed to start on h2: no such disk.",
+                why(MAIL).message());
+        assertTrue(toDo(MAIL).contains("keeps trying"), toDo(MAIL));
+        haEnabled = false;
+        assertEquals("Fix the cause, then start it: liveset vm start mail", toDo(MAIL));
         vms.set(0, vms.get(0).withDesired(false));
-        assertEquals("Start it: liveset vm start mail", why(MAIL).toDo());
+        assertEquals("Start it: liveset vm start mail", toDo(MAIL));
     }
 
     @Test
@@ -176,12 +190,15 @@ class StatusFormatterTest {
                 .withAssignment(permit(1)));
         Answer ended = new Answer(WEB, permit(1), Answer.Kind.STOPPED, "");
         manifests[1] = new Manifest(1, 5, 1, 0, 1, true, 4000, 0, 1024, List.of(), List.of(ended));
-        assertEquals("Start it: liveset vm start web", why(WEB).toDo());
+        assertEquals("Start it: liveset vm start web", toDo(WEB));
     }
 
-    private DownReason why(VmId vm) {
-        PoolPicture picture = picture();
-        return DownReason.of(picture, picture.vm(picture.table().find(vm)));
+    private Problem why(VmId vm) {
+        return view().vm(vm.uuid()).flatMap(VmView::whyNotRunning).orElseThrow();
+    }
+
+    private String toDo(VmId vm) {
+        return ProblemText.toDo(why(vm), view());
     }
 
     @Test
@@ -193,14 +210,26 @@ class StatusFormatterTest {
         host(1, true, runs(DB, 1));
         host(2, true, runs(MAIL, 2));
         target = 1;
-        timestamps.onEvent(new PoolEvent.Overcommitted(true, 1, 0));
+        views.onEvent(new PoolEvent.Overcommitted(true, 1, 0));
         now += 3 * MINUTE;
-        Trouble trouble = troubles().get(0);
-        assertEquals("HA_POOL_OVERCOMMITTED", trouble.code());
-        assertEquals(now - 3 * MINUTE, trouble.sinceMillis());
+        Problem trouble = alerts().get(0);
+        assertEquals("HA_POOL_OVERCOMMITTED", trouble.alertName());
+        assertEquals(now - 3 * MINUTE, trouble.since().orElseThrow().toEpochMilli());
         haEnabled = false;
-        assertEquals(List.of(), troubles());
+        assertEquals(List.of(), alerts());
         assertTrue(text().contains("HA is off"));
+    }
+
+    @Test
+    void shouldNameTheRuleThatLimitsTheCapacity() {
+        for (int host = 0; host < 3; host++) {
+            VmId id = new VmId(0, host + 1);
+            vms.add(new VmRecord(
+                    id, "db" + host, 64, VmRecord.Protection.RESTART, 0, 0, -1, 1, true, true, permit(host), null));
+            host(host, true, runs(id, host));
+        }
+        target = 1;
+        assertTrue(text().contains("the anti-affinity rule that always keeps db0, db1, db2 apart"), text());
     }
 
     @Test
@@ -251,10 +280,8 @@ class StatusFormatterTest {
     void shouldNotMissAVmWhileThePoolIsOff() {
         vm(WEB, "web", 600, 0);
         vms.set(0, vms.get(0).withHold(VmRecord.Hold.OFF));
-        assertEquals(List.of(), troubles());
-        assertEquals(
-                "the pool is off",
-                DownReason.of(picture(), picture().vm(vms.get(0))).why());
+        assertEquals(List.of(), alerts());
+        assertEquals(Problem.Code.VM_OFF_WITH_POOL, why(WEB).code());
     }
 
     @Test
@@ -280,17 +307,16 @@ class StatusFormatterTest {
     void shouldSayWhereAnOrderLeavesAVmThatRuns() {
         vm(WEB, "web", 64, 2);
         PoolTable table = status().table();
-        String started = Confirmations.of(List.of("vm", "start", "web", "h1"), table, null, TestPool.POOL);
+        String started = Confirmations.of(List.of("vm", "start", "web", "h1"), table, null, POOL);
         assertTrue(
                 started.endsWith("assigned to h3. If it is running there, migrate it: liveset vm migrate web h1"),
                 started);
         VmRecord tied = new VmSettings(name -> 0).apply(table.find(WEB), "hosts=h1");
-        String set = Confirmations.of(List.of("vm", "set", "web", "hosts=h1"), table, tied, TestPool.POOL);
+        String set = Confirmations.of(List.of("vm", "set", "web", "hosts=h1"), table, tied, POOL);
         assertTrue(set.startsWith("The settings of web were changed. It stays on h3 until"), set);
     }
 
     @Test
-    @Tag("slow")
     void shouldFitATerminalWhenAThousandVmsAreDown() {
         for (int vm = 1; vm <= 1_000; vm++) {
             vm(new VmId(1, vm), "vm" + vm, 2_048, -1);
@@ -301,7 +327,7 @@ class StatusFormatterTest {
         assertTrue(text.contains("! h3 is offline"), text);
         assertTrue(text.contains("! VM vm2 is down"), text);
         assertTrue(text.contains("! Also affected: vm3, vm4, vm5, vm6, vm7 and 993 more."), text);
-        String json = new StatusFormatter(picture()).statusJson(troubles());
+        String json = new StatusFormatter(view()).statusJson();
         assertTrue(json.contains("VM vm1000 is down"), "programs get all");
     }
 
@@ -321,10 +347,10 @@ class StatusFormatterTest {
     void shouldWriteTheSameForPrograms() {
         vm(WEB, "web \"1\"", 512, 0);
         host(0, true, runs(WEB, 0));
-        StatusFormatter answers = new StatusFormatter(picture());
+        StatusFormatter answers = new StatusFormatter(view());
         assertTrue(answers.vmsJson()
                 .startsWith("[{\"name\":\"web \\\"1\\\"\",\"uuid\":\"" + WEB + "\",\"state\":\"runs\""));
-        String json = answers.statusJson(troubles());
+        String json = answers.statusJson();
         assertTrue(json.contains("\"ha_plan_exists_for\":2,\"troubles\":[]"), json);
     }
 
@@ -351,23 +377,22 @@ class StatusFormatterTest {
         verdicts.add(new ToldVerdict(2, now + 100, fenced));
         verdicts.add(new ToldVerdict(0, now, new Verdict(VerdictCode.HOST_REMOVED, 2, List.of(silence))));
         assertEquals(
-                "h3 was fenced at " + TimeText.at(now - 17_000)
-                        + ": it lost the network but still had storage. Check h3's network link.",
-                troubles().get(0).words());
+                "h3 was fenced: it lost the network but still had storage. (Since " + TimeText.at(now - 17_000)
+                        + ".) Check h3's network link.",
+                ProblemText.of(alerts().get(0), view()));
 
         verdicts.add(
                 0, new ToldVerdict(0, now + 5 * MINUTE, new Verdict(VerdictCode.HOST_REMOVED, 2, List.of(silence))));
         assertTrue(
-                troubles().get(0).what().startsWith("h3 stopped responding"),
+                alerts().get(0).message().startsWith("h3 stopped responding"),
                 "the earlier fence does not explain this failure");
-        assertEquals(2, HostFailure.in("h3", verdicts).size());
     }
 
     @Test
     void shouldQuoteNamesInSuggestedCommands() {
         vm(WEB, "Bob's $HOME", 64, -1);
         vms.set(0, vms.get(0).withDesired(false));
-        assertEquals("Start it: liveset vm start 'Bob'\\''s $HOME'", why(WEB).toDo());
+        assertEquals("Start it: liveset vm start 'Bob'\\''s $HOME'", toDo(WEB));
         assertEquals("liveset vm start -- -web", ShellWords.command("vm", "start", "-web"));
     }
 
@@ -378,7 +403,7 @@ class StatusFormatterTest {
         vm(MAIL, "mail", 64, 1);
         host(0, true, runs(WEB, 0), runs(DB, 0));
         host(1, true, runs(MAIL, 1));
-        assertEquals(List.of(), new Placements(picture()).brokenRules());
+        assertEquals(List.of(), view().problems());
         VmSettings settings = new VmSettings(name -> 2);
         vms.set(0, settings.apply(vms.get(0), "group=1"));
         vms.set(1, settings.apply(settings.apply(vms.get(1), "group=1"), "together=2"));
@@ -390,7 +415,7 @@ class StatusFormatterTest {
                         "mail runs on h2, but prefers h3.",
                         "The VMs of group 1 should be apart, but web, db share h1.",
                         "db, mail should share a host, but run on h1, h2."),
-                placements.brokenRules().stream().map(Trouble::what).toList());
+                view().problems().stream().map(Problem::message).toList());
         assertEquals(
                 List.of(new Rebalancing.Move(2, 1, 2), new Rebalancing.Move(1, 0, 2)),
                 placements.rebalancing().moves());
@@ -411,7 +436,7 @@ class StatusFormatterTest {
                 List.of(
                         "VM web is not working: it is paused because " + host + " cannot reach its disk.",
                         "VM db is starting: " + host + " is waiting for the lock on its disk to be released."),
-                troubles().stream().map(Trouble::what).toList());
+                alerts().stream().map(Problem::message).toList());
     }
 
     @Test
@@ -419,19 +444,19 @@ class StatusFormatterTest {
         liveset = 0b011;
         Manifest neverRan = Manifest.initial(2);
         manifests[2] = neverRan;
-        assertEquals(List.of(), troubles());
+        assertEquals(List.of(), alerts());
         assertEquals(
                 "h3 is new, and has not joined the pool yet.",
-                Troubles.ofNewcomers(picture(), timestamps).get(0).what());
+                view().problems().get(0).message());
         now += MINUTE;
         host(2, false);
-        assertEquals(List.of(), troubles(), "it has written its manifest, and is joining");
+        assertEquals(List.of(), alerts(), "it has written its manifest, and is joining");
 
         manifests[2] = neverRan;
         now += 10 * MINUTE;
         assertEquals(
                 List.of("h3 has never joined the pool."),
-                troubles().stream().map(Trouble::what).toList());
-        assertEquals(List.of(), Troubles.ofNewcomers(picture(), timestamps));
+                alerts().stream().map(Problem::message).toList());
+        assertEquals(alerts(), view().problems());
     }
 }

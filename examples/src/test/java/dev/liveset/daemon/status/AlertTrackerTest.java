@@ -2,6 +2,8 @@ package dev.liveset.daemon.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.liveset.member.PaperViews;
+import dev.liveset.member.Problem;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,14 +13,15 @@ class AlertTrackerTest {
     private boolean seesVms = true;
 
     private String scan(String... troubles) {
-        List<Trouble> found = Arrays.stream(troubles)
-                .map(about -> new Trouble(about, "CODE", 0, "what", "to do"))
+        List<Problem> found = Arrays.stream(troubles)
+                .map(about ->
+                        about.startsWith("VM ") ? PaperViews.ofVm(about) : Problem.of("any", about, "what", "to do"))
                 .toList();
         return String.join(
                 " ",
                 alerts.scan(new AlertTracker.Scan(found, seesVms)).stream()
                         .map(alert ->
-                                (alert.isOver() ? "-" : "+") + alert.trouble().about())
+                                (alert.isOver() ? "-" : "+") + alert.trouble().subject())
                         .toList());
     }
 
@@ -56,8 +59,8 @@ class AlertTrackerTest {
 
     @Test
     void shouldEndAnAlertWithItsLatestText() {
-        Trouble waiting = new Trouble("host beta", "HA_HOST_FAILED", 0, "1 VM has not restarted.", "");
-        Trouble restarted = new Trouble("host beta", "HA_HOST_FAILED", 0, "1 VM restarted on alpha.", "");
+        Problem waiting = Problem.of("host", "beta", "1 VM has not restarted.", "");
+        Problem restarted = Problem.of("host", "beta", "1 VM restarted on alpha.", "");
         alerts.scan(new AlertTracker.Scan(List.of(waiting), true));
         alerts.scan(new AlertTracker.Scan(List.of(waiting), true));
 
@@ -69,8 +72,8 @@ class AlertTrackerTest {
     @Test
     void shouldNotResolveAMissingWatchdogWhenItsHostFails() {
         AlertTracker tracker = new AlertTracker();
-        Trouble watchdog = Trouble.ofWatchdog("beta", 0);
-        Trouble offline = new Trouble("host beta", "HA_HOST_FAILED", 0, "beta is offline.", "");
+        Problem watchdog = PaperViews.ofHost(Problem.Code.HOST_UNARMED);
+        Problem offline = PaperViews.ofHost(Problem.Code.HOST_FAILED);
         tracker.scan(new AlertTracker.Scan(List.of(watchdog), true));
         tracker.scan(new AlertTracker.Scan(List.of(watchdog), true));
 

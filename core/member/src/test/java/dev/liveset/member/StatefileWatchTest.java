@@ -1,4 +1,4 @@
-package dev.liveset.daemon.status;
+package dev.liveset.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -40,7 +40,7 @@ class StatefileWatchTest {
     });
 
     private List<String> shown() {
-        return watch.troubles().stream().map(Trouble::what).toList();
+        return watch.problems().stream().map(Problem::message).toList();
     }
 
     @Test
@@ -65,7 +65,7 @@ class StatefileWatchTest {
     @Test
     void shouldShowAWarningUntilTheDiskIsClosed() throws IOException {
         assertEquals("Space runs out. Free some.", disk.warning());
-        assertEquals("Free some.", watch.troubles().get(0).toDo());
+        assertEquals("Free some.", watch.problems().get(0).advice());
         disk.close();
         assertEquals(List.of(), shown());
     }

@@ -1,0 +1,54 @@
+package dev.liveset.member;
+
+import dev.liveset.PoolConfig;
+import dev.liveset.VmId;
+import dev.liveset.agent.HostReport;
+import dev.liveset.agent.PoolEvent;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.runtime.PoolListener;
+import dev.liveset.runtime.ToldVerdict;
+import dev.liveset.sim.SimPools;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+
+/** Takes views of a pool that exists only as data, as its first host would. */
+public final class PaperViews {
+    private final PoolConfig pool;
+    private final Observations observations;
+    private final PoolListener listener;
+    private final IntFunction<List<ToldVerdict>> verdicts;
+
+    public PaperViews(PoolConfig pool, LongSupplier wallClockMillis, IntFunction<List<ToldVerdict>> verdicts) {
+        this.pool = pool;
+        this.verdicts = verdicts;
+        observations = new Observations(wallClockMillis);
+        listener = observations.onNewAgent(pool, 0);
+    }
+
+    public void onEvent(PoolEvent event) {
+        listener.onEvent(event);
+    }
+
+    public PoolView of(PoolStatus status, List<Manifest> manifests, List<HostReport> reports, List<Problem> own) {
+        PoolPicture picture = new PoolPicture(pool, status, manifests, reports);
+        return new PoolView(
+                pool.idOf(0).uuid(),
+                picture,
+                observations.snapshot(picture, host -> verdicts.apply(pool.indexOf(host)), own),
+                "");
+    }
+
+    public static Problem ofVm(String name) {
+        return problem(Problem.Code.VM_NO_ROOM, "").about(new VmId(0, 1), name);
+    }
+
+    public static Problem ofHost(Problem.Code code) {
+        return problem(code, "").about(SimPools.fast(2).host(1));
+    }
+
+    public static Problem problem(Problem.Code code, String message) {
+        return Problem.of(code, message, "Check it.");
+    }
+}
