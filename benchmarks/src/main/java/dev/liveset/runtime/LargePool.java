@@ -6,11 +6,14 @@ import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.agent.Command;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSetting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.function.ToLongFunction;
@@ -27,7 +31,7 @@ import java.util.stream.Stream;
 
 /**
  * Measures commands, a mass restart and an import in a {@link VirtualPool}. The arguments are the number of hosts, the
- * numbers of VMs with commas between them, and any of the words {@code commands}, {@code restart}, {@code maintenance}, {@code import},
+ * numbers of VMs with commas between them, and any of the words {@code commands}, {@code restart}, {@code maintenance}, {@code import}, {@code admission},
  * {@code key} (sign with a pool key) and {@code record} (the master and one member record their input).
  */
 final class LargePool {
@@ -195,6 +199,35 @@ final class LargePool {
         printLongest("maintenance");
     }
 
+    /** With admission control on, starts a batch of VMs, resizes and moves one, and has one resize refused. */
+    private void admission() {
+        List<VmRecord> batch = vms.subList(0, Math.min(IMPORT_BATCH, vms.size() / 2));
+        submit(batch.stream().map(vm -> new PoolCommand.ShutdownVm(vm.vm())).toList());
+        awaitRunning(vms.size() - batch.size());
+        submit(List.of(PoolCommand.editPool(Attributes.NONE.with(Attribute.ADMISSION_CONTROL, true))));
+        pool.runFor(2 * SECOND);
+        resetLongest();
+        long beganNanos = pool.nowNanos();
+        submit(batch.stream().map(vm -> new PoolCommand.StartVm(vm.vm(), -1)).toList());
+        print("%d starts admitted: %.2f s", batch.size(), (pool.nowNanos() - beganNanos) / 1e9);
+        awaitRunning(vms.size());
+        printLongest("admitted starts");
+        resetLongest();
+        VmRecord last = vms.get(vms.size() - 1);
+        submit(List.of(resize(last, 2 * last.memoryMib())));
+        CompletableFuture<CommandResult> tooMuch = master.host.submit(new Command.ForPool(resize(last, 1L << 30)));
+        pool.runUntil("the resize is answered", tooMuch::isDone);
+        print("%s: %s", tooMuch.join().status(), tooMuch.join().sentence());
+        submit(List.of(new PoolCommand.MoveVm(last.vm(), master.running.contains(last.vm()) ? 1 : 0)));
+        pool.runFor(2 * SECOND);
+        printLongest("two resizes and a move");
+    }
+
+    private static PoolCommand resize(VmRecord vm, long memoryMib) {
+        return PoolCommand.edit(
+                VmRecord.agile(vm.vm(), vm.name(), memoryMib, vm.protection()), Set.of(VmSetting.MEMORY));
+    }
+
     private void importAll() {
         resetLongest();
         long beganNanos = pool.nowNanos();
@@ -250,6 +283,9 @@ final class LargePool {
             }
             if (imports) {
                 run.importAll();
+            }
+            if (words.contains("admission")) {
+                run.admission();
             }
             if (words.contains("commands")) {
                 run.commands();

@@ -7,7 +7,6 @@ import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.HostReport;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.failover.AntiAffinityGroup;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.LeftOver;
 import dev.liveset.failover.PlannerHost;
@@ -15,6 +14,8 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.failover.targets.Coverage;
+import dev.liveset.failover.targets.Targets;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
@@ -24,14 +25,12 @@ import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.LivesetHost;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -382,10 +381,28 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
         if (!hasDisk()) {
             return -1;
         }
-        PlannerPool planned = planned();
-        return Math.min(
-                PlacementRules.toleranceLimit(table().vms(), planned),
-                new SearchingPlanner().maxHostFailuresToTolerate(planned).tolerate());
+        return new Targets(0, false, PlacementRules.unfit(table().vms(), status.liveset()))
+                .tolerated(planned(), new SearchingPlanner());
+    }
+
+    /** The protected VMs that {@link #tolerates} does not cover, each with its reason as a clause. */
+    public Map<VmId, String> uncovered() {
+        Map<VmId, String> reasons = new LinkedHashMap<>();
+        if (hasDisk()) {
+            PlannerPool planned = planned();
+            Map<Integer, String> gaps = Coverage.gaps(planned, tolerates(), new SearchingPlanner());
+            for (int place = 0; place < planned.vmCount(); place++) {
+                PlannerVm vm = planned.vm(place);
+                if (table().haEnabled()
+                        && vm.protection() == Protection.PROTECTED
+                        && vm.host() >= 0
+                        && !manifest(vm.host()).armed()) {
+                    gaps.put(place, name(vm.host()) + " has no armed watchdog");
+                }
+            }
+            gaps.forEach((place, reason) -> reasons.put(table().vms().get(place).vm(), reason));
+        }
+        return reasons;
     }
 
     /** Why no host can take this VM, which should run but is down; null when a host can. */
@@ -452,8 +469,7 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
         PlannerPool.Builder planned = PlannerPool.builder();
         for (int host = 0; host < pool.hostCount(); host++) {
             Manifest manifest = manifest(host);
-            planned.add(PlannerHost.of(name(host), manifest == null ? 0 : Math.max(0, manifest.memoryMib()))
-                    .inRack(table().hostAttributes(host).get(Attribute.RACK))
+            planned.add(PlacementRules.host(name(host), manifest, table().hostAttributes(host))
                     .alive(isIn(host))
                     .enabled(isIn(host)
                             && !isOff(host)
@@ -461,41 +477,18 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
                             && manifest != null
                             && (manifest.armed() || manifest.haOff())));
         }
-        Map<Integer, Integer> groups = new HashMap<>();
-        Set<Integer> byRack = PlacementRules.rackGroups(table().vms());
+        Map<Integer, Integer> groups = PlacementRules.addGroups(table().vms(), planned);
+        long hosts = pool.countedHosts();
         for (Vm vm : vms()) {
             VmRecord record = vm.record();
             long fit = PlacementRules.fitHosts(record);
             if (vm.host() < 0 && (fit & status.liveset()) == 0) {
                 fit = record.allowedHosts(); // The master then tries the other hosts.
             }
-            PlannerVm one = PlannerVm.named(record.name(), Math.max(1, record.memoryMib()))
-                    .on(vm.host() >= 0 && isIn(vm.host()) ? vm.host() : PlannerVm.NO_HOST)
-                    .with(protection(record))
-                    .ordered(record.order(), Duration.ofMillis(record.startDelayMillis()));
-            if (!HostSet.isSubset(pool.countedHosts(), fit)) {
-                one = one.allowedOn(fit);
-            }
-            if (record.group() != 0) {
-                one = one.inGroup(groups.computeIfAbsent(
-                        record.group(),
-                        group -> planned.add(
-                                new AntiAffinityGroup("group " + group, record.hardGroup(), byRack.contains(group)))));
-            }
-            planned.add(one);
+            int on = vm.host() >= 0 && isIn(vm.host()) ? vm.host() : PlannerVm.NO_HOST;
+            planned.add(PlacementRules.vm(record, on, fit, hosts, groups));
         }
         return planned.build();
-    }
-
-    private Protection protection(VmRecord vm) {
-        if (!vm.shouldRun()) {
-            return Protection.UNPROTECTED;
-        }
-        return switch (vm.protection()) {
-            case RESTART -> table().haEnabled() ? Protection.PROTECTED : Protection.UNPROTECTED;
-            case BEST_EFFORT -> Protection.BEST_EFFORT;
-            case UNPROTECTED -> Protection.UNPROTECTED;
-        };
     }
 
     /** The VMs that may run on a host. */

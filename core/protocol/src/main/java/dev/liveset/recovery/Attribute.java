@@ -35,7 +35,9 @@ public enum Attribute {
     /** The hosts that lack something for a start of the VM. Each keeps its own entry; see {@link Hypervisor#inspect}. */
     CANNOT_START_ON("cannot-start-on", Scope.VM, Type.HOSTS),
     /** Whether the pool lets go of the VM once it runs. It is then not restarted, and may be removed while it runs. */
-    UNMANAGED("unmanaged", Scope.VM, Type.FLAG);
+    UNMANAGED("unmanaged", Scope.VM, Type.FLAG),
+    /** Whether the pool refuses to start, edit or move a VM if that would break its targets for failures. */
+    ADMISSION_CONTROL("admission-control", Scope.POOL, Type.FLAG);
 
     /** What an attribute belongs to. */
     public enum Scope {

@@ -4,7 +4,8 @@ package dev.liveset.recovery;
  * The result of a command from an operator or from your application.
  *
  * @param status the outcome
- * @param sentence a message that explains the outcome or says what to do; empty on success
+ * @param sentence a message that explains the outcome or says what to do. On success it is empty, unless it
+ *     warns that the command has broken a target of the pool.
  */
 public record CommandResult(Status status, String sentence) {
     /** The outcome of a command. */

@@ -2,21 +2,29 @@ package dev.liveset.recovery;
 
 import dev.liveset.HostSet;
 import dev.liveset.Internal;
+import dev.liveset.failover.AntiAffinityGroup;
+import dev.liveset.failover.PlannerHost;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.VmPreference;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Translates the placement settings of VMs into the planner's terms.
+ * Translates hosts and VMs into the planner's terms, for the master and for every view of the pool.
  *
  * @hidden
  */
 @Internal
 public final class PlacementRules {
+    private static final long MAX_MIB = 1L << 40;
+
     private PlacementRules() {}
 
     public static VmPreference preference(VmRecord vm) {
@@ -31,30 +39,59 @@ public final class PlacementRules {
         return vm.allowedHosts() & ~vm.attributes().hosts(Attribute.CANNOT_START_ON);
     }
 
-    /**
-     * Returns the most host failures that leave each protected VM a host that could start it. The planner exempts a VM
-     * whose allowed hosts are all lost, which is right only if an operator has chosen them.
-     *
-     * @param pool the model of these VMs, in the same order
-     */
-    public static int toleranceLimit(List<VmRecord> vms, PlannerPool pool) {
-        long alive = HostSet.EMPTY;
-        long enabled = HostSet.EMPTY;
-        for (int host = 0; host < pool.hostCount(); host++) {
-            alive |= pool.host(host).alive() ? HostSet.of(host) : HostSet.EMPTY;
-            enabled |= pool.host(host).enabled() ? HostSet.of(host) : HostSet.EMPTY;
-        }
-        int limit = Integer.MAX_VALUE;
+    /** Returns the positions of the VMs that a live host could not start, although they are allowed on it. */
+    public static BitSet unfit(List<VmRecord> vms, long liveset) {
+        BitSet unfit = new BitSet();
         for (int place = 0; place < vms.size(); place++) {
-            PlannerVm vm = pool.vm(place);
-            long fit = alive & fitHosts(vms.get(place));
-            if (vm.protection() == Protection.PROTECTED
-                    && fit != (alive & vms.get(place).allowedHosts())) {
-                long own = vm.host() == PlannerVm.NO_HOST ? HostSet.EMPTY : HostSet.of(vm.host());
-                limit = Math.min(limit, HostSet.size(own | (fit & enabled)) - 1);
+            unfit.set(place, (liveset & vms.get(place).allowedHosts() & ~fitHosts(vms.get(place))) != 0);
+        }
+        return unfit;
+    }
+
+    public static PlannerHost host(String name, Manifest manifest, Attributes attributes) {
+        long memory = manifest == null ? 0 : Math.max(0, Math.min(MAX_MIB, manifest.memoryMib()));
+        return PlannerHost.of(name, memory).inRack(attributes.get(Attribute.RACK));
+    }
+
+    /** Adds the VMs' anti-affinity groups to the pool, and returns their indexes by number. */
+    public static Map<Integer, Integer> addGroups(List<VmRecord> vms, PlannerPool.Builder pool) {
+        Map<Integer, Integer> groups = new HashMap<>();
+        Set<Integer> byRack = rackGroups(vms);
+        for (VmRecord vm : vms) {
+            if (vm.group() != 0) {
+                groups.computeIfAbsent(
+                        vm.group(),
+                        group -> pool.add(
+                                new AntiAffinityGroup("group " + group, vm.hardGroup(), byRack.contains(group))));
             }
         }
-        return limit;
+        return groups;
+    }
+
+    /**
+     * Translates a VM, with the protection that it has while HA is on.
+     *
+     * @param on the host whose memory it occupies, or -1
+     * @param hosts all hosts of the pool
+     */
+    public static PlannerVm vm(VmRecord record, int on, long allowed, long hosts, Map<Integer, Integer> groups) {
+        Permit move = record.move();
+        boolean migrates = move != null && on >= 0 && move.host() != on && HostSet.contains(hosts, move.host());
+        return new PlannerVm(
+                record.name().isBlank() ? record.vm().toString() : record.name(),
+                Math.max(1, Math.min(MAX_MIB, record.memoryMib())),
+                on,
+                migrates ? move.host() : PlannerVm.NO_HOST,
+                switch (record.shouldRun() ? record.protection() : VmRecord.Protection.UNPROTECTED) {
+                    case RESTART -> Protection.PROTECTED;
+                    case BEST_EFFORT -> Protection.BEST_EFFORT;
+                    case UNPROTECTED -> Protection.UNPROTECTED;
+                },
+                record.order(),
+                Duration.ofMillis(Math.max(0, record.startDelayMillis())),
+                HostSet.isSubset(hosts, allowed) ? null : BitSet.valueOf(new long[] {allowed}),
+                groups.getOrDefault(record.group(), PlannerVm.NO_GROUP),
+                Map.of());
     }
 
     /** Returns the numbers of the anti-affinity groups in which some VM asks to be kept apart by rack. */

@@ -75,7 +75,8 @@ class MaintenanceTest {
         run(fixture, vm(TWO, 2400, RESTART), 1);
         done(fixture, PoolCommand.maintenance(0));
         String why = refused(fixture, PoolCommand.maintenance(1));
-        assertTrue(why.contains("The pool cannot do without host1: there is no place for vm2."), why);
+        assertTrue(
+                why.contains("Without host1 the pool cannot run all protected VMs: there is no place for vm2."), why);
     }
 
     @Test

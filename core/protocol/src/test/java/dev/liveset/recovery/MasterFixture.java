@@ -70,7 +70,7 @@ final class MasterFixture {
 
     static void done(RecoveryFixture fixture, PoolCommand command) {
         CommandResult result = fixture.command(command);
-        assertEquals(CommandResult.OK, result, () -> command + ": " + result);
+        assertEquals(CommandResult.Status.DONE, result.status(), () -> command + ": " + result);
     }
 
     static String refused(RecoveryFixture fixture, PoolCommand command) {

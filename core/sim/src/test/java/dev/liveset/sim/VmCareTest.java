@@ -8,10 +8,12 @@ import dev.liveset.HostId;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmDefinition;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
@@ -120,6 +122,16 @@ class VmCareTest {
 
     private int tolerated() {
         return status("h" + (status("h3").master() + 1)).planExistsFor();
+    }
+
+    @Test
+    void shouldFollowAGrownDefinitionDespiteAdmissionControl() {
+        pool.await(orders().tolerate(1));
+        pool.await(pool.member("h3")
+                .submit(PoolCommand.editPool(Attributes.NONE.with(Attribute.ADMISSION_CONTROL, true))));
+        memoryMib = 9000;
+        pool.runUntil(() -> tolerated() == 0);
+        assertEquals(9000, record().memoryMib());
     }
 
     @Test

@@ -131,10 +131,12 @@ public final class VmSurvey {
                 Math.max(1, found.memoryMib()),
                 record.protection());
         long unfit = record.attributes().hosts(Attribute.CANNOT_START_ON);
-        if (HostSet.contains(unfit, status.host()) == found.obstacle().isEmpty()) {
+        long nowUnfit =
+                found.obstacle().isEmpty() ? HostSet.without(unfit, status.host()) : HostSet.with(unfit, status.host());
+        // The attribute also marks a new size as a report, which admission control does not refuse.
+        if (nowUnfit != unfit || changes.contains(VmSetting.MEMORY)) {
             changes.add(VmSetting.ATTRIBUTES);
-            values = values.withAttributes(
-                    Attributes.NONE.with(Attribute.CANNOT_START_ON, indexes(unfit ^ HostSet.of(status.host()))));
+            values = values.withAttributes(Attributes.NONE.with(Attribute.CANNOT_START_ON, indexes(nowUnfit)));
         }
         if (!changes.isEmpty() && mayEdit(vm) && isCurrent(record, statuses.get())) {
             pending.incrementAndGet();

@@ -293,7 +293,7 @@ final class CommandSender {
         switch (answer.state()) {
             case DONE -> {
                 askAgainForEarlierOnes(nowNanos, passed);
-                end(passed, CommandResult.OK);
+                end(passed, new CommandResult(Status.DONE, answer.sentence()));
             }
             case REFUSED -> end(passed, CommandResult.refused(answer.sentence()));
             case UNKNOWN -> end(passed, new CommandResult(Status.UNKNOWN, answer.sentence()));

@@ -1,6 +1,8 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.RuleBranch;
+import dev.liveset.failover.targets.Breach;
+import dev.liveset.failover.targets.VmChanges;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Operation;
 import dev.liveset.recovery.PoolCommand;
@@ -10,6 +12,9 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The master's queue of commands. A command waits until the master may act, and then until the changed table is
@@ -25,20 +30,28 @@ public final class CommandQueue {
      */
     private record Waiting(long id, PoolCommand command, long untilNanos, long incarnation) {}
 
-    private record Applied(long id, long edits) {}
+    private record Applied(long id, long edits, CommandResult result) {}
 
     private final RecoverySettings settings;
     private final MasterTable table;
     private final TableEditor editor;
+    private final AdmissionControl admission;
     private final Planning planning;
     private final WakeTime wake;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final Deque<Applied> applied = new ArrayDeque<>();
 
-    CommandQueue(RecoverySettings settings, MasterTable table, TableEditor editor, Planning planning, WakeTime wake) {
+    CommandQueue(
+            RecoverySettings settings,
+            MasterTable table,
+            TableEditor editor,
+            AdmissionControl admission,
+            Planning planning,
+            WakeTime wake) {
         this.settings = settings;
         this.table = table;
         this.editor = editor;
+        this.admission = admission;
         this.planning = planning;
         this.wake = wake;
     }
@@ -78,28 +91,57 @@ public final class CommandQueue {
 
     /** Applies the commands that have not timed out. Called only while the master may act. */
     void apply(RecoveryView view, RecoveryActions actions) {
+        Map<Integer, Optional<Breach>> verdicts = null;
         while (!waiting.isEmpty() && view.nowNanos < waiting.peek().untilNanos()) {
             Waiting next = waiting.peek();
+            Operation operation = Operation.of(next.command());
+            VmChanges.Change change = admission.changeBy(operation, view);
+            if (change != null && verdicts == null) {
+                verdicts = admission.ask(next.id(), batch(), view, actions);
+                if (verdicts == null) {
+                    return;
+                }
+            }
+            if (change != null && !verdicts.containsKey(change.index())) {
+                wake.at(view.nowNanos); // One question in a pass, so that commands cannot hold up restarts.
+                return;
+            }
+            CommandResult result = change == null
+                    ? CommandResult.OK
+                    : verdicts.remove(change.index()).map(admission::result).orElse(CommandResult.OK);
+            if (result.status() != CommandResult.Status.DONE) {
+                actions.answer(waiting.remove().id(), result);
+                continue;
+            }
             boolean current = next.incarnation() == incarnation(next.command(), view);
             String trouble = current
-                    ? editor.apply(Operation.of(next.command()), view, actions)
+                    ? editor.apply(operation, view, actions)
                     : "The host has started since that was said, so it is not off; look again.";
             if (planning.hasPassStopped()) {
                 return;
             }
             waiting.remove();
             if (trouble == null) {
-                applied.add(new Applied(next.id(), table.edits()));
+                applied.add(new Applied(next.id(), table.edits(), result));
             } else {
                 actions.answer(next.id(), CommandResult.refused(trouble));
             }
         }
     }
 
+    /** Returns the next command. A start comes with those that follow it, because an import sends thousands. */
+    private Stream<Operation> batch() {
+        Stream<Operation> all = waiting.stream().map(next -> Operation.of(next.command()));
+        return Operation.of(waiting.peek().command()) instanceof Operation.StartVm
+                ? all.takeWhile(Operation.StartVm.class::isInstance)
+                : all.limit(1);
+    }
+
     /** Answers the commands that are durable, and those that timed out before the master could act. */
     void answer(RecoveryView view, RecoveryActions actions) {
         while (!applied.isEmpty() && applied.peek().edits() <= table.durableEdits()) {
-            actions.answer(applied.poll().id(), CommandResult.OK);
+            Applied done = applied.poll();
+            actions.answer(done.id(), done.result());
         }
         while (!waiting.isEmpty() && view.nowNanos >= waiting.peek().untilNanos()) {
             actions.answer(

@@ -2,10 +2,14 @@ package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
-import dev.liveset.failover.CounterExample;
+import dev.liveset.Words;
 import dev.liveset.failover.FailoverPlan;
-import dev.liveset.failover.FailoverPromise;
+import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.targets.Breach;
+import dev.liveset.failover.targets.HostDrain;
+import dev.liveset.failover.targets.Placing;
+import dev.liveset.failover.targets.Targets;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Claim;
@@ -25,6 +29,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Moves VMs off hosts that are entering maintenance, about to reboot or degraded, and off a host that has lost the VM's
@@ -38,8 +43,15 @@ final class Evacuation {
     private static final long RETRY_PLACE_NANOS = 5_000_000_000L;
     private static final long RETRY_MOVE_NANOS = 60_000_000_000L;
     private static final long DEGRADED_NANOS = 15_000_000_000L;
-    private static final int MOST_NAMED = 4;
     private static final int NOWHERE = PlannerVm.NO_HOST;
+
+    private record Question(HostDrain drain, HostDrain accepted, Optional<Targets> targets)
+            implements Planning.Question<HostDrain.Outcome> {
+        @Override
+        public HostDrain.Outcome answer(FailoverPlanner planner) {
+            return drain.check(accepted, targets, planner);
+        }
+    }
 
     /** What this master has tried for a VM. */
     private static final class Attempt {
@@ -129,12 +141,9 @@ final class Evacuation {
             attempts.clear();
         }
         if (!due.isEmpty()) {
-            FailoverPlan plan = planning.ask(
-                    Stage.EVACUATION,
-                    due.hashCode(),
-                    () -> question(placer.question(model.build(view, true)), hosts, view),
-                    view,
-                    actions);
+            HostDrain.Outcome outcome =
+                    planning.ask(Stage.EVACUATION, due.hashCode(), () -> whereTo(hosts, view), view, actions);
+            FailoverPlan plan = outcome == null ? null : outcome.plan();
             if (plan != null && allowsLastResorts(plan)) {
                 wake.at(view.nowNanos);
             } else if (plan != null) {
@@ -289,8 +298,8 @@ final class Evacuation {
         }
     }
 
-    private EvacuationQuestion question(Placer.Question placement, long hosts, RecoveryView view) {
-        List<EvacuationQuestion.Leaver> leavers = new ArrayList<>();
+    private HostDrain drain(Placing placement, long hosts, RecoveryView view) {
+        List<HostDrain.Leaver> leavers = new ArrayList<>();
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
             boolean isRescued = due.get(place) && needsRescue(record, view);
@@ -302,13 +311,13 @@ final class Evacuation {
                     failed |=
                             ~HostSet.without(rescuers(view), record.assignment().host());
                 }
-                leavers.add(new EvacuationQuestion.Leaver(
+                leavers.add(new HostDrain.Leaver(
                         place,
                         failed == 0 ? vm : vm.allowedOn(PlacementRules.fitHosts(record) & ~failed),
                         record.protection() == VmRecord.Protection.RESTART));
             }
         }
-        return new EvacuationQuestion(placement, hosts, leavers);
+        return new HostDrain(placement, hosts, leavers);
     }
 
     private long avoided(int place, boolean isRescued, RecoveryView view) {
@@ -323,14 +332,18 @@ final class Evacuation {
         return isOrdered ? hosts : hosts | known.barredWhileWorking(view.nowNanos);
     }
 
-    private SpareHostQuestion canSpare(int host, RecoveryView view) {
+    private Question whereTo(long hosts, RecoveryView view) {
+        HostDrain drain = drain(placer.question(model.build(view, true)), hosts, view);
+        return new Question(drain, drain, Optional.empty());
+    }
+
+    private Question canSpare(int host, RecoveryView view) {
         long others = HostSet.without(table.intent().draining() & view.liveset, host);
-        Placer.Question placement = placer.question(model.build(view, false));
-        return new SpareHostQuestion(
-                question(placement, HostSet.with(others, host), view),
-                question(placement, others, view),
-                table.isHaEnabled(),
-                table.poolAttributes().isSet(Attribute.TOLERATE_RACK));
+        Placing placement = placer.question(model.build(view, false));
+        return new Question(
+                drain(placement, HostSet.with(others, host), view),
+                drain(placement, others, view),
+                table.isHaEnabled() ? Optional.of(model.targets(view)) : Optional.empty());
     }
 
     /**
@@ -341,19 +354,19 @@ final class Evacuation {
         if (!HostSet.contains(view.liveset & ~table.intent().maintenance(), host)) {
             return null;
         }
-        SpareHostQuestion.Outcome outcome =
-                planning.ask(Stage.COMMANDS, host, () -> canSpare(host, view), view, actions);
+        HostDrain.Outcome outcome = planning.ask(Stage.COMMANDS, host, () -> canSpare(host, view), view, actions);
         if (outcome == null) {
             return "The planner has not answered yet.";
         }
-        if (outcome.brokenPromise() != null) {
-            return broken(settings.name(host), outcome.brokenPromise(), table.hostFailuresToTolerate());
-        }
-        if (outcome.brokenRacks() != null) {
-            return "HA_OPERATION_WOULD_BREAK_FAILOVER_PLAN: Without " + settings.name(host)
-                    + " the pool cannot tolerate the loss of a rack"
-                    + example(outcome.brokenRacks().counterExample().orElseThrow())
-                    + ". Bring other hosts back first, or drop that target until this one is back: liveset ha tolerate-rack no";
+        if (outcome.breach().isPresent()) {
+            Breach breach = outcome.breach().get();
+            return Breach.CODE + breach.sentence("Without " + settings.name(host))
+                    + " Bring other hosts back first, or "
+                    + (breach.isOfRack()
+                            ? "drop that target until this one is back: liveset ha tolerate-rack no"
+                            : breach.target() == 0
+                                    ? "shut VMs down."
+                                    : "ask for less until this one is back: liveset ha tolerate N");
         }
         List<String> staying = new ArrayList<>();
         for (int place = 0; place < table.size(); place++) {
@@ -367,31 +380,6 @@ final class Evacuation {
         return staying.isEmpty()
                 ? null
                 : "Some VMs cannot move, so " + settings.name(host) + " stays in the pool: no other host has room for "
-                        + few(staying) + ", or may run it. Make room on other hosts, or shut these VMs down.";
-    }
-
-    private String broken(String host, FailoverPromise promise, int target) {
-        int left = Math.max(0, promise.tolerate());
-        String what = target == 0
-                ? "The pool cannot do without " + host
-                : "Without " + host + " the pool can take only " + left + " host failure" + (left == 1 ? "" : "s")
-                        + ", but its target is " + target;
-        return "HA_OPERATION_WOULD_BREAK_FAILOVER_PLAN: " + what
-                + promise.simultaneous().counterExample().map(this::example).orElse("")
-                + ". Bring other hosts back first, or "
-                + (target == 0 ? "shut VMs down." : "ask for less until this one is back: liveset ha tolerate N");
-    }
-
-    private String example(CounterExample example) {
-        List<String> lost = example.lostHosts().stream().map(settings::name).toList();
-        List<String> left =
-                example.leftOver().stream().map(vm -> table.at(vm.vm()).name()).toList();
-        return (lost.isEmpty() ? ":" : ": after a loss of " + String.join(" and ", lost)) + " there is no place for "
-                + few(left);
-    }
-
-    private static String few(List<String> names) {
-        String first = String.join(", ", names.subList(0, Math.min(MOST_NAMED, names.size())));
-        return names.size() > MOST_NAMED ? first + " and " + (names.size() - MOST_NAMED) + " more" : first;
+                        + Words.few(staying) + ", or may run it. Make room on other hosts, or shut these VMs down.";
     }
 }

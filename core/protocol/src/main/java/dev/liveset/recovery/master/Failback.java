@@ -3,9 +3,8 @@ package dev.liveset.recovery.master;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.failover.FailoverPlanner;
-import dev.liveset.failover.PlannerPool;
-import dev.liveset.failover.PlannerVm;
-import dev.liveset.failover.Protection;
+import dev.liveset.failover.targets.Placing;
+import dev.liveset.failover.targets.Targets;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
@@ -28,33 +27,11 @@ final class Failback {
     private static final long LOOK_NANOS = 2_000_000_000L;
 
     /** Asks for the host to which a VM can move without breaking the pool's targets. The answer is negative for none. */
-    private record Question(Placer.Question placement, int place, long destinations)
+    private record Question(Placing placement, int place, long destinations, Targets targets)
             implements Planning.Question<Integer> {
         @Override
         public Integer answer(FailoverPlanner planner) {
-            PlannerPool pool = placement.pool();
-            PlannerVm leaving = pool.vm(place)
-                    .on(PlannerVm.NO_HOST)
-                    .with(Protection.PROTECTED)
-                    .allowedOn(destinations);
-            int to = placement
-                    .answerIn(pool.toBuilder().set(place, leaving).build(), planner)
-                    .hostOf(place);
-            boolean isSafe = to >= 0
-                    && keepsTargets(
-                            pool,
-                            pool.toBuilder().set(place, pool.vm(place).on(to)).build(),
-                            planner);
-            return isSafe ? to : PlannerVm.NO_HOST;
-        }
-
-        private boolean keepsTargets(PlannerPool before, PlannerPool after, FailoverPlanner planner) {
-            int tolerated = planner.maxHostFailuresToTolerate(after).tolerate();
-            return (tolerated >= placement.target()
-                            || tolerated
-                                    >= planner.maxHostFailuresToTolerate(before).tolerate())
-                    && (planner.rackTolerance(after).survives()
-                            || !planner.rackTolerance(before).survives());
+            return placement.safeDestination(place, destinations, targets, planner);
         }
     }
 
@@ -170,7 +147,11 @@ final class Failback {
         Integer to = planning.ask(
                 Stage.FAILBACK,
                 place,
-                () -> new Question(placer.question(model.build(view, true)), place, destinations(record, view)),
+                () -> new Question(
+                        placer.question(model.build(view, true)),
+                        place,
+                        destinations(record, view),
+                        model.targets(view)),
                 view,
                 actions);
         if (to == null) {

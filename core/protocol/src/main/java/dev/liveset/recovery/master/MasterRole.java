@@ -103,7 +103,8 @@ public final class MasterRole {
                 evacuation,
                 stops,
                 new AttributeCheck(settings, table, regionCache));
-        commandQueue = new CommandQueue(settings, table, editor, planning, wake);
+        AdmissionControl admission = new AdmissionControl(planning, table, assignmentFacts, needs, restarts, model);
+        commandQueue = new CommandQueue(settings, table, editor, admission, planning, wake);
     }
 
     public int planExistsFor() {

@@ -140,6 +140,10 @@ public final class MasterTable {
         return vms;
     }
 
+    int placeOf(VmId vm) {
+        return places.get(vm);
+    }
+
     VmRecord at(int place) {
         return vms.get(place);
     }

@@ -5,8 +5,7 @@ import dev.liveset.failover.PlannerAlert;
 import dev.liveset.failover.PlannerAlerts;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.RackTolerance;
-import dev.liveset.recovery.Attribute;
-import dev.liveset.recovery.PlacementRules;
+import dev.liveset.failover.targets.Targets;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.local.OwnManifest;
@@ -27,20 +26,17 @@ final class OvercommitWatch {
     /** @param brokenRack a rack whose loss the pool cannot tolerate although it should, or null */
     private record Tolerance(int hostFailures, RackTolerance.Rack brokenRack) {}
 
-    private record Question(PlannerPool pool, int limit, boolean watchesRacks) implements Planning.Question<Tolerance> {
+    private record Question(PlannerPool pool, Targets targets) implements Planning.Question<Tolerance> {
         @Override
         public Tolerance answer(FailoverPlanner planner) {
             return new Tolerance(
-                    Math.min(limit, planner.toleratedHostFailures(pool)),
-                    watchesRacks ? planner.rackTolerance(pool).brokenBy().orElse(null) : null);
+                    targets.tolerated(pool, planner),
+                    targets.rack() ? planner.rackTolerance(pool).brokenBy().orElse(null) : null);
         }
 
         @Override
         public boolean isSameAs(Planning.Question<?> question) {
-            return question instanceof Question other
-                    && limit == other.limit
-                    && watchesRacks == other.watchesRacks
-                    && pool.equals(other.pool);
+            return question instanceof Question other && targets.isSameAs(other.targets) && pool.equals(other.pool);
         }
     }
 
@@ -100,7 +96,8 @@ final class OvercommitWatch {
         if (!planning.continues(Stage.TOLERANCE) && !isDue(view)) {
             return;
         }
-        Tolerance tolerance = planning.ask(Stage.TOLERANCE, 0, () -> question(view), view, actions);
+        Tolerance tolerance = planning.ask(
+                Stage.TOLERANCE, 0, () -> new Question(model.capacity(view), model.targets(view)), view, actions);
         isAnswered = tolerance != null;
         if (!isAnswered) {
             return;
@@ -127,14 +124,6 @@ final class OvercommitWatch {
         askedOf = state;
         askedNanos = view.nowNanos;
         return true;
-    }
-
-    private Question question(RecoveryView view) {
-        PlannerPool pool = model.build(view, false);
-        return new Question(
-                pool,
-                PlacementRules.toleranceLimit(table.vms(), pool),
-                table.isHaEnabled() && table.poolAttributes().isSet(Attribute.TOLERATE_RACK));
     }
 
     private void watchRacks(RackTolerance.Rack broken, RecoveryActions actions) {

@@ -1,11 +1,10 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.VmId;
-import dev.liveset.failover.FailoverPlan;
-import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.VmPreference;
+import dev.liveset.failover.targets.Placing;
 import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.VmRecord;
 import java.util.ArrayList;
@@ -15,18 +14,6 @@ import java.util.Map;
 
 /** Prepares the question where the VMs that need a host should run, given their preferences and their last hosts. */
 final class Placer {
-    /** @param target the number of host failures that the pool should still tolerate afterwards */
-    record Question(PlannerPool pool, List<VmPreference> preferences, int target) {
-        /** Answers the question for a variant of the pool that has the same VMs. */
-        FailoverPlan answerIn(PlannerPool variant, FailoverPlanner planner) {
-            return planner.place(variant, preferences, target);
-        }
-
-        boolean isSameAs(Question other) {
-            return target == other.target && pool.equals(other.pool) && preferences.equals(other.preferences);
-        }
-    }
-
     private final MasterTable table;
     /** The last hosts of VMs whose assignment a start command has cleared. */
     private final Map<VmId, Integer> lastHosts = new HashMap<>();
@@ -50,7 +37,7 @@ final class Placer {
     }
 
     /** @param pool the model of the table as it is now */
-    Question question(PlannerPool pool) {
+    Placing question(PlannerPool pool) {
         List<VmPreference> preferences = new ArrayList<>(table.size());
         for (VmRecord record : table.vms()) {
             VmPreference own = PlacementRules.preference(record);
@@ -60,6 +47,6 @@ final class Placer {
             preferences.add(
                     new VmPreference(own.hosts(), own.together(), last < pool.hostCount() ? last : PlannerVm.NO_HOST));
         }
-        return new Question(pool, preferences, table.isHaEnabled() ? table.hostFailuresToTolerate() : 0);
+        return new Placing(pool, preferences, table.isHaEnabled() ? table.hostFailuresToTolerate() : 0);
     }
 }

@@ -1,11 +1,11 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
-import dev.liveset.failover.AntiAffinityGroup;
 import dev.liveset.failover.PlannerHost;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
+import dev.liveset.failover.targets.Targets;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
@@ -15,18 +15,13 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
-import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Translates the pool into the planner's input. Hosts are identified by index, and VMs by their position in the table.
  */
 final class PoolModel {
-    private static final long MAX_MIB = 1L << 40;
-
     private final RecoverySettings settings;
     private final MasterTable table;
     private final RegionCache regionCache;
@@ -35,8 +30,11 @@ final class PoolModel {
     /** The models of settled VMs, by position. They spare a large pool from translating every VM for every plan. */
     private Settled[] settled = new Settled[0];
 
+    /** The indexes of the anti-affinity groups in the last model. */
+    private Map<Integer, Integer> groups = Map.of();
+
     /** The model of a settled VM, with everything that it depends on. */
-    private record Settled(VmRecord record, boolean haEnabled, PlannerVm vm) {}
+    private record Settled(VmRecord record, PlannerVm vm) {}
 
     PoolModel(
             RecoverySettings settings,
@@ -56,41 +54,50 @@ final class PoolModel {
      *     which they have just failed
      */
     PlannerPool build(RecoveryView view, boolean placing) {
+        return build(view, placing, table.isHaEnabled());
+    }
+
+    /** Returns the model for the guarantee, which counts the protected VMs even while HA is off. */
+    PlannerPool capacity(RecoveryView view) {
+        return build(view, false, true);
+    }
+
+    Targets targets(RecoveryView view) {
+        return new Targets(
+                table.isHaEnabled() ? table.hostFailuresToTolerate() : 0,
+                table.isHaEnabled() && table.poolAttributes().isSet(Attribute.TOLERATE_RACK),
+                PlacementRules.unfit(table.vms(), view.liveset));
+    }
+
+    private PlannerPool build(RecoveryView view, boolean placing, boolean protects) {
         PlannerPool.Builder pool = PlannerPool.builder();
         for (int host = 0; host < settings.hostCount(); host++) {
             pool.add(host(host, view));
         }
-        Map<Integer, Integer> groups = new HashMap<>();
-        Set<Integer> byRack = PlacementRules.rackGroups(table.vms());
-        for (VmRecord record : table.vms()) {
-            if (record.group() != 0) {
-                groups.computeIfAbsent(
-                        record.group(),
-                        group -> pool.add(
-                                new AntiAffinityGroup("group " + group, record.hardGroup(), byRack.contains(group))));
-            }
-        }
+        groups = PlacementRules.addGroups(table.vms(), pool);
         if (settled.length != table.size()) {
             settled = Arrays.copyOf(settled, table.size());
         }
         for (int place = 0; place < table.size(); place++) {
-            pool.add(
-                    table.isSettled(place)
-                            ? settledVm(place, view, groups)
-                            : vm(table.at(place), view, placing, groups));
+            VmRecord record = table.at(place);
+            if (placing && !table.isSettled(place) && needs.isNeeded(record, view)) {
+                pool.add(waitingVm(record, view));
+            } else {
+                PlannerVm vm = table.isSettled(place) ? settledVm(place, view) : vm(record, view);
+                pool.add(protects || vm.protection() != Protection.PROTECTED ? vm : vm.with(Protection.UNPROTECTED));
+            }
         }
         return pool.build();
     }
 
     @SuppressWarnings("ReferenceEquality") // An edit replaces the record.
-    private PlannerVm settledVm(int place, RecoveryView view, Map<Integer, Integer> groups) {
+    private PlannerVm settledVm(int place, RecoveryView view) {
         VmRecord record = table.at(place);
         Settled known = settled[place];
         if (known == null
                 || known.record != record
-                || known.haEnabled != table.isHaEnabled()
                 || record.group() != 0 && known.vm.group() != groups.get(record.group())) {
-            settled[place] = new Settled(record, table.isHaEnabled(), vm(record, view, false, groups));
+            settled[place] = new Settled(record, vm(record, view));
         }
         return settled[place].vm;
     }
@@ -98,11 +105,8 @@ final class PoolModel {
     private PlannerHost host(int host, RecoveryView view) {
         KnownManifest known =
                 host == settings.self() ? assignmentFacts.current(host, view) : regionCache.anyManifest(host);
-        long memory = known == null
-                ? 0
-                : Math.max(0, Math.min(MAX_MIB, known.manifest().memoryMib()));
-        return PlannerHost.of(settings.name(host), memory)
-                .inRack(table.hostAttributes(host).get(Attribute.RACK))
+        return PlacementRules.host(
+                        settings.name(host), known == null ? null : known.manifest(), table.hostAttributes(host))
                 .alive(HostSet.contains(view.liveset, host))
                 .enabled(isTarget(host, view));
     }
@@ -150,47 +154,20 @@ final class PoolModel {
         return false;
     }
 
-    private PlannerVm vm(VmRecord record, RecoveryView view, boolean placing, Map<Integer, Integer> groups) {
-        String name = record.name().isBlank() ? record.vm().toString() : record.name();
-        boolean needed = placing && needs.isNeeded(record, view);
-        int on = needed && !needs.diedBestEffort(record, view) ? PlannerVm.NO_HOST : occupied(record, view);
-        PlannerVm vm = PlannerVm.named(name, Math.max(1, Math.min(MAX_MIB, record.memoryMib())))
-                .on(on)
-                .with(protection(record, needed && on == PlannerVm.NO_HOST))
-                .ordered(record.order(), Duration.ofMillis(Math.max(0, record.startDelayMillis())));
-        long all = HostSet.firstHosts(settings.hostCount());
-        long allowed = record.allowedHosts() & all;
-        if (needed) {
-            allowed &= needs.candidates(record, view);
-        }
-        long fit = allowed & PlacementRules.fitHosts(record);
-        // A check can be wrong, so a VM that would otherwise stay down is tried on the hosts that fail it.
-        if (fit != allowed && (!needed || hasTarget(fit, view))) {
-            allowed = fit;
-        }
-        if (!HostSet.isSubset(all & ~view.vacant, allowed)) {
-            vm = vm.allowedOn(allowed);
-        }
-        if (record.group() != 0) {
-            vm = vm.inGroup(groups.get(record.group()));
-        }
-        Permit move = record.move();
-        boolean arriving = move != null && on != PlannerVm.NO_HOST && move.host() != on && isConfigured(move);
-        return arriving ? vm.migratingTo(move.host()) : vm;
+    /** Translates a VM for the last model. */
+    PlannerVm vm(VmRecord record, RecoveryView view) {
+        return PlacementRules.vm(
+                record, occupied(record, view), PlacementRules.fitHosts(record), view.countedHosts(), groups);
     }
 
-    private Protection protection(VmRecord record, boolean toBePlaced) {
-        if (toBePlaced) {
-            return Protection.PROTECTED;
-        }
-        if (!record.shouldRun()) {
-            return Protection.UNPROTECTED;
-        }
-        return switch (record.protection()) {
-            case RESTART -> table.isHaEnabled() ? Protection.PROTECTED : Protection.UNPROTECTED;
-            case BEST_EFFORT -> Protection.BEST_EFFORT;
-            case UNPROTECTED -> Protection.UNPROTECTED;
-        };
+    private PlannerVm waitingVm(VmRecord record, RecoveryView view) {
+        int on = needs.diedBestEffort(record, view) ? occupied(record, view) : PlannerVm.NO_HOST;
+        long allowed = record.allowedHosts() & needs.candidates(record, view);
+        long fit = allowed & PlacementRules.fitHosts(record);
+        // A check can be wrong, so a VM that would otherwise stay down is tried on the hosts that fail it.
+        PlannerVm vm = PlacementRules.vm(
+                record, on, fit == allowed || hasTarget(fit, view) ? fit : allowed, view.countedHosts(), groups);
+        return on == PlannerVm.NO_HOST ? vm.with(Protection.PROTECTED) : vm;
     }
 
     /**

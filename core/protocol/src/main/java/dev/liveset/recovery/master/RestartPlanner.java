@@ -8,6 +8,7 @@ import dev.liveset.failover.LeftOver;
 import dev.liveset.failover.Placement;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.RestartWave;
+import dev.liveset.failover.targets.Placing;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Claim;
@@ -59,7 +60,7 @@ final class RestartPlanner {
     /** @param placements in restart order */
     private record Plan(List<Placement> placements, List<LeftOver> leftOver) {}
 
-    private record Question(Placer.Question placement) implements Planning.Question<Plan> {
+    private record Question(Placing placement) implements Planning.Question<Plan> {
         @Override
         public Plan answer(FailoverPlanner planner) {
             FailoverPlan plan = placement.answerIn(placement.pool(), planner);
@@ -112,6 +113,14 @@ final class RestartPlanner {
     /** Records the host on which an operator wants the VM to start. */
     void prefer(VmId vm, int host, RecoveryView view) {
         preferred.put(vm, new Wish(host, view.nowNanos));
+    }
+
+    int wantedHost(VmId vm) {
+        return preferred.containsKey(vm) ? preferred.get(vm).host() : -1;
+    }
+
+    Placing placing(PlannerPool pool) {
+        return placer.question(pool);
     }
 
     /** Remembers where the VM last ran, before a start command clears its assignment. */

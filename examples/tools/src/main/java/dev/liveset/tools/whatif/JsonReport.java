@@ -12,6 +12,7 @@ import dev.liveset.failover.RackTolerance;
 import dev.liveset.failover.Remedies;
 import dev.liveset.failover.Remedy;
 import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.failover.targets.Coverage;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
@@ -53,6 +54,12 @@ final class JsonReport {
                 + promise.nonAgile().stream()
                         .map(vm -> "{\"vm\": " + JsonText.of(pool.vm(vm.vm()).name()) + ", \"cannot_survive\": "
                                 + hosts(vm.hosts().stream().boxed().toList()) + "}")
+                        .collect(Collectors.joining(", ", "[", "]"))
+                + ",\n  \"not_covered\": "
+                + Coverage.gaps(pool, promise.tolerate(), planner).entrySet().stream()
+                        .map(gap ->
+                                "{\"vm\": " + JsonText.of(pool.vm(gap.getKey()).name()) + ", \"reason\": "
+                                        + JsonText.of(gap.getValue()) + "}")
                         .collect(Collectors.joining(", ", "[", "]"))
                 + ",\n  \"remedies\": "
                 + (remedies

@@ -12,6 +12,7 @@ import dev.liveset.failover.PromisedLosses;
 import dev.liveset.failover.Remedies;
 import dev.liveset.failover.Remedy;
 import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.failover.targets.Coverage;
 import java.util.BitSet;
 import java.util.List;
 
@@ -78,6 +79,8 @@ final class TextReport {
         }
         RackReport.lines(pool, planner, true).forEach(this::line);
         promise.nonAgile().forEach(this::nonAgile);
+        Coverage.gaps(pool, promise.tolerate(), planner)
+                .forEach((vm, reason) -> line("Not covered: " + pool.vm(vm).name() + ", because " + reason + "."));
         remedies();
         for (int h = 0; h < pool.hostCount(); h++) {
             loss(h);

@@ -1,27 +1,37 @@
-package dev.liveset.recovery.master;
+package dev.liveset.failover.targets;
 
-import dev.liveset.HostSet;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * Asks where the VMs of some hosts go, whatever their protection. If not all fit, protected VMs have priority.
+ * Plans where the VMs of some hosts go, whatever their protection. If not all fit, protected VMs have priority.
  *
  * @param leavers the VMs that must go
  */
-record EvacuationQuestion(Placer.Question placement, long hosts, List<Leaver> leavers)
-        implements Planning.Question<FailoverPlan> {
-    /** @param place the VM's position in the table */
-    record Leaver(int place, PlannerVm vm, boolean isProtected) {}
+public record HostDrain(Placing placement, long hosts, List<Leaver> leavers) {
+    /** @param place the VM's index */
+    public record Leaver(int place, PlannerVm vm, boolean isProtected) {}
 
-    @Override
-    public FailoverPlan answer(FailoverPlanner planner) {
+    public FailoverPlan plan(FailoverPlanner planner) {
         FailoverPlan all = place(Protection.PROTECTED, planner);
         return all.isComplete() ? all : place(Protection.BEST_EFFORT, planner);
+    }
+
+    /** The plan, and the target that it breaks. */
+    public record Outcome(FailoverPlan plan, Optional<Breach> breach) {}
+
+    /** @param accepted the part of this drain that is already under way */
+    public Outcome check(HostDrain accepted, Optional<Targets> targets, FailoverPlanner planner) {
+        FailoverPlan plan = plan(planner);
+        return new Outcome(
+                plan,
+                targets.flatMap(
+                        set -> set.brokenBy(() -> accepted.after(accepted.plan(planner)), after(plan), planner)));
     }
 
     private FailoverPlan place(Protection ofOthers, FailoverPlanner planner) {
@@ -33,11 +43,11 @@ record EvacuationQuestion(Placer.Question placement, long hosts, List<Leaver> le
     }
 
     /** Returns the pool once the hosts are gone and their VMs are placed as planned. */
-    PlannerPool after(FailoverPlan plan) {
+    private PlannerPool after(FailoverPlan plan) {
         PlannerPool.Builder rest = withoutHosts();
         for (int place = 0; place < placement.pool().vmCount(); place++) {
             PlannerVm vm = placement.pool().vm(place);
-            if (vm.host() != PlannerVm.NO_HOST && HostSet.contains(hosts, vm.host())) {
+            if (vm.host() != PlannerVm.NO_HOST && (hosts >>> vm.host() & 1) != 0) {
                 rest.set(place, vm.on(vm.incomingHost() == PlannerVm.NO_HOST ? plan.hostOf(place) : vm.incomingHost()));
             }
         }
@@ -48,7 +58,9 @@ record EvacuationQuestion(Placer.Question placement, long hosts, List<Leaver> le
         PlannerPool pool = placement.pool();
         PlannerPool.Builder rest = pool.toBuilder();
         for (long gone = hosts; gone != 0; gone &= gone - 1) {
-            rest.set(HostSet.lowest(gone), pool.host(HostSet.lowest(gone)).alive(false));
+            rest.set(
+                    Long.numberOfTrailingZeros(gone),
+                    pool.host(Long.numberOfTrailingZeros(gone)).alive(false));
         }
         return rest;
     }

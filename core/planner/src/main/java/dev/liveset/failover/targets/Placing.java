@@ -1,0 +1,35 @@
+package dev.liveset.failover.targets;
+
+import dev.liveset.failover.FailoverPlan;
+import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.Protection;
+import dev.liveset.failover.VmPreference;
+import java.util.List;
+
+/** A pool, with everything else that decides where its VMs start. */
+public record Placing(PlannerPool pool, List<VmPreference> preferences, int target) {
+    /** Places the waiting VMs in a variant of the pool that has the same VMs. */
+    public FailoverPlan answerIn(PlannerPool variant, FailoverPlanner planner) {
+        return planner.place(variant, preferences, target);
+    }
+
+    public boolean isSameAs(Placing other) {
+        return target == other.target && pool.equals(other.pool) && preferences.equals(other.preferences);
+    }
+
+    /** Returns one of the destinations to which the VM can move at no cost to the targets, or a negative number. */
+    public int safeDestination(int vm, long destinations, Targets targets, FailoverPlanner planner) {
+        PlannerVm leaving =
+                pool.vm(vm).on(PlannerVm.NO_HOST).with(Protection.PROTECTED).allowedOn(destinations);
+        int to = answerIn(pool.toBuilder().set(vm, leaving).build(), planner).hostOf(vm);
+        return to >= 0
+                        && targets.areNoHarder(
+                                pool,
+                                pool.toBuilder().set(vm, pool.vm(vm).on(to)).build(),
+                                planner)
+                ? to
+                : PlannerVm.NO_HOST;
+    }
+}

@@ -1,0 +1,78 @@
+package dev.liveset.failover.targets;
+
+import dev.liveset.failover.CounterExample;
+import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.FailoverPromise;
+import dev.liveset.failover.LeftOver;
+import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.Protection;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * What a pool should survive.
+ *
+ * @param rack whether that includes the loss of any one rack
+ * @param unfit the VMs that some of their hosts could not start. The planner exempts a VM whose hosts are all lost,
+ *     which is right only if an operator has chosen them, so these VMs limit the guarantee instead.
+ */
+public record Targets(int hostFailures, boolean rack, BitSet unfit) {
+    /** Returns how many host failures the pool tolerates, or {@link FailoverPromise#DOES_NOT_FIT}. */
+    public int tolerated(PlannerPool pool, FailoverPlanner planner) {
+        int planned = planner.toleratedHostFailures(pool);
+        return weakest(pool)
+                .map(loss -> Math.min(planned, loss.lostHosts().size() - 1))
+                .orElse(planned);
+    }
+
+    /** Returns the smallest loss that leaves an unfit VM without a host. */
+    private Optional<CounterExample> weakest(PlannerPool pool) {
+        return unfit.stream()
+                .filter(vm -> pool.vm(vm).protection() == Protection.PROTECTED)
+                .mapToObj(vm -> new CounterExample(
+                        Coverage.hostsOf(vm, pool),
+                        List.of(new LeftOver(vm, LeftOver.Reason.STRANDED, PlannerVm.NO_HOST, "", 0)),
+                        true))
+                .min(Comparator.comparingInt(loss -> loss.lostHosts().size()));
+    }
+
+    /** Returns the target that a change breaks. One that the pool misses anyway does not count. */
+    public Optional<Breach> brokenBy(Supplier<PlannerPool> before, PlannerPool after, FailoverPlanner planner) {
+        int left = tolerated(after, planner);
+        if (left < hostFailures && tolerated(before.get(), planner) >= hostFailures) {
+            return Optional.of(new Breach(false, left, hostFailures, after, example(after, planner)));
+        }
+        Optional<CounterExample> lostRack = rack ? planner.rackTolerance(after).counterExample() : Optional.empty();
+        return lostRack.filter(any -> planner.rackTolerance(before.get()).survives())
+                .map(any -> new Breach(true, left, hostFailures, after, lostRack));
+    }
+
+    private Optional<CounterExample> example(PlannerPool pool, FailoverPlanner planner) {
+        FailoverPromise promise = planner.maxHostFailuresToTolerate(pool);
+        return Stream.of(
+                        promise.simultaneous().counterExample(),
+                        promise.sequential().counterExample(),
+                        weakest(pool))
+                .flatMap(Optional::stream)
+                .filter(loss -> loss.lostHosts().size() <= hostFailures)
+                .findFirst();
+    }
+
+    /** Whether a move that nobody has ordered takes the pool no further from the targets, and costs it no rack. */
+    public boolean areNoHarder(PlannerPool before, PlannerPool after, FailoverPlanner planner) {
+        int left = tolerated(after, planner);
+        return (left >= hostFailures || left >= tolerated(before, planner))
+                && (planner.rackTolerance(after).survives()
+                        || !planner.rackTolerance(before).survives());
+    }
+
+    /** Not {@code equals}, which a record links at its first call, in the middle of a failover. */
+    public boolean isSameAs(Targets other) {
+        return hostFailures == other.hostFailures && rack == other.rack && unfit.equals(other.unfit);
+    }
+}

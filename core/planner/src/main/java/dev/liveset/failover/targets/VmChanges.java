@@ -1,0 +1,103 @@
+package dev.liveset.failover.targets;
+
+import dev.liveset.failover.FailoverPlan;
+import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.Protection;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Checks a series of changes to VMs against the targets. It compares the pools as they will be when all starts and
+ * migrations have ended.
+ *
+ * @param pending the starts that the pool has already accepted
+ */
+public record VmChanges(Placing placing, Targets targets, List<Change> pending, List<Change> proposed) {
+    /**
+     * A VM as it should be. If it has no host, it starts.
+     *
+     * @param wantedHost where it should start or move to if there is room; negative for no such wish
+     */
+    public record Change(int index, PlannerVm vm, int wantedHost) {}
+
+    /**
+     * Returns what each change breaks, by the index of its VM, up to the first one that breaks anything. It tries all
+     * changes at once, and bisects if that fails.
+     */
+    public Map<Integer, Optional<Breach>> check(FailoverPlanner planner) {
+        int good = 0;
+        int bad = proposed.size();
+        Optional<Breach> breach = brokenBy(bad, planner);
+        // A full pool refuses the very first one.
+        for (int count = 1; breach.isPresent() && good + 1 < bad; count = (good + bad) / 2) {
+            Optional<Breach> earlier = brokenBy(count, planner);
+            if (earlier.isPresent()) {
+                bad = count;
+                breach = earlier;
+            } else {
+                good = count;
+            }
+        }
+        Map<Integer, Optional<Breach>> verdicts = new TreeMap<>();
+        for (int at = 0; at < bad; at++) {
+            verdicts.putIfAbsent(proposed.get(at).index, at == bad - 1 ? breach : Optional.empty());
+        }
+        return verdicts;
+    }
+
+    private Optional<Breach> brokenBy(int count, FailoverPlanner planner) {
+        return targets.brokenBy(() -> after(0, planner), after(count, planner), planner);
+    }
+
+    private PlannerPool after(int count, FailoverPlanner planner) {
+        PlannerPool now = placing.pool();
+        PlannerPool.Builder after = now.toBuilder();
+        for (int vm = 0; vm < now.vmCount(); vm++) {
+            after.set(vm, arrived(now.vm(vm)));
+        }
+        Map<Integer, Change> starts = new TreeMap<>();
+        for (Change change :
+                Stream.concat(pending.stream(), proposed.stream().limit(count)).toList()) {
+            PlannerVm vm = arrived(change.vm);
+            if (vm.host() == PlannerVm.NO_HOST) {
+                starts.put(change.index, change);
+            } else {
+                boolean moves = change.wantedHost >= 0 && now.freeMib(change.wantedHost) >= vm.memoryMib();
+                after.set(change.index, moves ? vm.on(change.wantedHost) : vm);
+            }
+        }
+        start(starts, true, after, planner);
+        start(starts, false, after, planner);
+        return after.build();
+    }
+
+    private static PlannerVm arrived(PlannerVm vm) {
+        return vm.incomingHost() == PlannerVm.NO_HOST ? vm : vm.on(vm.incomingHost());
+    }
+
+    /** Places VMs whatever their protection, and removes those that have found a host from the map. */
+    private void start(
+            Map<Integer, Change> starts, boolean onlyAsWanted, PlannerPool.Builder pool, FailoverPlanner planner) {
+        List<Change> due = starts.values().stream()
+                .filter(start -> !onlyAsWanted || start.wantedHost >= 0)
+                .toList();
+        if (due.isEmpty()) {
+            return;
+        }
+        starts.forEach((index, start) -> pool.set(index, start.vm.with(Protection.UNPROTECTED)));
+        for (Change start : due) {
+            PlannerVm waiting = start.vm.with(Protection.PROTECTED);
+            pool.set(start.index, onlyAsWanted ? waiting.allowedOn(1L << start.wantedHost) : waiting);
+        }
+        FailoverPlan plan =
+                onlyAsWanted ? planner.plan(pool.build(), new BitSet()) : placing.answerIn(pool.build(), planner);
+        due.forEach(start -> pool.set(start.index, start.vm.on(plan.hostOf(start.index))));
+        starts.keySet().removeIf(index -> plan.hostOf(index) >= 0);
+    }
+}

@@ -1,0 +1,128 @@
+package dev.liveset.recovery.master;
+
+import dev.liveset.HostSet;
+import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.targets.Breach;
+import dev.liveset.failover.targets.Placing;
+import dev.liveset.failover.targets.VmChanges;
+import dev.liveset.failover.targets.VmChanges.Change;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.Operation;
+import dev.liveset.recovery.PlacementRules;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSetting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Asks whether commands to start, edit or move VMs break the pool's targets (RECOVERY.md, "Admission control"). */
+record AdmissionControl(
+        Planning planning,
+        MasterTable table,
+        AssignmentFacts facts,
+        PendingStarts needs,
+        RestartPlanner restarts,
+        PoolModel model) {
+    private record Question(VmChanges changes) implements Planning.Question<Map<Integer, Optional<Breach>>> {
+        @Override
+        public Map<Integer, Optional<Breach>> answer(FailoverPlanner planner) {
+            return changes.check(planner);
+        }
+    }
+
+    /** Returns what the operation does to the planner's input, or null if it needs no check. */
+    Change changeBy(Operation operation, RecoveryView view) {
+        if (!table.isHaEnabled()
+                || table.hostFailuresToTolerate() == 0
+                        && !table.poolAttributes().isSet(Attribute.TOLERATE_RACK)) {
+            return null;
+        } else if (operation instanceof Operation.StartVm start) {
+            VmRecord vm = table.find(start.vm());
+            // A VM that is still stopping, or that the pool is restarting anyway, has its share already.
+            return vm == null
+                            || vm.move() != null
+                            || !facts.isEnded(vm.vm(), vm.assignment(), view)
+                            || needs.isNeeded(vm, view)
+                    ? null
+                    : start(vm, start.preferredHost(), view);
+        } else if (operation instanceof Operation.MoveVm move) {
+            VmRecord vm = table.find(move.vm());
+            return isUp(vm, view)
+                            && vm.move() == null
+                            && move.toHost() >= 0
+                            && restarts.keptApartFrom(vm, move.toHost(), view) == null
+                    ? change(vm, vm.allowedHosts(), move.toHost(), view)
+                    : null;
+        } else if (operation instanceof Operation.DefineVm define) {
+            return edit(define.vm(), VmSetting.ALL, view);
+        }
+        // With this attribute, a host reports what is already true.
+        return operation instanceof Operation.EditVm edit
+                        && !edit.values().attributes().keys().contains(Attribute.CANNOT_START_ON.key())
+                ? edit(edit.values(), edit.settings(), view)
+                : null;
+    }
+
+    private boolean isUp(VmRecord vm, RecoveryView view) {
+        return vm != null && vm.shouldRun() && !facts.isEnded(vm.vm(), vm.assignment(), view);
+    }
+
+    private Change edit(VmRecord values, Set<VmSetting> settings, RecoveryView view) {
+        VmRecord vm = table.find(values.vm());
+        if (vm == null || !isUp(vm, view) && !needs.isNeeded(vm, view)) {
+            return null;
+        }
+        Change change = change(vm.withSettings(values, settings), HostSet.EMPTY, -1, view);
+        return change.vm().equals(model.vm(vm, view)) ? null : change;
+    }
+
+    private Change start(VmRecord vm, int host, RecoveryView view) {
+        long hosts = facts.claimer(vm.vm(), view) < 0 ? PlacementRules.fitHosts(vm) : HostSet.EMPTY;
+        return change(vm.withDesired(true).withHold(VmRecord.Hold.NONE).withAssignment(null), hosts, host, view);
+    }
+
+    private Change change(VmRecord vm, long possible, int host, RecoveryView view) {
+        boolean canGo =
+                host >= 0 && host < view.hostCount && HostSet.contains(possible, host) && model.isTarget(host, view);
+        return new Change(table.placeOf(vm.vm()), model.vm(vm, view), canGo ? host : -1);
+    }
+
+    /** Returns the answer of {@link VmChanges#check}, or null if the pass must wait for it. */
+    Map<Integer, Optional<Breach>> ask(
+            long commandId, Stream<Operation> operations, RecoveryView view, RecoveryActions actions) {
+        // Negative, because this stage also asks about hosts.
+        int about = Long.hashCode(commandId) | Integer.MIN_VALUE;
+        return planning.ask(Planning.Stage.COMMANDS, about, () -> question(operations, view), view, actions);
+    }
+
+    private Question question(Stream<Operation> operations, RecoveryView view) {
+        Placing placing = restarts.placing(model.build(view, false));
+        List<Change> pending = new ArrayList<>();
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            VmRecord vm = table.at(place);
+            if (needs.isNeeded(vm, view)) {
+                pending.add(start(vm, restarts.wantedHost(vm.vm()), view));
+            }
+        }
+        List<Change> proposed = operations
+                .map(next -> changeBy(next, view))
+                .filter(Objects::nonNull)
+                .toList();
+        return new Question(new VmChanges(placing, model.targets(view), pending, proposed));
+    }
+
+    /** Returns the refusal of a command that breaks a target, or its result with a warning. */
+    CommandResult result(Breach breach) {
+        return table.poolAttributes().isSet(Attribute.ADMISSION_CONTROL)
+                ? CommandResult.refused(Breach.CODE + breach.sentence("With this change")
+                        + " Stop other VMs, add a host, lower the target, or turn admission-control off.")
+                : new CommandResult(CommandResult.Status.DONE, breach.sentence("After this change"));
+    }
+}

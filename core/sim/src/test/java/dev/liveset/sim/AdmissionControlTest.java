@@ -1,0 +1,153 @@
+package dev.liveset.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.VmId;
+import dev.liveset.member.Member;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.CommandResult.Status;
+import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.VmRecord.Protection;
+import dev.liveset.recovery.VmSetting;
+import dev.liveset.recovery.VmSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Three hosts with 8 GiB each should tolerate one failure. Commands go to h3, which forwards them. */
+class AdmissionControlTest {
+    private final TestPool pool = TestPool.of(3).eachHost((host, member) -> member.vms(host.hypervisor(), 8192));
+    private final Member member = pool.member("h3");
+
+    @BeforeEach
+    void setTarget() {
+        done(member.orders().enableHa(true));
+        done(member.orders().tolerate(1));
+    }
+
+    @AfterEach
+    void close() {
+        pool.close();
+    }
+
+    private void done(CompletableFuture<CommandResult> command) {
+        assertEquals(CommandResult.OK, pool.await(command));
+    }
+
+    private void assertBreaks(Status status, String example, CompletableFuture<CommandResult> command) {
+        CommandResult result = pool.await(command);
+        assertEquals(status, result.status(), result::sentence);
+        assertTrue(result.sentence().contains(example), result::sentence);
+    }
+
+    private void enforce() {
+        done(member.submit(PoolCommand.editPool(Attributes.NONE.with(Attribute.ADMISSION_CONTROL, true))));
+    }
+
+    private static VmSpec spec(int number, long gib, Protection protection) {
+        return VmSpec.builder(new VmId(0, number), "vm" + number)
+                .memoryMib(gib << 10)
+                .protection(protection)
+                .build();
+    }
+
+    private VmId define(int number, long gib, Protection protection) {
+        done(member.orders().define(spec(number, gib, protection)));
+        return new VmId(0, number);
+    }
+
+    private CompletableFuture<CommandResult> start(VmId vm, int host) {
+        return member.submit(new PoolCommand.StartVm(vm, host));
+    }
+
+    private VmId run(int number, long gib, int host) {
+        VmId vm = define(number, gib, Protection.RESTART);
+        done(start(vm, host));
+        pool.run(Duration.ofSeconds(3));
+        return vm;
+    }
+
+    @Test
+    void shouldWarnOfAStartThatBreaksTheTarget() {
+        run(1, 6, 0);
+        run(2, 6, 1);
+        VmId third = define(3, 6, Protection.RESTART);
+        assertBreaks(
+                Status.DONE,
+                "only 0 host failures, but its target is 1: after a loss of h",
+                member.orders().start(third).done());
+        assertTrue(pool.hostOf(third.uuid()).isPresent());
+    }
+
+    @Test
+    void shouldRefuseAStartResizeOrMoveThatBreaksTheTarget() {
+        enforce();
+        run(1, 6, 0);
+        VmId second = run(2, 3, 1);
+        run(3, 3, 1);
+        run(4, 1, 2);
+        String example = "after a loss of h1 there is no place for vm1.";
+        VmId extra = define(5, 2, Protection.UNPROTECTED);
+        assertBreaks(Status.REFUSED, "after a loss of", start(extra, 2));
+        assertBreaks(Status.REFUSED, example, member.submit(new PoolCommand.MoveVm(second, 2)));
+        assertBreaks(
+                Status.REFUSED,
+                "after a loss of",
+                member.orders().edit(spec(4, 3, Protection.RESTART), Set.of(VmSetting.MEMORY)));
+        done(member.orders().edit(spec(4, 2, Protection.RESTART), Set.of(VmSetting.MEMORY)));
+        done(start(extra, 0));
+        pool.run(Duration.ofSeconds(3));
+        assertEquals("h2", pool.hostOf(second.uuid()).orElseThrow().name());
+    }
+
+    @Test
+    void shouldCountStartsThatArriveTogetherAndNeverRefuseARestart() {
+        enforce();
+        List<VmId> vms = IntStream.rangeClosed(1, 6)
+                .mapToObj(vm -> define(vm, 4, Protection.RESTART))
+                .toList();
+        List<CompletableFuture<CommandResult>> starts =
+                vms.stream().map(vm -> start(vm, -1)).toList();
+        assertEquals(
+                2,
+                starts.stream()
+                        .filter(start -> pool.await(start).status() == Status.REFUSED)
+                        .count());
+        pool.run(Duration.ofSeconds(3)).play("power-off h1");
+        pool.runUntil(() -> pool.host("h2").runningVms().size()
+                        + pool.host("h3").runningVms().size()
+                == 4);
+    }
+
+    @Test
+    void shouldRefuseAStartThatBreaksTheTargetForRacks() {
+        enforce();
+        for (int host = 0; host < 3; host++) {
+            done(member.orders().setRack(member.config().idOf(host), host < 2 ? "a" : "b"));
+        }
+        done(member.orders().tolerateRack(true));
+        run(1, 6, 0);
+        assertBreaks(Status.REFUSED, "rack: after a loss of h1 and h2", start(define(2, 6, Protection.RESTART), 1));
+    }
+
+    @Test
+    void shouldCountProtectedVmsOnEveryHostWhileHaIsOff() {
+        done(member.orders().enableHa(false));
+        enforce();
+        for (int host = 0; host < 3; host++) {
+            run(host + 1, 6, host);
+        }
+        for (TestHost host : pool.hosts()) {
+            assertEquals(OptionalInt.of(0), pool.await(host.member().view()).failuresTolerated());
+        }
+    }
+}
