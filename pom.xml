@@ -34,6 +34,7 @@
         <module>examples/consumer</module>
         <module>examples/stack</module>
         <module>examples/spring</module>
+        <module>examples/kubernetes</module>
         <module>benchmarks</module>
     </modules>
 
@@ -64,6 +65,7 @@
         <!-- The last release before the usage clause that came with 1.10; plain EPL-2.0. Do not upgrade. -->
         <jqwik.version>1.9.3</jqwik.version>
         <jazzer.version>0.30.0</jazzer.version>
+        <asm.version>9.6</asm.version>
         <jmh.version>1.37</jmh.version>
         <pitest.version>1.22.0</pitest.version>
         <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>

@@ -84,7 +84,9 @@ final class ApiServer implements Cluster {
         ObjectMeta meta = node.getMetadata();
         String recorded = meta.getAnnotations().getOrDefault(INCARNATION, "");
         boolean isRegistered = recorded.matches("\\d{1,18}")
-                && Settings.hostId(meta.getName()).toString().equals(meta.getLabels().get(HOST_LABEL));
+                && Settings.hostId(meta.getName())
+                        .toString()
+                        .equals(meta.getLabels().get(HOST_LABEL));
         Taint taint = node.getSpec().getTaints().stream()
                 .filter(each -> OUT_OF_SERVICE.equals(each.getKey()) && EFFECT.equals(each.getEffect()))
                 .map(each -> OUR_VALUE.equals(each.getValue()) ? Taint.OURS : Taint.FOREIGN)
@@ -109,18 +111,30 @@ final class ApiServer implements Cluster {
             var taints = new ArrayList<>(current.getSpec().getTaints());
             taints.removeIf(each -> OUT_OF_SERVICE.equals(each.getKey()) && OUR_VALUE.equals(each.getValue()));
             if (tainted) {
-                taints.add(new TaintBuilder().withKey(OUT_OF_SERVICE).withValue(OUR_VALUE).withEffect(EFFECT).withTimeAdded(now()).build());
+                taints.add(new TaintBuilder()
+                        .withKey(OUT_OF_SERVICE)
+                        .withValue(OUR_VALUE)
+                        .withEffect(EFFECT)
+                        .withTimeAdded(now())
+                        .build());
             }
             var metadata = Map.of("resourceVersion", node.version(), "labels", labels, "annotations", annotations);
             var patch = Map.of("metadata", metadata, "spec", Map.of("taints", taints));
-            client.resource(current).patch(PatchContext.of(PatchType.JSON_MERGE), client.getKubernetesSerialization().asJson(patch));
+            client.resource(current)
+                    .patch(
+                            PatchContext.of(PatchType.JSON_MERGE),
+                            client.getKubernetesSerialization().asJson(patch));
         });
     }
 
     @Override
     public List<Pod> podsToEvict(String node) {
         List<Pod> pods = new ArrayList<>();
-        for (var pod : client.pods().inAnyNamespace().withField("spec.nodeName", node).list().getItems()) {
+        for (var pod : client.pods()
+                .inAnyNamespace()
+                .withField("spec.nodeName", node)
+                .list()
+                .getItems()) {
             ObjectMeta meta = pod.getMetadata();
             Long grace = meta.getDeletionGracePeriodSeconds(); // 0 once only a finalizer holds the pod
             if (grace != null || !staysForGood(pod.getSpec().getTolerations())) {
@@ -154,7 +168,10 @@ final class ApiServer implements Cluster {
     @Override
     public void forceDelete(Pod pod) {
         // The client's delete() cannot send a UID as its precondition.
-        var options = new DeleteOptionsBuilder().withGracePeriodSeconds(0L).withNewPreconditions(null, pod.uid()).build();
+        var options = new DeleteOptionsBuilder()
+                .withGracePeriodSeconds(0L)
+                .withNewPreconditions(null, pod.uid())
+                .build();
         succeeds(() -> client.raw("/api/v1/namespaces/" + pod.namespace() + "/pods/" + pod.name(), "DELETE", options));
     }
 

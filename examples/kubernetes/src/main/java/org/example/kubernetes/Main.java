@@ -29,11 +29,17 @@ public final class Main {
         try {
             if (args.length == 2 && args[0].equals("run")) {
                 Settings settings = Settings.read(Path.of(args[1]));
-                run(settings, linux.member(), new SystemdKubelet(Path.of("/run/liveset/kubelet-may-start"), Path.of("/sys/fs/cgroup")));
+                run(
+                        settings,
+                        linux.member(),
+                        new SystemdKubelet(Path.of("/run/liveset/kubelet-may-start"), Path.of("/sys/fs/cgroup")));
+                System.exit(0);
             } else if (args.length == 2 && args[0].equals("check")) {
                 Settings settings = Settings.read(Path.of(args[1]));
                 settings.configure(linux.member()).checkTakeover();
-                settings.connect().node(settings.node()).orElseThrow(() -> new IllegalArgumentException("The cluster has no node " + settings.node() + "."));
+                if (settings.connect().node(settings.node()).isEmpty()) {
+                    throw new IllegalArgumentException("The cluster has no node " + settings.node() + ".");
+                }
                 System.exit(0);
             } else if (args.length == 1 && args[0].equals("drill")) {
                 linux.drill().resetThisMachine(DRILL_SECONDS, System.out::println);
@@ -56,9 +62,11 @@ public final class Main {
             kubelet.forbid();
             member.close();
         }));
-        repeat(() -> agent.poll().map(why -> "The kubelet may not start: " + why).orElse("The kubelet may start"));
+        repeat(() ->
+                agent.poll().map(why -> "The kubelet may not start: " + why).orElse("The kubelet may start"));
         repeat(() -> updateHosts(settings, member));
-        LOG.info("The agent has ended: {}", member.ended().join());
+        member.joined().join(); // Throws the reason if the member gives up.
+        member.ended().join();
     }
 
     private static String updateHosts(Settings settings, Member member) {
@@ -69,9 +77,13 @@ public final class Main {
                     member.admit(Settings.hostId(name), name, address).join();
                 }
             });
-            settings.removed().stream().map(Settings::hostId).filter(member.hosts()::contains).forEach(host -> member.eject(host).join());
+            settings.removed().stream()
+                    .map(Settings::hostId)
+                    .filter(member.hosts()::contains)
+                    .forEach(host -> member.eject(host).join());
         }
-        return member.live().size() + " of " + member.hosts().size() + " hosts are in the liveset" + (isMaster ? ", and this one is the master" : "");
+        return member.live().size() + " of " + member.hosts().size() + " hosts are in the liveset"
+                + (isMaster ? ", and this one is the master" : "");
     }
 
     /** Repeats a task on a thread of its own, whatever it throws, and logs its result when that changes. */
@@ -93,7 +105,11 @@ public final class Main {
     }
 
     private static String describe(Throwable failure) {
-        String text = failure instanceof RuntimeException && failure.getMessage() != null ? failure.getMessage() : failure.toString();
-        return failure.getCause() == null ? text : text + " (" + describe(failure.getCause()) + ")";
+        String text = failure instanceof RuntimeException && failure.getMessage() != null
+                ? failure.getMessage()
+                : failure.toString();
+        return failure.getCause() == null || text.contains(describe(failure.getCause()))
+                ? text
+                : text + " (" + describe(failure.getCause()) + ")";
     }
 }

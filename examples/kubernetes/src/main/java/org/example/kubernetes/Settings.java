@@ -22,8 +22,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The agent's configuration; {@code deploy/agent.properties} explains it. The key, token and CA are beside the file. */
-record Settings(Path directory, String node, String founder, String statefile, String apiServer, Timings timings,
-        Map<String, InetSocketAddress> hosts, Set<String> removed) {
+record Settings(
+        Path directory,
+        String node,
+        String founder,
+        String statefile,
+        String apiServer,
+        Timings timings,
+        Map<String, InetSocketAddress> hosts,
+        Set<String> removed) {
     private static final String HOST = "host.";
     private static final List<String> KEYS = List.of("node", "founder", "statefile", "api-server", "timings");
 
@@ -52,8 +59,15 @@ record Settings(Path directory, String node, String founder, String statefile, S
         require(hosts.containsKey(node), "Set " + HOST + node + " to this node's ADDRESS:PORT.");
         require(lines.containsKey(HOST + founder), "The founder '" + founder + "' must be one of the hosts.");
         require(value.apply("api-server").startsWith("https://"), "'api-server' must begin with https://.");
-        return new Settings(file.toAbsolutePath().getParent(), node, founder, value.apply("statefile"),
-                value.apply("api-server"), TimingPresets.named(value.apply("timings")), hosts, removed);
+        return new Settings(
+                file.toAbsolutePath().getParent(),
+                node,
+                founder,
+                value.apply("statefile"),
+                value.apply("api-server"),
+                TimingPresets.named(value.apply("timings")),
+                hosts,
+                removed);
     }
 
     private static InetSocketAddress address(String key, String text) {
@@ -71,7 +85,9 @@ record Settings(Path directory, String node, String founder, String statefile, S
     }
 
     Member.Builder configure(Member.Builder member) {
-        member.statefile(statefile).self(hostId(node), node, hosts.get(node)).keys(PoolKeys.read(directory.resolve("key")));
+        member.statefile(statefile)
+                .self(hostId(node), node, hosts.get(node))
+                .keys(PoolKeys.read(directory.resolve("key")));
         return node.equals(founder) ? member.createIfMissing("kubernetes", timings, 1) : member;
     }
 

@@ -50,7 +50,8 @@ final class SystemdKubelet implements Kubelet {
 
     private boolean mayHaveProcesses(String group) {
         try {
-            return !Files.readAllLines(cgroups.resolve(group).resolve("cgroup.events")).contains("populated 0");
+            return !Files.readAllLines(cgroups.resolve(group).resolve("cgroup.events"))
+                    .contains("populated 0");
         } catch (IOException e) {
             return !(e instanceof NoSuchFileException);
         }

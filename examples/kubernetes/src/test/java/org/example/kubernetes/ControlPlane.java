@@ -65,8 +65,14 @@ final class ControlPlane implements AutoCloseable {
 
     void start() throws Exception {
         String token = UUID.randomUUID().toString();
-        byte[] key = KeyPairGenerator.getInstance("RSA").generateKeyPair().getPrivate().getEncoded();
-        Files.writeString(directory.resolve("accounts.key"), "-----BEGIN PRIVATE KEY-----\n" + Base64.getMimeEncoder().encodeToString(key) + "\n-----END PRIVATE KEY-----\n");
+        byte[] key = KeyPairGenerator.getInstance("RSA")
+                .generateKeyPair()
+                .getPrivate()
+                .getEncoded();
+        Files.writeString(
+                directory.resolve("accounts.key"),
+                "-----BEGIN PRIVATE KEY-----\n" + Base64.getMimeEncoder().encodeToString(key)
+                        + "\n-----END PRIVATE KEY-----\n");
         Files.writeString(directory.resolve("token"), token);
         Files.writeString(directory.resolve("users"), token + ",admin,1,system:masters\n");
         Files.writeString(directory.resolve("kubeconfig"), """
@@ -85,7 +91,13 @@ final class ControlPlane implements AutoCloseable {
         String common = "--kubeconfig kubeconfig --leader-elect=false --secure-port 0";
         launch("kube-controller-manager", common + " --flex-volume-plugin-dir plugins");
         launch("kube-scheduler", common);
-        await("the controllers run", () -> admin.serviceAccounts().inNamespace("default").withName("default").get() != null);
+        await(
+                "the controllers run",
+                () -> admin.serviceAccounts()
+                                .inNamespace("default")
+                                .withName("default")
+                                .get()
+                        != null);
     }
 
     void startApiServer() throws IOException {
@@ -116,18 +128,26 @@ final class ControlPlane implements AutoCloseable {
 
     /** Returns the program in the given directory, or else on the PATH. */
     static Optional<Path> find(Path programs, String name) {
-        return Stream.concat(Stream.of(programs), Stream.of(System.getenv("PATH").split(":", -1)).map(Path::of))
+        return Stream.concat(
+                        Stream.of(programs),
+                        Stream.of(System.getenv("PATH").split(":", -1)).map(Path::of))
                 .map(folder -> folder.resolve(name).toAbsolutePath())
                 .filter(Files::isExecutable)
                 .findFirst();
     }
 
     private void launch(String name, String options) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(find(programs, name).orElseThrow().toString());
+        ProcessBuilder builder =
+                new ProcessBuilder(find(programs, name).orElseThrow().toString());
         builder.command().addAll(List.of(options.strip().split("\\s+", -1)));
         builder.environment().clear(); // It may name a proxy or another cluster.
-        processes.put(name, builder.directory(directory.toFile()).redirectErrorStream(true)
-                .redirectOutput(Redirect.appendTo(directory.resolve(name + ".log").toFile())).start());
+        processes.put(
+                name,
+                builder.directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(Redirect.appendTo(
+                                directory.resolve(name + ".log").toFile()))
+                        .start());
     }
 
     @Override

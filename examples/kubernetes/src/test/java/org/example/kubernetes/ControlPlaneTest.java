@@ -61,7 +61,8 @@ class ControlPlaneTest {
         boolean canRun = !programs.toString().isEmpty()
                 && Stream.of("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
                         .allMatch(name -> ControlPlane.find(programs, name).isPresent());
-        String skipped = "SKIPPED: this test needs etcd and the Kubernetes control plane; see examples/kubernetes/README.md.";
+        String skipped =
+                "SKIPPED: this test needs etcd and the Kubernetes control plane; see examples/kubernetes/README.md.";
         if (!canRun) {
             System.out.println(skipped);
         }
@@ -92,12 +93,16 @@ class ControlPlaneTest {
         for (String name : List.of("alpha", "beta", "gamma")) {
             Path own = Files.createDirectory(directory.resolve(name));
             Files.writeString(own.resolve("agent.properties"), shared + "node = " + name);
-            Files.setPosixFilePermissions(Files.writeString(own.resolve("key"), key), Set.of(PosixFilePermission.OWNER_READ));
+            Files.setPosixFilePermissions(
+                    Files.writeString(own.resolve("key"), key), Set.of(PosixFilePermission.OWNER_READ));
             Files.copy(plane.authority(), own.resolve("ca.crt"));
             nodes.add(new StandInNode(name, own));
         }
         Settings settings = Settings.read(directory.resolve("alpha/agent.properties"));
-        observer = UdpPoolObserver.open("kubernetes", List.copyOf(settings.hosts().values()), List.of(HexFormat.of().parseHex(key)));
+        observer = UdpPoolObserver.open(
+                "kubernetes",
+                List.copyOf(settings.hosts().values()),
+                List.of(HexFormat.of().parseHex(key)));
     }
 
     /** A new service account of the same name revokes all earlier tokens. */
@@ -148,7 +153,9 @@ class ControlPlaneTest {
         await(node.name + " is in service; see " + node.directory, () -> {
             assertTrue(node.isOn(), node::log);
             return node.runsKubelet()
-                    && cluster.node(node.name).filter(now -> now.incarnation() > 0 && fate(now).kind() == Fate.Kind.ALIVE).isPresent()
+                    && cluster.node(node.name)
+                            .filter(now -> now.incarnation() > 0 && fate(now).kind() == Fate.Kind.ALIVE)
+                            .isPresent()
                     && taints(node).equals(List.of("other"));
         });
     }
@@ -246,8 +253,13 @@ class ControlPlaneTest {
     }
 
     private StandInNode host(boolean isMaster) {
-        await("there is one master", () -> nodes.stream().filter(StandInNode::isMaster).count() == 1);
-        return nodes.stream().filter(node -> node.isMaster() == isMaster).findFirst().orElseThrow();
+        await(
+                "there is one master",
+                () -> nodes.stream().filter(StandInNode::isMaster).count() == 1);
+        return nodes.stream()
+                .filter(node -> node.isMaster() == isMaster)
+                .findFirst()
+                .orElseThrow();
     }
 
     private Victim startPod(String name, StandInNode host) {
@@ -269,31 +281,43 @@ class ControlPlaneTest {
         String pod = name + "-0";
         await(pod + " is scheduled", () -> nodeOf(pod).isPresent());
         assertEquals(Optional.of(host.name), nodeOf(pod));
-        String uid = admin.pods().inNamespace("default").withName(pod).get().getMetadata().getUid();
+        String uid = admin.pods()
+                .inNamespace("default")
+                .withName(pod)
+                .get()
+                .getMetadata()
+                .getUid();
         return new Victim(host, cluster.node(host.name).orElseThrow(), pod, uid);
     }
 
     private void expectFailover(Victim victim) {
         long fault = System.nanoTime();
         await("the host is fenced", () -> {
-            assertFalse(taints(victim.host()).contains(ApiServer.OUT_OF_SERVICE) && victim.host().isOn());
+            assertFalse(taints(victim.host()).contains(ApiServer.OUT_OF_SERVICE)
+                    && victim.host().isOn());
             return fate(victim.node()).isFenced();
         });
         long fenced = System.nanoTime();
         assertFalse(victim.host().isOn());
         await("the pod has moved", () -> hasMoved(victim));
         double seconds = (System.nanoTime() - fenced) / 1e9;
-        System.out.printf("%s: fenced after %.1f s, and scheduled again %.1f s later%n", victim.pod(), (fenced - fault) / 1e9, seconds);
+        System.out.printf(
+                "%s: fenced after %.1f s, and scheduled again %.1f s later%n",
+                victim.pod(), (fenced - fault) / 1e9, seconds);
         assertTrue(seconds < 25, "the pod has waited for Kubernetes to notice the silence");
         expectOnlyFenceOf(victim);
     }
 
     private void expectOnlyFenceOf(Victim victim) {
-        String name = "liveset." + Settings.hostId(victim.host().name) + "." + victim.node().incarnation();
+        String name = "liveset." + Settings.hostId(victim.host().name) + "."
+                + victim.node().incarnation();
         var event = admin.v1().events().inNamespace("default").withName(name);
         await("the fence has an event", () -> event.get() != null);
-        String logged = "Node " + victim.host().name + " was fenced: " + event.get().getMessage();
-        await("the master has logged the same reason", () -> nodes.stream().anyMatch(node -> node.log().contains(logged)));
+        String logged =
+                "Node " + victim.host().name + " was fenced: " + event.get().getMessage();
+        await(
+                "the master has logged the same reason",
+                () -> nodes.stream().anyMatch(node -> node.log().contains(logged)));
         nodes.stream().filter(node -> node != victim.host()).forEach(node -> {
             assertTrue(node.isOn(), node::log);
             assertFalse(taints(node).contains(ApiServer.OUT_OF_SERVICE));
@@ -305,14 +329,20 @@ class ControlPlaneTest {
     }
 
     private List<String> taints(StandInNode node) {
-        return admin.nodes().withName(node.name).get().getSpec().getTaints().stream().map(taint -> taint.getKey()).toList();
+        return admin.nodes().withName(node.name).get().getSpec().getTaints().stream()
+                .map(taint -> taint.getKey())
+                .toList();
     }
 
     private Optional<String> nodeOf(String pod) {
-        return Optional.ofNullable(admin.pods().inNamespace("default").withName(pod).get()).map(found -> found.getSpec().getNodeName());
+        return Optional.ofNullable(
+                        admin.pods().inNamespace("default").withName(pod).get())
+                .map(found -> found.getSpec().getNodeName());
     }
 
     private boolean hasMoved(Victim victim) {
-        return nodeOf(victim.pod()).filter(node -> !node.equals(victim.host().name)).isPresent();
+        return nodeOf(victim.pod())
+                .filter(node -> !node.equals(victim.host().name))
+                .isPresent();
     }
 }

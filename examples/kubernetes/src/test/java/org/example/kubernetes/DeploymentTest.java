@@ -43,7 +43,8 @@ class DeploymentTest {
         "api-server = http://127.0.0.1, https://"
     })
     void shouldSayWhatIsWrongWithASetting(String line, String advice) {
-        String message = assertThrows(IllegalArgumentException.class, () -> sampleWith(line)).getMessage();
+        String message = assertThrows(IllegalArgumentException.class, () -> sampleWith(line))
+                .getMessage();
 
         assertTrue(message.contains(advice), message);
     }
@@ -75,7 +76,8 @@ class DeploymentTest {
         "NoExecute,, Exists, 30,, false",
         "NoSchedule,, Exists,,, false"
     })
-    void shouldKnowWhichPodsStay(String effect, String key, String operator, Long seconds, String value, boolean stays) {
+    void shouldKnowWhichPodsStay(
+            String effect, String key, String operator, Long seconds, String value, boolean stays) {
         assertEquals(stays, ApiServer.staysForGood(List.of(new Toleration(effect, key, operator, seconds, value))));
     }
 }

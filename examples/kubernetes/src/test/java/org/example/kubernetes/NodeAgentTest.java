@@ -45,7 +45,9 @@ class NodeAgentTest {
     }
 
     private void bootH3() {
-        pool.play("power-on h3").runUntil(() -> fate().kind() == Fate.Kind.ALIVE).run(A_WHILE);
+        pool.play("power-on h3")
+                .runUntil(() -> fate().kind() == Fate.Kind.ALIVE)
+                .run(A_WHILE);
     }
 
     @Test
@@ -56,7 +58,9 @@ class NodeAgentTest {
         assertEquals(List.of(fate().evidence()), List.copyOf(cluster.events.values()));
 
         bootH3();
-        assertEquals(Optional.of("the node still has volume attachment disk"), cluster.agent("h3").poll());
+        assertEquals(
+                Optional.of("the node still has volume attachment disk"),
+                cluster.agent("h3").poll());
         assertFalse(cluster.agent("h3").hasVmsHere());
 
         cluster.attached.clear();

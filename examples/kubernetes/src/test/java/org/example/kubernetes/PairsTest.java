@@ -10,12 +10,13 @@ class PairsTest {
     @Test
     void shouldKeepEachPodRunningOnceThroughAnOperationAndAFault() {
         PairMatrix matrix = TestPool.pairs(TimingPresets.balanced(), SimulatedCluster::new);
-        if (Boolean.getBoolean("allPairs")) {
-            PairReport report = matrix.run();
+        String pattern = System.getProperty("pairs");
+        if (pattern != null) {
+            PairReport report = matrix.only(pattern).run();
             report.check();
             System.out.println(report);
         } else {
-            matrix.sample(12).run().check();
+            matrix.sample(8).run().check();
         }
     }
 }

@@ -31,7 +31,8 @@ final class SimulatedCluster implements Cluster {
     boolean isDown;
 
     /** While this is not null, taints time out and wait here, as in a congested network. */
-    @Nullable List<Node> delayedTaints;
+    @Nullable
+    List<Node> delayedTaints;
 
     private final TestPool pool;
     private final Map<String, Node> nodes = new HashMap<>();
@@ -42,7 +43,10 @@ final class SimulatedCluster implements Cluster {
     private static final class Workload {
         final UUID vm;
         int generation;
-        @Nullable String node;
+
+        @Nullable
+        String node;
+
         boolean isTerminating;
 
         Workload(UUID vm, String node) {
@@ -113,7 +117,8 @@ final class SimulatedCluster implements Cluster {
         });
         pool.beforeShutdown(this::drain);
         pool.runUntil(() -> machines.values().stream().allMatch(Machine::mayRunPods));
-        pool.hosts().forEach(host -> workloads.add(new Workload(pool.startVm("pod-" + host, host.name()), host.name())));
+        pool.hosts()
+                .forEach(host -> workloads.add(new Workload(pool.startVm("pod-" + host, host.name()), host.name())));
     }
 
     /** Only a running machine can confirm that its pods have stopped. */

@@ -37,9 +37,16 @@ final class StandInNode {
         Files.deleteIfExists(directory.resolve("cut"));
         Files.writeString(directory.resolve("boot"), UUID.randomUUID().toString());
         hasKubeletStarted = false;
-        process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m", "-Dlogback.configurationFile=logback.xml",
-                        "-cp", System.getProperty("java.class.path"), StandInNode.class.getName(), directory.toString())
+        process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Xmx256m",
+                        "-Dlogback.configurationFile=logback.xml",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        StandInNode.class.getName(),
+                        directory.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(Redirect.appendTo(directory.resolve("log").toFile()))
                 .start();
@@ -72,7 +79,10 @@ final class StandInNode {
     }
 
     boolean isMaster() {
-        return log().lines().filter(line -> line.contains("hosts are in the liveset")).reduce("", (older, newer) -> newer).endsWith("master");
+        return log().lines()
+                .filter(line -> line.contains("hosts are in the liveset"))
+                .reduce("", (older, newer) -> newer)
+                .endsWith("master");
     }
 
     String log() {
@@ -91,7 +101,8 @@ final class StandInNode {
                 .directory(directory.resolve("state"))
                 .runDirectory(run)
                 .watchdog(() -> trusted(KeeperWatchdog.start(KeeperConfig.guarding(machine), run.resolve("keeper"))))
-                .heartbeat(pool -> new Cable(UdpHeartbeatChannel.open(pool, pool.indexOf(self)), directory.resolve("cut")))
+                .heartbeat(
+                        pool -> new Cable(UdpHeartbeatChannel.open(pool, pool.indexOf(self)), directory.resolve("cut")))
                 .customize(host -> host.bootId(boot));
         Files.writeString(run.resolve("cgroup.controllers"), "");
         Main.run(settings, builder, new SystemdKubelet(directory.resolve("permit"), run));
@@ -99,8 +110,11 @@ final class StandInNode {
 
     /** A software watchdog cannot stop a real kubelet's pods, so it counts as unarmed. Here the group is all there is. */
     private static Watchdog trusted(Watchdog keeper) {
-        return (Watchdog) Proxy.newProxyInstance(Watchdog.class.getClassLoader(), new Class<?>[] {Watchdog.class},
-                (proxy, method, args) -> method.getName().equals("reachesOtherProcesses") ? true : method.invoke(keeper, args));
+        return (Watchdog) Proxy.newProxyInstance(
+                Watchdog.class.getClassLoader(),
+                new Class<?>[] {Watchdog.class},
+                (proxy, method, args) ->
+                        method.getName().equals("reachesOtherProcesses") ? true : method.invoke(keeper, args));
     }
 
     private record Cable(HeartbeatChannel network, Path cut) implements HeartbeatChannel {
