@@ -13,6 +13,7 @@
 #include "departure.pml"
 #include "lock.pml"
 #include "claims.pml"
+#include "moves.pml"
 
 #define OTHERS_CLEAR(h) (CLEAR_FOR(h, 0) && CLEAR_FOR(h, 1) && CLEAR_FOR(h, 2) && CLEAR_FOR(h, 3) \
     && CLEAR_FOR(h, 4) && CLEAR_FOR(h, 5) && CLEAR_FOR(h, 6) && CLEAR_FOR(h, 7))
@@ -65,6 +66,20 @@ inline lockAction() {
     :: IS("REVOKE") -> REQUIRE(MAY_REVOKE(me, a[0])); PUT(lock[me].grants, a[0], false)
     :: IS("REQUEST") -> REQUIRE(MAY_REQUEST(me)); lock[me].request = true
     :: IS("MASTER") -> REQUIRE(IS_MASTER(me))
+    :: else -> movesAction()
+    fi
+}
+
+/* A VM that has ended without a migration was not taken by another tool, which is all that a successful call proves. */
+inline movesAction() {
+    if
+    :: IS("migration-returned") -> migration.returned = true; migration.succeeded = a[0];
+                                   migration.sawDeparture = migration.sawDeparture || a[0]
+    :: IS("listed") -> migration.sawBeginning = migration.sawBeginning || a[0] && !migration.returned;
+                       migration.sawDeparture = migration.sawDeparture || !a[0];
+                       migration.succeeded = migration.succeeded || migration.returned && !a[0] && !a[1]
+    :: IS("arrived") -> migration.arrived = true
+    :: IS("LET-GO") -> migration.departedInTime = a[0]; REQUIRE(MAY_LET_GO(a[1], a[2]))
     :: else -> claimsAction()
     fi
 }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.liveset.sim.faults.Plot;
+import dev.liveset.sim.faults.Timeline;
 import dev.liveset.sim.checkers.Checkers;
 import dev.liveset.sim.faults.AgentRestarts;
 import dev.liveset.sim.faults.ManualVmActions;
@@ -97,10 +99,41 @@ class ConformanceTest {
         fail(bug + " was not rejected in " + SEEDS_FOR_A_BUG + " schedules");
     }
 
+    @Test
+    void shouldRejectASourceThatLetsGoBeforeARebootedDestinationHasJoined() throws Exception {
+        for (long seed = 3; seed < 30; seed++) {
+            String hasty = spin.replay((String) Planted.call(PlantedBug.DESTINATION_NOT_AWAITED, ConformanceTest.class, "traceOfMigration", seed));
+            String correct = spin.replay(traceOfMigration(seed));
+            assertTrue(correct.startsWith("accepted"), correct);
+            if (hasty.startsWith("rejected") && hasty.contains("LET-GO")) {
+                return;
+            }
+        }
+        fail("the early release was never rejected");
+    }
+
+    private static String traceOfMigration(long seed) {
+        List<String> timeline = List.of(
+                "0 live-moves",
+                "0 power-on h1",
+                "0 power-on h2",
+                "3 enable-ha",
+                "3 define-vm 1",
+                "8 start-vm 1 h1",
+                "20 when h1 begins-assignment freeze h1 for 1.6",
+                "20 when h2 expects-vm +0.08 reset h2",
+                "22 move-vm 1 h2");
+        return traceOf(new Schedule(SimPools.fast(2), SimSettings.builder().build(), seed, Plot.SCATTERED, Timeline.parse(timeline, 2), 30_000_000_000L));
+    }
+
     /** Runs a schedule on two to four hosts. Every other one has all options. The simulator's checkers have no say. */
     private static String trace(long seed) {
         Schedule drawn = Schedule.random(SimPools.fast(2 + (int) (seed % 3)), SimSettings.rough(), seed);
-        Schedule schedule = seed % 2 == 0 ? AgentRestarts.join(drawn) : withAllOptions(drawn);
+        return traceOf(seed % 2 == 0 ? AgentRestarts.join(drawn) : withAllOptions(drawn));
+    }
+
+    private static String traceOf(Schedule schedule) {
+        long seed = schedule.seed();
         try (SimPool pool = new SimPool(schedule.pool(), schedule.settings(), seed, false, schedule.later())) {
             Traces traces = new Traces(pool);
             pool.claims().claimNothing("only the models judge this run");

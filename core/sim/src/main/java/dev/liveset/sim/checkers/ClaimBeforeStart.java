@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 final class ClaimBeforeStart extends Checker {
     private final Manifest[] durable;
-    /** The VMs that each host may claim without a permit: they migrated there, or it gave them up while they ran. */
+    /** The VMs that each host may claim without a permit: they migrated there. */
     private final List<Set<VmId>> arrived = new ArrayList<>();
 
     ClaimBeforeStart(SimPool pool) {
@@ -53,22 +53,15 @@ final class ClaimBeforeStart extends Checker {
     }
 
     private void judgeNewClaims(SimHost host, Manifest former, Manifest next) {
-        for (Answer answer : next.answers()) {
-            if (answer.kind() == Answer.Kind.HALTED
-                    && !former.answers().contains(answer)
-                    && host.hypervisor().runs(answer.vm())) {
-                arrived.get(host.index()).add(answer.vm());
-            }
-        }
         for (Claim claim : next.claims()) {
-            // The record of a migration is listed as foreign until the host has read a table with that VM.
-            Stream<Claim> records = former.foreign().stream().filter(old -> old.migration() != Claim.Migration.NONE);
-            boolean isNew = Stream.concat(former.claims().stream(), records)
+            // A claim without a permit is listed as foreign while the host knows no table with that VM.
+boolean isNew = Stream.concat(former.claims().stream(), former.foreign().stream())
                     .noneMatch(
                             old -> old.vm().equals(claim.vm()) && old.permit().equals(claim.permit()));
             boolean found = claim.permit().epoch() == 0
                     && (host.hypervisor().wasBrought(claim.vm())
-                            || arrived.get(host.index()).contains(claim.vm()));
+                            || arrived.get(host.index()).contains(claim.vm())
+|| isReleased(claim.vm(), former, next) && host.hypervisor().runs(claim.vm()));
             // A migration record is carried over from an earlier incarnation, and starts nothing.
             boolean isRecord = claim.migration() != Claim.Migration.NONE;
             if (isNew
@@ -79,6 +72,12 @@ final class ClaimBeforeStart extends Checker {
                         + " under an epoch below its promise");
             }
         }
+    }
+
+    /** A release answers the VM's permit and claims the VM without one, in the same write. */
+    private static boolean isReleased(VmId vm, Manifest former, Manifest next) {
+        return next.answers().stream()
+                .anyMatch(answer -> answer.vm().equals(vm) && answer.kind() == Answer.Kind.HALTED && !former.answers().contains(answer));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.liveset.sim.models;
 
+import dev.liveset.recovery.RecoveryView;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
@@ -43,18 +44,20 @@ public final class Traces {
         }
         if (recovery instanceof TableRecovery) {
             mappings.add(new ClaimsMapping(config, settings, quorum, recovery));
+            RecoveryView view = part(part(part(agent, "parts", Object.class), "link", Object.class), "view", RecoveryView.class);
+mappings.add(new MovesMapping(config, view, recovery));
         }
         return mappings;
     }
 
     /** Effects show a decision only with the next write, when the agent may already know more than it did. */
-    private static <T> T part(HostAgent agent, String name, Class<T> type) {
+    private static <T> T part(Object owner, String name, Class<T> type) {
         try {
-            Field field = HostAgent.class.getDeclaredField(name);
+            Field field = owner.getClass().getDeclaredField(name);
             field.setAccessible(true);
-            return type.cast(field.get(agent));
+            return type.cast(field.get(owner));
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError("HostAgent has no field " + name, e);
+            throw new LinkageError(owner.getClass() + " has no field " + name, e);
         }
     }
 
