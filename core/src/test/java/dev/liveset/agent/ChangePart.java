@@ -4,7 +4,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.agent.changes.PoolChanges;
 import dev.liveset.agent.watchdog.Arming;
 import dev.liveset.heartbeat.HeartbeatMessage;
-import dev.liveset.recovery.LivesetOnlyRecovery;
+import dev.liveset.recovery.StopProof;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.util.ArrayDeque;
@@ -25,7 +25,7 @@ public final class ChangePart {
         changes = new PoolChanges(
                 new AgentConfig(pool, self, 7, true, null, 0, 0, 0, 0, former),
                 new Arming(pool.timings()),
-                new LivesetOnlyRecovery(0),
+                host -> StopProof.LEFT,
                 effects);
         this.clock = clock;
         this.runtime = runtime;

@@ -79,6 +79,6 @@ final class AgentParts {
         reporter = new Reporter(config, quorum, beats, health, intake);
         packets = new PacketIntake(config, quorum, lease, reporter, eviction, verdicts, link.view, machineCheck);
         confirmations = new StartConfirmations(this);
-        changes = new PoolChanges(config, arming, recovery, effects);
+        changes = new PoolChanges(config, arming, host -> recovery.stopProof(host, link.view, link), effects);
     }
 }

@@ -38,7 +38,7 @@ public record Fates(List<BootRecord> records, List<Host> hosts, boolean isMaster
         UNARMED,
         /** The host is a member again, but the incarnation may have run on another machine. */
         UNARMED_MACHINE,
-        /** The host has been removed from the pool, which can therefore never prove its end. */
+        /** An older release or a restore has removed the host from the pool before its fate was settled. */
         UNARMED_AND_REMOVED,
         /** The host runs software that may stop its watchdog without saying so first. */
         OLDER_RELEASE,
@@ -116,13 +116,14 @@ public record Fates(List<BootRecord> records, List<Host> hosts, boolean isMaster
             case CONFIRMED -> Reason.CONFIRMED;
             case LEFT, LEFT_AND_REBOOTED -> Reason.LEFT;
             case ARMED -> Reason.AWAITING_PROOF;
-            case UNARMED -> unarmed(host, incarnation);
+            case UNARMED -> unarmed(host, key, incarnation);
         };
     }
 
-    private Reason unarmed(Host host, long incarnation) {
+    private Reason unarmed(Host host, long key, long incarnation) {
         if (host == null || host.state == Reason.NOT_IN_POOL) {
-            return hosts.isEmpty() ? Reason.NOT_CURRENT : Reason.UNARMED_AND_REMOVED;
+            Reason removed = hasLeftSince(key, incarnation) ? Reason.LEFT : Reason.UNARMED_AND_REMOVED;
+            return hosts.isEmpty() ? Reason.NOT_CURRENT : removed;
         }
         if (host.state == null) {
             return host.isOlderRelease ? Reason.OLDER_RELEASE : Reason.UNARMED;
@@ -141,7 +142,7 @@ public record Fates(List<BootRecord> records, List<Host> hosts, boolean isMaster
         }
         for (BootRecord record : records) {
             if (record.host() == key && record.end() == End.UNARMED && record.covers(incarnation)) {
-                return unarmed(host, incarnation);
+                return unarmed(host, key, incarnation);
             }
         }
         if (host == null) {
@@ -157,6 +158,24 @@ public record Fates(List<BootRecord> records, List<Host> hosts, boolean isMaster
 
     private Host host(long key) {
         return hosts.stream().filter(host -> host.key == key).findFirst().orElse(null);
+    }
+
+    /** Whether a later incarnation on the same machine has left cleanly. */
+    private boolean hasLeftSince(long key, long incarnation) {
+        return records.stream()
+                .anyMatch(record -> record.host() == key && record.end().hasLeft() && record.covers(incarnation));
+    }
+
+    /** Returns whether each known incarnation of the host has left cleanly or is fenced. */
+    public boolean isSettled(long key) {
+        Host host = host(key);
+        return host != null
+                && (host.incarnation == 0 || isSettled(key, host.incarnation))
+                && records.stream().allMatch(record -> record.host() != key || isSettled(key, record.last()));
+    }
+
+    private boolean isSettled(long key, long incarnation) {
+        return BootLedger.proof(records, key, incarnation) != null || hasLeftSince(key, incarnation);
     }
 
     /** Returns whether the host's end is still being examined, or is a loss that no scheduler has handled yet. */

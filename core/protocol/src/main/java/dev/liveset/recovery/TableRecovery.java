@@ -303,10 +303,20 @@ public final class TableRecovery implements VmRecovery {
     }
 
     @Override
-    public boolean mayRunVmsUnarmed(int host) {
-        KnownManifest known = regionCache.manifest(host);
-        Manifest last = known == null ? null : known.manifest();
-        return last != null && !last.armed() && (!last.claims().isEmpty() || last.haOff() && last.mayClaim());
+    public StopProof stopProof(int host, RecoveryView view, RecoveryActions actions) {
+        StopProof proof = regionCache.stopProof(host, table().confirmedDead(), view);
+        if (proof == StopProof.UNKNOWN) {
+            regionCache.wantManifest(host, view, actions);
+        }
+        if (proof != StopProof.LEFT && proof != StopProof.UNARMED) {
+            return proof;
+        }
+        if (table().epoch() == 0) {
+            return StopProof.UNKNOWN;
+        }
+        return table().vms().stream().anyMatch(regionCache.anyManifest(host)::mayRunUnarmed)
+                ? StopProof.UNARMED
+                : StopProof.LEFT;
     }
 
     @Override

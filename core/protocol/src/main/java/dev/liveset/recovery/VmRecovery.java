@@ -87,13 +87,14 @@ public interface VmRecovery {
     }
 
     /**
-     * Returns whether another host's newest manifest is known, and says that VMs may run there without a watchdog.
+     * Judges a host outside the liveset, and requests the reads that this needs. A host without a watchdog is
+     * {@code UNARMED} if one of the pool's VMs may run there, and otherwise {@code LEFT}.
      *
      * @hidden
      */
     @Internal
-    default boolean mayRunVmsUnarmed(int host) {
-        return false;
+    default StopProof stopProof(int host, RecoveryView view, RecoveryActions actions) {
+        return StopProof.LEFT;
     }
 
     /** Called with the outcome of a request to stop or move a VM. */

@@ -181,7 +181,7 @@ class MigratedOutTest {
     }
 
     @Test
-    void shouldRestartItWhenALostHostHadClaimedIt() {
+    void shouldCountItAsGoneWhenOnlyALostHostHadClaimedIt() {
         RecoveryFixture fixture = source();
         fixture.peersList = false;
         migrate(fixture);
@@ -190,6 +190,7 @@ class MigratedOutTest {
         fixture.leave(2);
         fixture.peersList = true;
         fixture.pass(3000);
-        assertEquals(2, fixture.starts.size());
+        assertEquals(1, fixture.starts.size());
+        assertEquals(Claim.Migration.OUTSIDE, fixture.own.claims().get(0).migration());
     }
 }

@@ -241,10 +241,7 @@ public enum PlantedBug {
     ASSIGNED_BEFORE_ALL_PROMISED(
             edit("recovery/master/PromiseWatch", "return false;", "return true;"),
             edit("recovery/master/AssignmentFacts", "known.manifest().promisedEpoch() == table.epoch()", "true"),
-            edit(
-                    "recovery/master/AssignmentFacts",
-                    "if (current.manifest().promisedEpoch()",
-                    "if (true || table.epoch()")),
+            edit("recovery/master/AssignmentFacts", "current.manifest().promisedEpoch() == table.epoch()", "true")),
     /**
      * After an attempt to start a VM times out, the VM is assigned to another host. It should stay assigned to the
      * first host, where it may be running.
@@ -271,8 +268,7 @@ public enum PlantedBug {
      * The pool restarts the VMs of a lost host even though that host's watchdog was not armed. It should wait until an
      * operator confirms that the host is off.
      */
-    UNARMED_HOSTS_VMS_RESTARTED(
-            edit("recovery/master/AssignmentFacts", "last != null && last.manifest().armed()", "last != null")),
+    UNARMED_HOSTS_VMS_RESTARTED(edit("recovery/StopProof", "if (last.armed()) {", "if (true) {")),
     /**
      * A host starts a VM although the master gave the permission to an earlier run of the host's agent. The host should
      * accept only permissions given to the current run.

@@ -4,16 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import dev.liveset.sim.faults.Plot;
-import dev.liveset.sim.faults.Timeline;
 import dev.liveset.sim.checkers.Checkers;
 import dev.liveset.sim.faults.AgentRestarts;
 import dev.liveset.sim.faults.ManualVmActions;
 import dev.liveset.sim.faults.MisconfiguredHosts;
 import dev.liveset.sim.faults.Operations;
+import dev.liveset.sim.faults.Plot;
 import dev.liveset.sim.faults.PoolChangeFaults;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
+import dev.liveset.sim.faults.Timeline;
 import dev.liveset.sim.models.Spin;
 import dev.liveset.sim.models.Traces;
 import dev.liveset.sim.stories.ActionRunner;
@@ -102,7 +102,8 @@ class ConformanceTest {
     @Test
     void shouldRejectASourceThatLetsGoBeforeARebootedDestinationHasJoined() throws Exception {
         for (long seed = 3; seed < 30; seed++) {
-            String hasty = spin.replay((String) Planted.call(PlantedBug.DESTINATION_NOT_AWAITED, ConformanceTest.class, "traceOfMigration", seed));
+            String hasty = spin.replay((String)
+                    Planted.call(PlantedBug.DESTINATION_NOT_AWAITED, ConformanceTest.class, "traceOfMigration", seed));
             String correct = spin.replay(traceOfMigration(seed));
             assertTrue(correct.startsWith("accepted"), correct);
             if (hasty.startsWith("rejected") && hasty.contains("LET-GO")) {
@@ -123,7 +124,13 @@ class ConformanceTest {
                 "20 when h1 begins-assignment freeze h1 for 1.6",
                 "20 when h2 expects-vm +0.08 reset h2",
                 "22 move-vm 1 h2");
-        return traceOf(new Schedule(SimPools.fast(2), SimSettings.builder().build(), seed, Plot.SCATTERED, Timeline.parse(timeline, 2), 30_000_000_000L));
+        return traceOf(new Schedule(
+                SimPools.fast(2),
+                SimSettings.builder().build(),
+                seed,
+                Plot.SCATTERED,
+                Timeline.parse(timeline, 2),
+                30_000_000_000L));
     }
 
     /** Runs a schedule on two to four hosts. Every other one has all options. The simulator's checkers have no say. */

@@ -34,6 +34,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an application calls on its {@link Member}, in virtual time and under the simulator's checkers. */
 class MemberApiTest {
@@ -171,6 +173,23 @@ class MemberApiTest {
         pool.await(member.eject(id("h3")));
         assertEquals(Set.of(id("h1"), id("h2")), member.hosts());
         pool.runUntil(() -> member.fate(id("h3"), alive.incarnation()).isFenced(), Duration.ofSeconds(10));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldEjectAHostThatWasLostUnarmedOnlyOnceItsFateIsSettled(boolean hasScheduler) {
+        if (hasScheduler) {
+            useScheduler();
+        }
+        Member member = pool.member("h1");
+        long incarnation = member.fate(id("h3")).incarnation();
+        pool.play("disarm h3", "5 power-off h3")
+                .runUntil(() -> member.fate(id("h3")).kind() == Fate.Kind.SILENT_BUT_UNARMED);
+        assertTrue(failure(member.eject(id("h3"))).contains("confirm-dead h3"));
+
+        done(member.orders().confirmOff(HostId.of(id("h3"))));
+        pool.await(member.eject(id("h3")));
+        pool.runUntil(() -> member.fate(id("h3"), incarnation).isFenced(), Duration.ofSeconds(10));
     }
 
     @Test

@@ -119,7 +119,8 @@ public final class FateAnswers {
                         + " run on another machine. Make sure that its VMs have stopped, then run on " + name + confirm;
             case UNARMED_AND_REMOVED ->
                 name + " was removed from the pool while it had no armed watchdog, so its VMs may"
-                        + " still be running. Check the machine yourself.";
+                        + " still be running. Make sure that it is off, add a host with that id again, and run"
+                        + " confirm-dead for it.";
             case OLDER_RELEASE ->
                 name + " is silent, but it ran software that can stop its watchdog without recording"
                         + " that, so its VMs may still be running. Make sure that it is off, then run" + confirm;

@@ -16,12 +16,13 @@ import dev.liveset.agent.watchdog.Arming;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.EditionVote;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.VmRecovery;
+import dev.liveset.recovery.StopProof;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntFunction;
 
 /**
  * This host's role in a configuration change (EDITIONS.md). It proposes the changes that the application requests, and
@@ -39,7 +40,7 @@ public final class PoolChanges {
     private final PoolConfig running;
     private final int self;
     private final FateLink fates;
-    private final VmRecovery recovery;
+    private final IntFunction<StopProof> proofs;
     private final List<Output> effects;
     private final EditionVote vote;
     private final EditionSwitch switcher;
@@ -55,6 +56,7 @@ public final class PoolChanges {
     private long begunNanos;
     private long nowNanos;
     private long liveset;
+    private long proposed;
     private PoolStatus status;
     private ChangeInput.Facts facts;
     private PoolWord said;
@@ -79,8 +81,8 @@ public final class PoolChanges {
     private ChangeInput.Prepared prepared;
     private ChangeAction.Prepare nextWork;
 
-    public PoolChanges(AgentConfig config, Arming arming, VmRecovery recovery, List<Output> effects) {
-        this.recovery = recovery;
+    public PoolChanges(AgentConfig config, Arming arming, IntFunction<StopProof> proofs, List<Output> effects) {
+        this.proofs = proofs;
         running = config.pool();
         self = config.self();
         fates = config.fates();
@@ -221,6 +223,7 @@ public final class PoolChanges {
     /** Votes in the section that is about to be written. Its effect must follow those that this method adds. */
     public void beforeWrite(HostSection section) {
         liveset = section.currentLiveset;
+        proposed = section.proposedLiveset;
         if (asked != null && !vote.isGranted()) {
             vote.wish(isTooEarly(asked.wanted()) ? null : asked.wanted());
         }
@@ -255,14 +258,14 @@ public final class PoolChanges {
         SlotHandover handover = new SlotHandover(running, facts.hasTable(), this::owedFates);
         String refusal = PoolSteps.refusal(running, next, running.allHosts() & ~liveset);
         refusal = refusal == null ? handover.refusal(next, read) : refusal;
-        if (refusal == null && status != null && facts.hasTable()) {
-            refusal = RemovalCheck.refusal(running, next, status.table(), read, recovery);
-        }
+        RemovalCheck removal = new RemovalCheck(running, fates.fates, proofs);
+        refusal = refusal == null ? removal.refusal(next) : refusal;
         if (refusal == null && !facts.watchdogRuns()) {
             refusal = vote.refusalOfRestart(next, liveset);
         }
         if (refusal == null) {
             awaited = handover.waitsFor(next, status, read);
+            awaited = awaited == null ? removal.waitsFor(next, proposed) : awaited;
             refusal = awaited == null ? null : EditionVote.NOT_YET;
         }
         return refusal == null ? dryRun(next) : refusal;

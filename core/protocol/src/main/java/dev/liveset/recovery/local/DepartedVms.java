@@ -85,12 +85,6 @@ final class DepartedVms {
         if (there == VmLocator.OUTSIDE) {
             return claim.isFound() && !permits.isGivenHere(record) ? null : markOutside(claim, record, actions);
         }
-        if (there == VmLocator.NOWHERE) {
-            claim.forgetMigration();
-            own.touch();
-            wake.at(view.nowNanos);
-            return null;
-        }
         if (there >= 0 && claim.isFound()) {
             permits.releaseFound(claim, view);
             return null;

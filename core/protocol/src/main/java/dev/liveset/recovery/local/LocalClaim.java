@@ -283,7 +283,7 @@ public final class LocalClaim {
         listing.ignoreUpTo(lastListing);
     }
 
-    void forgetMigration() {
+    private void forgetMigration() {
         presence.forgetEnding(hasMigrated());
     }
 

@@ -4,12 +4,12 @@ import dev.liveset.HostSet;
 import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
-import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
 import dev.liveset.recovery.support.WakeTime;
@@ -81,38 +81,10 @@ public final class VmLocator {
         return NOWHERE;
     }
 
-    /**
-     * Returns the member to which another tool has migrated a VM, {@link #OUTSIDE} or {@link #UNKNOWN}. Returns
-     * {@link #NOWHERE} only if a host that has since been lost had claimed the VM. The loss of a host alone does not
-     * prove that the VM went there.
-     */
+    /** Returns the member to which another tool has migrated a VM, {@link #OUTSIDE} or {@link #UNKNOWN}. */
     int ofMigrated(LocalClaim claim, RecoveryView view, RecoveryActions actions) {
         int there = claimer(claim, claim.presence.readsCountFromNanos(), true, view, actions);
-        if (there != NOWHERE) {
-            return there;
-        }
-        for (int host = 0; host < settings.hostCount() && !claim.presence.isOutside(); host++) {
-            if (!isLostSince(host, claim.presence.sinceNanos(), view)) {
-                continue;
-            }
-            if (!regionCache.isReadSinceLeft(host, view)) {
-                regionCache.wantManifest(host, view, actions);
-                if (!staysUnread(host, view.leftNanos[host], view)) {
-                    return UNKNOWN;
-                }
-                continue;
-            }
-            Claim last = regionCache.anyManifest(host).claim(claim.vm);
-            // A claim under a permit, or by a host that fell silent long before, is from an earlier run.
-            boolean wasAlive = view.aliveNanos[host] - (claim.presence.sinceNanos() - 2 * RunningList.LIST_NANOS) >= 0;
-            if (last != null
-                    && last.state() == ClaimState.RUNNING
-                    && last.permit().epoch() == 0
-                    && wasAlive) {
-                return NOWHERE;
-            }
-        }
-        return OUTSIDE;
+        return there == NOWHERE ? OUTSIDE : there;
     }
 
     /** Whether the VM has run under this permit of a move. The destination answers for the VM from then on. */
@@ -335,32 +307,31 @@ public final class VmLocator {
     private boolean mayRunOnALostHost(LocalClaim claim, RecoveryView view, PoolTable table, RecoveryActions actions) {
         boolean may = false;
         for (int host = 0; host < settings.hostCount(); host++) {
-            if (!isLostSince(host, claim.presence.sinceNanos(), view) || isConfirmedOff(host, table, view)) {
+            if (!isLostSince(host, claim.presence.sinceNanos(), view)) {
                 continue;
             }
-            if (!regionCache.isReadSinceLeft(host, view)) {
+            StopProof proof = regionCache.stopProof(host, table.confirmedDead(), view);
+            if (proof == StopProof.UNKNOWN) {
                 regionCache.wantManifest(host, view, actions);
-                may = true;
-                continue;
             }
-            Manifest last = regionCache.anyManifest(host).manifest();
-            boolean isGone = last.armed() && regionCache.isArmedIncarnationGone(host, last.incarnation(), view);
             // A host that left while unarmed may have received the VM after its last listing.
             boolean hasLooked = view.listedNanos[host] - claim.presence.sinceNanos() >= 0;
             // A source leaves as soon as its last move has ended, which is before the destination misses the VM.
-            boolean hasHandedOver = claim.isUnseenSinceMove() && !last.mayClaim();
-            boolean mayHaveIt = !hasLooked && !hasHandedOver
-                    || last.armed()
-                    || regionCache.anyManifest(host).claim(claim.vm) != null;
-            may |= !isGone && mayHaveIt;
+            boolean hasHandedOver = claim.isUnseenSinceMove() && proof == StopProof.LEFT;
+            may |= switch (proof) {
+                case CONFIRMED_OFF, FENCED -> false;
+                case UNKNOWN, AWAITED -> true;
+                case LEFT, UNARMED ->
+                    !hasLooked && !hasHandedOver
+                            || regionCache.anyManifest(host).claim(claim.vm) != null;
+            };
         }
         return may;
     }
 
     private static boolean isConfirmedOff(int host, PoolTable table, RecoveryView view) {
         return HostSet.contains(view.vacant, host)
-                || table.confirmedDead().stream()
-                        .anyMatch(word -> word.host() == host && word.incarnation() >= view.incarnation[host]);
+                || StopProof.isConfirmed(table.confirmedDead(), host, view.incarnation[host]);
     }
 
     /** Whether the host was a member when the VM went missing, or shortly before, and is no longer one. */

@@ -7,13 +7,13 @@ import dev.liveset.VmId;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
-import dev.liveset.recovery.ConfirmedDead;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.local.OwnManifest;
 import dev.liveset.recovery.master.AssignmentRule.Judgement;
@@ -64,7 +64,7 @@ final class AssignmentFacts {
 
     /** Decides whether the given host prevents the VM from starting elsewhere. */
     Judgement judge(int host, VmId vm, RecoveryView view) {
-        Judgement judgement = AssignmentRule.judge(facts(host, vm, view));
+        Judgement judgement = applyRule(host, vm, view);
         rules.hit(judgement.branch);
         return judgement;
     }
@@ -83,7 +83,7 @@ final class AssignmentFacts {
     String whyHeld(VmId vm, RecoveryView view) {
         for (long rest = view.countedHosts() & ~view.liveset; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            Judgement judgement = AssignmentRule.judge(facts(host, vm, view));
+            Judgement judgement = applyRule(host, vm, view);
             String name = settings.name(host);
             if (judgement == Judgement.UNARMED) {
                 return "host " + name + " was last seen without an armed watchdog, so it may still run there; start"
@@ -337,44 +337,20 @@ final class AssignmentFacts {
         return known == null ? Manifest.Fitness.FIT : known.manifest().fitness();
     }
 
-    private int facts(int host, VmId vm, RecoveryView view) {
-        int facts = 0;
+    private Judgement applyRule(int host, VmId vm, RecoveryView view) {
         boolean self = host == settings.self();
-        if (HostSet.contains(view.liveset, host) || self) {
-            facts |= AssignmentRule.IN_LIVESET;
+        if (self || HostSet.contains(view.liveset, host)) {
+            KnownManifest current = current(host, view);
+            boolean promised = current != null
+                    && current.manifest().promisedEpoch() == table.epoch()
+                    && (!self || own.promisedEpoch() == table.epoch());
+            return AssignmentRule.ofMember(
+                    promised, promised && (current.claim(vm) != null || self && own.claim(vm) != null));
         }
-        KnownManifest current = current(host, view);
-        if (current != null) {
-            facts |= AssignmentRule.CURRENT;
-            if (current.manifest().promisedEpoch() == table.epoch()
-                    && (!self || own.promisedEpoch() == table.epoch())) {
-                facts |= AssignmentRule.PROMISED;
-            }
-            if (current.claim(vm) != null) {
-                facts |= AssignmentRule.CLAIMS_VM;
-            }
-        }
-        if (self) {
-            return own.claim(vm) != null ? facts | AssignmentRule.CLAIMS_VM : facts;
-        }
+        StopProof proof = stopProof(host, view);
+        boolean isOutdated = proof != StopProof.CONFIRMED_OFF && isRolledBackForOthers(host, view);
         KnownManifest last = regionCache.anyManifest(host);
-        if (last != null
-                && regionCache.isArmedIncarnationGone(host, last.manifest().incarnation(), view)) {
-            facts |= AssignmentRule.SILENT;
-        }
-        if (last != null && regionCache.isReadSinceLeft(host, view) && !isRolledBackForOthers(host, view)) {
-            facts |= AssignmentRule.READ_SINCE_LEFT;
-        }
-        if (last != null && last.manifest().armed()) {
-            facts |= AssignmentRule.ARMED;
-        }
-        if (last != null && mayRun(last, vm)) {
-            facts |= AssignmentRule.CLAIMS_ANY;
-        }
-        if (last != null && last.manifest().mayClaim()) {
-            facts |= AssignmentRule.MAY_CLAIM;
-        }
-        return isConfirmedDead(host, view) ? facts | AssignmentRule.CONFIRMED : facts;
+        return AssignmentRule.ofAbsentHost(isOutdated ? StopProof.UNKNOWN : proof, last != null && mayRun(last, vm));
     }
 
     /** A claim that only carries over an earlier agent's record of a migration does not block the VM. */
@@ -390,60 +366,24 @@ final class AssignmentFacts {
     boolean isUnknown(int host, RecoveryView view) {
         return host != settings.self()
                 && !HostSet.contains(view.liveset, host)
-                && !regionCache.isReadSinceLeft(host, view)
-                && !isConfirmedDead(host, view);
+                && stopProof(host, view) == StopProof.UNKNOWN;
     }
 
-    /**
-     * A vacant slot counts as confirmed off, because an operator has removed its host. {@link MigrationWatch} handles
-     * its VMs.
-     */
-    private boolean isConfirmedDead(int host, RecoveryView view) {
-        // A host that is off may have recorded that a VM left it, so its manifest is tried once in any case.
-        boolean isTried =
-                regionCache.isReadSinceLeft(host, view) || regionCache.isManifestAnswered(host, view.leftNanos[host]);
-        return HostSet.contains(view.vacant, host) || isTried && isConfirmedByPerson(host, view);
+    /** A vacant slot counts as confirmed off, because the pool removes only a host that has stopped. */
+    private StopProof stopProof(int host, RecoveryView view) {
+        return HostSet.contains(view.vacant, host)
+                ? StopProof.CONFIRMED_OFF
+                : regionCache.stopProof(host, table.confirmedDead(), view);
     }
 
-    /**
-     * Whether the VM was assigned to a host that has since been removed from the pool without being confirmed off, and
-     * whose manifest does not show that it was armed.
-     */
+    /** Whether the VM's host has lost its slot without proof that it has stopped, as in a restore of the statefile. */
     boolean mayRunOnRemovedHost(VmRecord record, RecoveryView view) {
         int host = record.assignment().host();
-        if (!HostSet.contains(view.vacant, host)
-                || record.assignment().isRevoked()
-                || isConfirmedByPerson(host, view)) {
-            return false;
-        }
-        KnownManifest last = regionCache.anyManifest(host);
-        if (last == null) {
-            return true;
-        }
-        boolean mayStillClaim = last.manifest().mayClaim()
-                && last.answer(record.vm(), record.assignment()) == null
-                && !isOfFormerAgent(record.assignment());
-        return !last.manifest().armed() && (last.claim(record.vm()) != null || mayStillClaim);
-    }
-
-    /** Whether the host claimed the VM while unarmed, and was removed from the pool without being confirmed off. */
-    boolean isClaimedByRemovedHost(int host, VmId vm, RecoveryView view) {
         KnownManifest last = regionCache.anyManifest(host);
         return HostSet.contains(view.vacant, host)
-                && !isConfirmedByPerson(host, view)
-                && last != null
-                && !last.manifest().armed()
-                && last.claim(vm) != null;
-    }
-
-    private boolean isConfirmedByPerson(int host, RecoveryView view) {
-        for (int i = 0; i < table.confirmedDead().size(); i++) {
-            ConfirmedDead word = table.confirmedDead().get(i);
-            if (word.host() == host && word.incarnation() >= view.incarnation[host]) {
-                return true;
-            }
-        }
-        return false;
+                && !record.assignment().isRevoked()
+                && !StopProof.isConfirmed(table.confirmedDead(), host, view.incarnation[host])
+                && (last == null || last.mayRunUnarmed(record));
     }
 
     /** Returns the epoch that the host last promised. Its manifest must be known. */

@@ -1,39 +1,13 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.RuleBranch;
+import dev.liveset.recovery.StopProof;
 
 /**
  * Rule E4 with its refinements: decides whether one <i>other</i> configured host prevents the master from assigning a
- * VM. This rule keeps a VM from running twice. Its only input is the bits defined below.
+ * VM. This rule keeps a VM from running twice.
  */
 final class AssignmentRule {
-    /** The other host is in this host's current liveset. */
-    static final int IN_LIVESET = 1;
-    /** Its manifest is known, is from its current incarnation, and is not older than the one named in its section. */
-    static final int CURRENT = 1 << 1;
-    /** That manifest promises this master's epoch. */
-    static final int PROMISED = 1 << 2;
-    /** That manifest claims the VM. */
-    static final int CLAIMS_VM = 1 << 3;
-    /** Its manifest was read after the host left the liveset, and its section names no newer one. */
-    static final int READ_SINCE_LEFT = 1 << 4;
-    /**
-     * The incarnation that wrote the manifest has ended: it was silent for its whole watchdog timeout, or a newer one
-     * was seen.
-     */
-    static final int SILENT = 1 << 5;
-    /** That manifest says that the host's watchdog is armed. */
-    static final int ARMED = 1 << 6;
-    /** That manifest claims the VM in any state, or lists it as foreign. Other VMs on that host do not matter. */
-    static final int CLAIMS_ANY = 1 << 7;
-    /** An operator has confirmed that the host is off, and it has shown no newer incarnation since. */
-    static final int CONFIRMED = 1 << 8;
-
-    /** That manifest says that the host may claim VMs without a watchdog, while HA is off. */
-    static final int MAY_CLAIM = 1 << 9;
-
-    static final int ALL_FACTS = (1 << 10) - 1;
-
     /** What a host's facts mean for starting the VM elsewhere. */
     enum Judgement {
         /** E4 (a): the host has promised this epoch and does not claim the VM. */
@@ -76,26 +50,24 @@ final class AssignmentRule {
 
     private AssignmentRule() {}
 
-    static Judgement judge(int facts) {
-        if (has(facts, IN_LIVESET)) {
-            if (!has(facts, CURRENT) || !has(facts, PROMISED)) {
-                return Judgement.NOT_PROMISED;
-            }
-            return has(facts, CLAIMS_VM) ? Judgement.CLAIMING : Judgement.PROMISED_CLEAR;
+    /** @param promised whether a valid manifest of the member's current incarnation promises this master's epoch */
+    static Judgement ofMember(boolean promised, boolean claims) {
+        if (!promised) {
+            return Judgement.NOT_PROMISED;
         }
-        if (has(facts, CONFIRMED)) {
-            return Judgement.CONFIRMED_OFF;
-        }
-        if (!has(facts, READ_SINCE_LEFT)) {
-            return Judgement.UNKNOWN;
-        }
-        if (has(facts, ARMED)) {
-            return has(facts, SILENT) ? Judgement.FENCED : Judgement.NOT_SILENT;
-        }
-        if (has(facts, CLAIMS_ANY)) {
-            return Judgement.UNARMED;
-        }
-        return has(facts, MAY_CLAIM) ? Judgement.MAY_STILL_CLAIM : Judgement.LEFT_CLEANLY;
+        return claims ? Judgement.CLAIMING : Judgement.PROMISED_CLEAR;
+    }
+
+    /** @param claims whether the host's last manifest claims the VM in any state, or lists it as foreign */
+    static Judgement ofAbsentHost(StopProof proof, boolean claims) {
+        return switch (proof) {
+            case CONFIRMED_OFF -> Judgement.CONFIRMED_OFF;
+            case FENCED -> Judgement.FENCED;
+            case AWAITED -> Judgement.NOT_SILENT;
+            case LEFT -> claims ? Judgement.UNARMED : Judgement.LEFT_CLEANLY;
+            case UNARMED -> claims ? Judgement.UNARMED : Judgement.MAY_STILL_CLAIM;
+            case UNKNOWN -> Judgement.UNKNOWN;
+        };
     }
 
     /**
@@ -110,9 +82,5 @@ final class AssignmentRule {
             return true;
         }
         return host.out && !(acceptsUnarmed && host == Judgement.LEFT_CLEANLY);
-    }
-
-    private static boolean has(int facts, int fact) {
-        return (facts & fact) != 0;
     }
 }

@@ -1,7 +1,6 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
-import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;
@@ -40,76 +39,47 @@ final class MigrationWatch {
     }
 
     private void markIfGone(VmRecord record, RecoveryView view, RecoveryActions actions) {
-        Permit given = record.assignment();
         if (assignmentFacts.mayRunOnRemovedHost(record, view)) {
-            markGoneWithRemovedHost(record, given.host(), actions);
+            markGoneWithRemovedHost(record, record.assignment().host(), actions);
             return;
         }
-        int removed = removedHostThatReceived(record, view);
-        if (removed >= 0) {
-            markGoneWithRemovedHost(record.withMove(null), removed, actions);
-            return;
-        }
-        int source = record.hasMoveTurned() ? assignmentFacts.claimer(record.vm(), view) : given.host();
-        if (source < 0) {
-            markIfGoneDuringItsMove(record, view, actions);
-            return;
-        }
-        boolean isMember = HostSet.contains(view.liveset, source);
-        Claim claim = isMember
-                ? assignmentFacts.claim(source, record.vm(), view)
-                : assignmentFacts.lastClaim(source, record.vm(), view);
-        if (claim == null || claim.migration() == Claim.Migration.NONE) {
-            if (!isMember || claim == null && assignmentFacts.answer(record.vm(), given) != null) {
-                markIfGoneFromAnotherHost(record, view, actions);
-            }
-            return;
-        }
-        if (!isOfCurrentRun(claim, record)) {
-            return;
-        }
-        if (isMember && claim.migration() == Claim.Migration.OUTSIDE) {
+        int source = record.hasMoveTurned()
+                ? assignmentFacts.claimer(record.vm(), view)
+                : record.assignment().host();
+        Claim searched = source < 0 ? null : assignmentFacts.claim(source, record.vm(), view);
+        if (searched != null && searched.migration() == Claim.Migration.OUTSIDE) {
             table.put(record.asGone());
-        } else if (!isMember && !isSeenOnMember(record, view)) {
-            markMigrated(record, source, view, actions);
+            return;
         }
-    }
-
-    /**
-     * Returns the removed host to which another tool has migrated the VM, or -1. With HA on, no permit names that host,
-     * because an unarmed host gets none. A permit from after the removal means that an operator has decided.
-     */
-    private int removedHostThatReceived(VmRecord record, RecoveryView view) {
-        for (long rest = view.vacant; rest != 0; rest &= rest - 1) {
+        for (long rest = HostSet.firstHosts(view.hostCount) & ~view.liveset; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            Claim claim = assignmentFacts.lastClaim(host, record.vm(), view);
-            if (assignmentFacts.isClaimedByRemovedHost(host, record.vm(), view)
-                    && claim.hasAppearedSinceBoot()
-                    && assignmentFacts.lastPromise(host) >= record.assignment().epoch()
-                    && assignmentFacts.claimer(record.vm(), view) < 0) {
-                return host;
+            Claim last = assignmentFacts.lastClaim(host, record.vm(), view);
+            if (last != null
+                    && last.migration() != Claim.Migration.NONE
+                    && mayBeOfCurrentRun(last, host, record, view)
+                    && !isSeenOnMember(record, view)) {
+                markMigrated(record, host, view, actions);
+                return;
             }
         }
-        return -1;
     }
 
-    /** A claim may also record a migration that the operator has overruled since, by starting the VM again. */
-    private boolean isOfCurrentRun(Claim claim, VmRecord record) {
+    /** A lost host's note of a migration stays on the statefile, even after the VM was adopted or started again. */
+    private boolean mayBeOfCurrentRun(Claim note, int host, VmRecord record, RecoveryView view) {
         Permit given = record.assignment();
-        // The destination of a move may be lost before it has taken up the permit that ends the move.
-        boolean isRenewed = claim.migration() == Claim.Migration.UNRESOLVED
-                && claim.permit().incarnation() == given.incarnation();
-        return claim.permit().equals(given)
-                || isRenewed
-                || claim.permit().epoch() == 0
-                || record.hasMoveTurned()
-                // A host refuses the permit for a VM that it finds while it shuts down, or that arrives during a hold.
-                || isRefused(record);
-    }
-
-    private boolean isRefused(VmRecord record) {
-        Answer answer = assignmentFacts.answer(record.vm(), record.assignment());
-        return answer != null && answer.kind() == Answer.Kind.REFUSED;
+        if (host == given.host()) {
+            return true;
+        }
+        boolean isRecent = assignmentFacts.lastPromise(host) >= given.epoch();
+        boolean passedThrough = isRecent && note.permit().epoch() == 0;
+        if (record.hasMoveTurned()) {
+            int source = table.sourceOfMove(record);
+            return (passedThrough || (source < 0 ? isRecent : host == source))
+                    && !assignmentFacts.mayHaveArrived(record, view);
+        }
+        return passedThrough
+                && (!HostSet.contains(view.liveset, given.host())
+                        || assignmentFacts.answer(record.vm(), given) != null);
     }
 
     private void markMigrated(VmRecord record, int host, RecoveryView view, RecoveryActions actions) {
@@ -129,63 +99,6 @@ final class MigrationWatch {
                 "VM " + record.name() + " may still run on a host that was removed from the pool without an armed"
                         + " watchdog, so it is not restarted. When that host is off, start it with "
                         + SuggestedCommands.start(record) + "."));
-    }
-
-    /**
-     * Handles a move that has turned while no member has the VM. One of its hosts may have been lost after it had
-     * recorded a migration, or the source may have been removed from the pool while unarmed.
-     */
-    private void markIfGoneDuringItsMove(VmRecord record, RecoveryView view, RecoveryActions actions) {
-        int destination = record.move().host();
-        Claim there = HostSet.contains(view.liveset, destination)
-                ? null
-                : assignmentFacts.lastClaim(destination, record.vm(), view);
-        if (there != null && there.permit().equals(record.move()) && there.migration() != Claim.Migration.NONE) {
-            markMigrated(record, destination, view, actions);
-            return;
-        }
-        if (assignmentFacts.mayHaveArrived(record, view)) {
-            return;
-        }
-        int source = table.sourceOfMove(record);
-        long candidates = HostSet.without(view.countedHosts() | view.vacant, destination);
-        for (long rest = candidates & ~view.liveset; rest != 0; rest &= rest - 1) {
-            int host = HostSet.lowest(rest);
-            Claim claim = assignmentFacts.lastClaim(host, record.vm(), view);
-            if (claim == null
-                    || host != source
-                            && (source >= 0 && claim.permit().epoch() > 0
-                                    || assignmentFacts.lastPromise(host)
-                                            < record.move().epoch())) {
-                continue; // That claim is from an earlier run of the VM.
-            }
-            if (claim.permit().epoch() > 0 && assignmentFacts.isClaimedByRemovedHost(host, record.vm(), view)) {
-                markGoneWithRemovedHost(record.withAssignment(claim.permit()).withMove(null), host, actions);
-                return;
-            } else if (claim.migration() != Claim.Migration.NONE) {
-                markMigrated(record, host, view, actions);
-                return;
-            }
-        }
-    }
-
-    /**
-     * Another tool may have moved the VM to a second host and onward from there, and that host may have been lost
-     * before the master adopted the VM.
-     */
-    private void markIfGoneFromAnotherHost(VmRecord record, RecoveryView view, RecoveryActions actions) {
-        for (long rest = view.countedHosts() & ~view.liveset; rest != 0; rest &= rest - 1) {
-            int host = HostSet.lowest(rest);
-            Claim claim = assignmentFacts.lastClaim(host, record.vm(), view);
-            if (claim != null
-                    && claim.permit().epoch() == 0
-                    && claim.migration() != Claim.Migration.NONE
-                    && assignmentFacts.lastPromise(host) >= record.assignment().epoch()
-                    && !isSeenOnMember(record, view)) {
-                markMigrated(record, host, view, actions);
-                return;
-            }
-        }
     }
 
     /** A copy that a hypervisor may have started at boot does not count, because the VM may be running outside too. */

@@ -7,6 +7,7 @@ import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -71,6 +72,17 @@ public final class KnownManifest {
                 && claim.permit().epoch() == 0
                 && !claim.hasAppearedSinceBoot()
                 && Capabilities.of(manifest).reportsArrivals();
+    }
+
+    /** Whether this host has no watchdog, and claims the VM or may still use its permit. */
+    public boolean mayRunUnarmed(VmRecord record) {
+        Permit given = record.assignment();
+        boolean mayStillClaim = manifest.mayClaim()
+                && given != null
+                && given.host() == manifest.host()
+                && given.incarnation() >= manifest.incarnation()
+                && answer(record.vm(), given) == null;
+        return !manifest.armed() && (claims.containsKey(record.vm()) || mayStillClaim);
     }
 
     /** Returns the answer to exactly this permit, or null. */

@@ -2,6 +2,7 @@ package dev.liveset.recovery.regions;
 
 import dev.liveset.HostSet;
 import dev.liveset.RuleBranch;
+import dev.liveset.recovery.ConfirmedDead;
 import dev.liveset.recovery.HighWaterMark;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolTable;
@@ -9,7 +10,9 @@ import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.RegionStatus;
+import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.support.WakeTime;
+import java.util.List;
 
 /**
  * Caches the regions of other hosts and decides which to read. A region is read when its host's trailer announces a
@@ -148,12 +151,27 @@ public final class RegionCache {
         }
     }
 
+    /** Judges a host outside the liveset by what has been read so far. */
+    public StopProof stopProof(int host, List<ConfirmedDead> confirmed, RecoveryView view) {
+        boolean isRead = isReadSinceLeft(host, view);
+        // A host that is off may have recorded that a VM left it, so its manifest is tried once in any case.
+        if (StopProof.isConfirmed(confirmed, host, view.incarnation[host])
+                && (isRead || isManifestAnswered(host, view.leftNanos[host]))) {
+            return StopProof.CONFIRMED_OFF;
+        }
+        if (!isRead) {
+            return StopProof.UNKNOWN;
+        }
+        Manifest last = manifests[host].manifest();
+        return StopProof.of(last, isArmedIncarnationGone(host, last.incarnation(), view));
+    }
+
     /**
      * Whether the incarnation that wrote an armed manifest has ended. Either it was silent for its whole watchdog
      * timeout, or a newer one was seen: after an agent has died while armed, a new incarnation needs a reset (E8). The
      * silence of an incarnation that has left proves nothing about one that is just joining.
      */
-    public boolean isArmedIncarnationGone(int host, long incarnation, RecoveryView view) {
+    private boolean isArmedIncarnationGone(int host, long incarnation, RecoveryView view) {
         boolean wasGoneAtStart = incarnation <= firstIncarnation[host] && !HostSet.contains(view.writing, host);
         return incarnation < view.incarnation[host]
                 || HostSet.contains(view.silentHosts, host)

@@ -55,13 +55,14 @@ final class ClaimBeforeStart extends Checker {
     private void judgeNewClaims(SimHost host, Manifest former, Manifest next) {
         for (Claim claim : next.claims()) {
             // A claim without a permit is listed as foreign while the host knows no table with that VM.
-boolean isNew = Stream.concat(former.claims().stream(), former.foreign().stream())
+            boolean isNew = Stream.concat(former.claims().stream(), former.foreign().stream())
                     .noneMatch(
                             old -> old.vm().equals(claim.vm()) && old.permit().equals(claim.permit()));
             boolean found = claim.permit().epoch() == 0
                     && (host.hypervisor().wasBrought(claim.vm())
                             || arrived.get(host.index()).contains(claim.vm())
-|| isReleased(claim.vm(), former, next) && host.hypervisor().runs(claim.vm()));
+                            || isReleased(claim.vm(), former, next)
+                                    && host.hypervisor().runs(claim.vm()));
             // A migration record is carried over from an earlier incarnation, and starts nothing.
             boolean isRecord = claim.migration() != Claim.Migration.NONE;
             if (isNew
@@ -77,7 +78,9 @@ boolean isNew = Stream.concat(former.claims().stream(), former.foreign().stream(
     /** A release answers the VM's permit and claims the VM without one, in the same write. */
     private static boolean isReleased(VmId vm, Manifest former, Manifest next) {
         return next.answers().stream()
-                .anyMatch(answer -> answer.vm().equals(vm) && answer.kind() == Answer.Kind.HALTED && !former.answers().contains(answer));
+                .anyMatch(answer -> answer.vm().equals(vm)
+                        && answer.kind() == Answer.Kind.HALTED
+                        && !former.answers().contains(answer));
     }
 
     @Override

@@ -47,12 +47,8 @@ public final class VmsRun {
                 // after its machine.
                 boolean unasked =
                         (!mayRun(vm) || isUnmanaged(host)) && host.hypervisor().startedByItself(vm.vm());
-                // The pool cannot stop a VM that left with its host, and only an operator may adopt it again.
-                boolean hasLeftWithHost =
-                        vm.gone() && HostSet.contains(pool.editions().removed(), host.index());
                 copies += host.hypervisor().runs(vm.vm())
                                 && !pool.tally().exempts(Exemption.BOOT_COPY_LEFT_RUNNING, unasked)
-                                && !pool.tally().exempts(Exemption.VM_LEFT_WITH_ITS_HOST, hasLeftWithHost)
                         ? 1
                         : 0;
             }

@@ -118,11 +118,12 @@ public final class CommandLedger {
         }
     }
 
-    /** Removing a host without proof that it is off also removes its VMs. A restore can remove a host too. */
+    /** A restore can remove a host without proof that it is off, and its VMs with it. */
     private boolean isOnRemovedHost(VmRecord vm) {
-        return vm.assignment() == null
-                ? pool.statefileSwap().wasRestored()
-                : HostSet.contains(pool.editions().removed(), vm.assignment().host());
+        return pool.statefileSwap().wasRestored()
+                && (vm.assignment() == null
+                        || HostSet.contains(
+                                pool.editions().removed(), vm.assignment().host()));
     }
 
     private void noteShutdown(Entry entry, PoolCommand.ShutdownVm shutdown) {

@@ -1,15 +1,14 @@
 package dev.liveset.sim.models;
 
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
-import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.recovery.CallOutcome;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmRecovery;
 import dev.liveset.recovery.VmSight;
@@ -60,7 +59,6 @@ final class MovesMapping implements Mapping {
         private final Permit move;
         private final Lines lines;
         private long departedNanos;
-        
 
         Migration(Effect.StopVm call) {
             vm = call.vm();
@@ -104,15 +102,13 @@ final class MovesMapping implements Mapping {
                 return false;
             }
             boolean isMember = HostSet.contains(view.liveset, move.host());
-boolean hasRestarted = view.incarnation[move.host()] != move.incarnation();
+            boolean hasRestarted = view.incarnation[move.host()] != move.incarnation();
             lines.add(
                     "LET-GO",
                     !hasRestarted && departedNanos - view.aliveNanos[move.host()] <= fastestBootNanos,
-!isMember || hasRestarted,
-isMember && view.listedNanos[move.host()] >= departedNanos);
-return true;
+                    !isMember || hasRestarted,
+                    isMember && view.listedNanos[move.host()] >= departedNanos);
+            return true;
         }
-
-        
     }
 }

@@ -1,12 +1,12 @@
 package dev.liveset.sim.models;
 
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.HostAgent;
 import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.TableRecovery;
 import dev.liveset.recovery.VmRecovery;
 import dev.liveset.sim.world.SimPool;
@@ -44,8 +44,9 @@ public final class Traces {
         }
         if (recovery instanceof TableRecovery) {
             mappings.add(new ClaimsMapping(config, settings, quorum, recovery));
-            RecoveryView view = part(part(part(agent, "parts", Object.class), "link", Object.class), "view", RecoveryView.class);
-mappings.add(new MovesMapping(config, view, recovery));
+            RecoveryView view =
+                    part(part(part(agent, "parts", Object.class), "link", Object.class), "view", RecoveryView.class);
+            mappings.add(new MovesMapping(config, view, recovery));
         }
         return mappings;
     }
