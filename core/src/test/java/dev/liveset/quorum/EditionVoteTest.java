@@ -108,7 +108,7 @@ class EditionVoteTest {
 
         snapshot.section[2].excludedHosts = HostSet.of(0) | HostSet.of(1);
 
-        assertTrue(vote.refusalOfRestart(first, 0b011).contains("liveset ha on"));
+        assertTrue(vote.refusalOfRestart(first, 0b011).contains("turn HA on"));
     }
 
     private void promiseSecondAndSeeFirstHeld() {

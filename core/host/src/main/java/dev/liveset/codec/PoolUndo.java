@@ -89,7 +89,7 @@ public final class PoolUndo {
                                     + " not differ from the present one; write the addresses, timings and policy that the"
                                     + " pool is to return to into that file."
                             : "The last change only moved the statefile. That is not taken back, because the former disk"
-                                    + " is out of date; start the hosts, and move it with 'liveset ha disk'.");
+                                    + " is out of date; start the hosts, and move it back.");
         }
         long reused = last.slotsWithOtherIds(restored) & restored.countedHosts();
         if (reused != HostSet.EMPTY) {

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 /** Changes the host's {@link Lifecycle.Absence} together with the file that makes it outlast a reboot. May block. */
 final class AbsenceFile {
     private static final String FILE = "off";
-    private static final String TEXT = "This host stays out of the pool until 'liveset host on'.\n";
+    private static final String TEXT = "This host stays out of the pool until it is asked to rejoin.\n";
 
     private final StateFiles files;
     private final Lifecycle lifecycle;

@@ -81,7 +81,7 @@ final class Drain implements Procedure {
         if (stage == Situation.Stage.ENDED) {
             return fail("The member has ended.");
         } else if (spentNanos >= LIMIT_NANOS) {
-            return fail("The host has not left the pool in time. For the reason: liveset status");
+            return fail("The host has not left the pool in time. Check the pool's problems.");
         } else if (stage == Situation.Stage.SWITCHING || stage.isBlind() && spentNanos < BLIND_NANOS) {
             return Step.Plain.WAIT;
         } else if (!stage.isInPool()) {
@@ -105,7 +105,7 @@ final class Drain implements Procedure {
         } else if (now.stage() == Situation.Stage.STARTING) {
             return new Step.Leave(PATIENCE_NANOS);
         } else if (progress != Progress.OUTSIDE && now.stage() != Situation.Stage.LEFT) {
-            return fail("This host has gone offline. Run this on another host: liveset status");
+            return fail("This host has gone offline. Check the pool from another host.");
         } else if (progress != Progress.OUTSIDE && now.intent().isInMaintenance(now.self())) {
             return Step.done();
         }

@@ -2,8 +2,8 @@ package dev.liveset.member;
 
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
-import dev.liveset.ShellWords;
 import dev.liveset.VmId;
+import dev.liveset.Words;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Claim;
@@ -21,8 +21,6 @@ final class DrainWatch {
     private static final long IDLE_NANOS = 20 * Procedure.SECOND;
     /** Until then, the table may show the failures of an earlier attempt. */
     private static final long FIRST_TRY_NANOS = 10 * Procedure.SECOND;
-
-    private static final int NAMES = 5;
 
     private record Guest(VmRecord vm, boolean runs) {
         /** A VM that has come back counts once it is running again. */
@@ -107,34 +105,27 @@ final class DrainWatch {
                 isEmpty()
                         ? name + " has no VMs left, but is still in the pool. The command remains in effect."
                         : "These VMs should be stopped, but are running on " + name + ": " + names(guests)
-                                + ". The host leaves once you have stopped them: liveset vm stop NAME");
+                                + ". The host leaves once you have stopped them.");
     }
 
     private String whyStuck() {
         List<Guest> returned = guests.stream()
                 .filter(guest -> guest.vm.hold() == VmRecord.Hold.RETURNED)
                 .toList();
-        String cancel = "To cancel the maintenance: " + ShellWords.command("host", "on", name);
+
         if (!returned.isEmpty()) {
             return "Some VMs did not start on any other host and are back on " + name + ", which stays in the pool: "
-                    + names(returned) + ". Fix the cause ('liveset why VM' on the master gives it), and repeat"
-                    + " this command. " + cancel;
+                    + names(returned) + ". Fix the cause and repeat this command, or cancel the maintenance.";
         }
         String cold = table.hostAttributes(host).isSet(Attribute.COLD_MOVES)
                 ? ""
-                : "To restart VMs elsewhere if their live migration fails, run "
-                        + ShellWords.cited("host", "set", name, "cold-moves=yes") + ". ";
+                : "To restart VMs elsewhere if their live migration fails, set cold-moves=yes for " + name + ". ";
         return "Some VMs cannot migrate, so " + name + " stays in the pool: " + names(guests) + ". " + cold
-                + "The pool keeps trying; 'liveset why VM' gives the reason. " + cancel;
+                + "The pool keeps trying until you cancel the maintenance.";
     }
 
     private static String names(List<Guest> some) {
-        return few(some.stream().map(guest -> guest.vm.name()).toList());
-    }
-
-    static String few(List<String> names) {
-        return names.stream().limit(NAMES).collect(Collectors.joining(", "))
-                + (names.size() > NAMES ? " and " + (names.size() - NAMES) + " more" : "");
+        return Words.few(some.stream().map(guest -> guest.vm.name()).toList());
     }
 
     Set<VmId> stranded() {

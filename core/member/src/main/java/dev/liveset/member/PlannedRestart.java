@@ -33,7 +33,7 @@ final class PlannedRestart implements Procedure {
     private final Extent extent;
     private Progress progress = Progress.UNCHECKED;
     private long sinceNanos;
-    private String refusal = "This host is still joining the pool. Try again when 'liveset status' shows it online.";
+    private String refusal = "This host is still joining the pool. Try again when it is online.";
 
     PlannedRestart(long nowNanos, Extent extent) {
         sinceNanos = nowNanos;
@@ -81,7 +81,7 @@ final class PlannedRestart implements Procedure {
         if (extent == Extent.CHECK || isAlone || status.master() >= 0 && !isMaster) {
             return finish(new Step.HandOver(Occasion.PLANNED));
         }
-        refusal = "No other host has taken over as master. Check the pool: liveset status";
+        refusal = "No other host has taken over as master. Check the pool's problems.";
         if (!isMaster || progress == Progress.YIELDED) {
             return Step.Plain.WAIT;
         }

@@ -1,6 +1,6 @@
 package dev.liveset.member;
 
-import dev.liveset.ShellWords;
+import dev.liveset.Words;
 import dev.liveset.member.PoolPicture.VmState;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +19,7 @@ final class RestartRisks {
             if (picture.isSilent(other) && !picture.isOff(other)) {
                 reasons.add(picture.name(other) + " is not responding.");
             } else if (!picture.isIn(other) && !picture.isOff(other)) {
-                reasons.add(picture.name(other) + " is offline. Bring it back first, or remove it permanently: "
-                        + ShellWords.command("host", "remove", picture.name(other)));
+                reasons.add(picture.name(other) + " is offline. Bring it back first, or remove it permanently.");
             }
         }
         if (picture.status().master() < 0) {
@@ -43,8 +42,8 @@ final class RestartRisks {
                 .map(vm -> vm.record().name())
                 .toList();
         if (!unsettled.isEmpty()) {
-            reasons.add("These VMs are not running yet, or are migrating: " + DrainWatch.few(unsettled)
-                    + ". 'liveset status' gives the reason. Stop those that cannot start.");
+            reasons.add("These VMs are not running yet, or are migrating: " + Words.few(unsettled)
+                    + ". Stop those that cannot start.");
         }
     }
 

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class ReplacementRule {
     private static final int MISSED_HEARTBEATS = 3;
     private static final String NETWORK = "This host does not hear all other hosts. Try again when the heartbeat"
-            + " network is back, and 'liveset status' shows no problems.";
+            + " network is back, and the pool has no problems.";
     private static final String FAULT = "The pool is handling a fault, or the statefile is unavailable. Try again when"
-            + " 'liveset status' shows no problems.";
+            + " the pool has no problems.";
 
     /**
      * Why the agent is replaced.
@@ -60,7 +60,7 @@ public final class ReplacementRule {
         } else if (occasion != Occasion.PLANNED) {
             return null;
         } else if (status == null || !status.online()) {
-            return "This host is still joining the pool. Try again when 'liveset status' shows it online.";
+            return "This host is still joining the pool. Try again when it is online.";
         } else if (!status.statefileAccess() || status.sr2() || status.phase() != Phase.STARTED) {
             return FAULT;
         }

@@ -2,7 +2,6 @@ package dev.liveset.agent;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
-import dev.liveset.ShellWords;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
@@ -27,15 +26,11 @@ final class StartConfirmations {
     /** Returns a message that explains why the start cannot proceed without these hosts, and what to do. */
     static String blocked(PoolConfig pool, long hosts) {
         List<String> names = pool.names(hosts);
-        String commands = String.join(
-                " and ",
-                names.stream()
-                        .map(name -> ShellWords.cited("confirm-dead", name))
-                        .toList());
+
         return "This host cannot form the pool, because " + String.join(", ", names)
-                + " may still run without the statefile. Start a missing host ('liveset host on' there, if it is in maintenance), or make sure that "
-                + (names.size() == 1 ? "it has" : "they have") + " no power and say so here while this host starts: "
-                + commands + ".";
+                + " may still run without the statefile. Start a missing host and end any maintenance there, or make sure that "
+                + (names.size() == 1 ? "it has" : "they have")
+                + " no power and confirm that here while this host starts.";
     }
 
     /** Returns the answer, or null if the command is not a confirmation that applies to the start. */

@@ -234,7 +234,7 @@ public final class EditionVote {
                     && HostSet.isSubset(liveset, last.excludedHosts)) {
                 String name = running.host(host).name();
                 return "While HA is off, the hosts form their liveset again for each change, and they cannot do that"
-                        + " without host " + name + ". Start " + name + ", or turn HA on first ('liveset ha on').";
+                        + " without host " + name + ". Start " + name + ", or turn HA on first.";
             }
         }
         return null;

@@ -74,7 +74,7 @@ public interface PoolNews {
                     host,
                     "VM " + vm.name() + " was migrated away from host " + hostName + ", and no host in the liveset"
                             + " has it. It is not restarted, and the pool adopts it again when it returns. If it runs"
-                            + " nowhere, start it with " + SuggestedCommands.start(vm) + ".");
+                            + " nowhere, start it.");
         }
     }
 

@@ -32,8 +32,7 @@ public final class Quarantine {
                         Code.INVALID_LOCALHOST_STATE,
                         "This host has reset itself " + MANY
                                 + " times within an hour, so it stays out of the pool for a"
-                                + " day. Find out why, and then let it in: liveset host on, or"
-                                + " LivesetHost.Builder.letIn.");
+                                + " day. Find out why, and then let it in.");
             }
         }
     }

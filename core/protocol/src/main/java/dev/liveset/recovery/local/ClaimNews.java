@@ -5,7 +5,6 @@ import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
-import dev.liveset.recovery.SuggestedCommands;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
@@ -79,7 +78,7 @@ final class ClaimNews {
             claim.reported.bootCopy = true;
             actions.warn("VM " + record.name() + " has left the pool, but was running on host "
                     + settings.name(settings.self()) + " before its agent started. If it also runs elsewhere, stop one"
-                    + " copy and check its disks. Otherwise adopt it with " + SuggestedCommands.start(record) + ".");
+                    + " copy and check its disks. Otherwise adopt it with a start command.");
         }
         boolean paused = claim.listing.state() == VmState.PAUSED
                 && claim.listing.isHere()

@@ -51,7 +51,7 @@ final class AttributeCheck {
         return fits(AttributeSpace.bytes(after) - AttributeSpace.bytes(before), addsVm, view)
                 ? null
                 : "The statefile has no room for more VMs and settings; remove some, or move the pool to a larger"
-                        + " statefile: liveset ha disk PATH vms=N";
+                        + " statefile.";
     }
 
     /** A host that has never started has no release yet, so it does not count. */

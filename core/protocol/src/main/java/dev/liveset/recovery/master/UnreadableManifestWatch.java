@@ -40,10 +40,9 @@ final class UnreadableManifestWatch {
             } else if (!told[host] && view.nowNanos - sinceNanos[host] >= REPORT_AFTER_NANOS) {
                 told[host] = true;
                 String name = settings.name(host);
-                actions.warn(
-                        "The statefile does not show which VMs may be running on host " + name
-                                + ", so those VMs are not started elsewhere. Bring that host back (with 'liveset host on' if it is"
-                                + " in maintenance), or make sure that it is off and confirm that with 'liveset confirm-dead'.");
+                actions.warn("The statefile does not show which VMs may be running on host " + name
+                        + ", so those VMs are not started elsewhere. Bring that host back,"
+                        + " or make sure that it is off and confirm that.");
             }
         }
     }

@@ -133,7 +133,7 @@ final class DomainHome {
         if (System.nanoTime() - absentSinceNanos >= ABSENCE_NANOS) {
             moveIn(record, view);
             absentSinceNanos = null;
-            warnings.always("belongs to the pool, so it was defined again. To take it out, use 'liveset vm unprotect'");
+            warnings.always("belongs to the pool, so it was defined again. To take it out, unprotect it first");
         }
     }
 
