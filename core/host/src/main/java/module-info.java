@@ -14,6 +14,8 @@ module dev.liveset.host {
     exports dev.liveset.runtime;
     exports dev.liveset.codec;
     exports dev.liveset.replay;
+    exports dev.liveset.runtime.net to
+            dev.liveset.member;
     exports dev.liveset.runtime.files to
             dev.liveset.member,
             dev.liveset.linux;

@@ -129,7 +129,7 @@ class ArchitectureTest {
                             "runtime.disk",
                             "runtime.verdicts",
                             "runtime.changes")),
-            Map.entry("member", and(A_HOST, "failover.targets", "runtime.files")),
+            Map.entry("member", and(A_HOST, "runtime.net", "failover.targets", "runtime.files")),
             Map.entry(
                     "io",
                     Set.of("", "statefile", "fencing", "recovery", "codec", "runtime", "runtime.files", "member")),

@@ -30,4 +30,18 @@ public final class Words {
     public static String count(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
+
+    /** A duration in the largest useful units. */
+    public static String duration(long millis) {
+        long seconds = Math.max(0, millis / 1_000);
+        if (seconds < 120) {
+            return seconds + " s";
+        }
+        long minutes = seconds / 60;
+        if (minutes < 120) {
+            return minutes + " min";
+        }
+        long hours = minutes / 60;
+        return hours < 48 ? hours + " h " + minutes % 60 + " min" : hours / 24 + " days";
+    }
 }

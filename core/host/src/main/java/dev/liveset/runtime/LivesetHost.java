@@ -452,8 +452,7 @@ public final class LivesetHost implements AutoCloseable {
         private Consumer<PoolConfig> nextPool;
 
         private Consumer<PoolConfig> dryRun = next -> {};
-        private PoolListener listener = event -> {};
-        private final List<PoolListener> observers = new ArrayList<>();
+        private final List<PoolListener> listeners = new ArrayList<>();
         private UnaryOperator<StatefileVdi> diskWrapper = UnaryOperator.identity();
         private PoolKeys keys = PoolKeys.none();
         private FailoverPlanner planner = new SearchingPlanner();
@@ -660,9 +659,11 @@ public final class LivesetHost implements AutoCloseable {
             return this;
         }
 
-        /** Sets the listener for pool events. By default there is none. */
+        /** Adds a listener for pool events. The listeners are called in the order in which they were added. */
         public Builder listener(PoolListener port) {
-            listener = Objects.requireNonNull(port, "port");
+            if (!listeners.contains(Objects.requireNonNull(port, "port"))) {
+                listeners.add(port);
+            }
             return this;
         }
 
@@ -894,7 +895,7 @@ public final class LivesetHost implements AutoCloseable {
          */
         @Internal
         public Builder observer(PoolListener observer) {
-            observers.add(observer);
+            listeners.add(0, observer);
             return this;
         }
 
@@ -979,7 +980,7 @@ public final class LivesetHost implements AutoCloseable {
                     resumeDirectory,
                     nextPool,
                     dryRun,
-                    new ObservedListener(List.copyOf(observers), listener),
+                    new PoolListeners(List.copyOf(listeners)),
                     keys,
                     planner,
                     fencingPolicy,

@@ -9,6 +9,7 @@ import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.runtime.LivesetHost;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -27,12 +28,17 @@ final class AgentFactory {
     /** Adds the member's own observers to each agent. */
     private final BiConsumer<LivesetHost.Builder, PoolConfig> observe;
 
+    /** Lets the journal use each agent's channel. */
+    private final BiFunction<HeartbeatChannel, PoolConfig, HeartbeatChannel> share;
+
     AgentFactory(
             MemberSettings settings,
             MemberWorld world,
             Consumer<PoolConfig> onChange,
             BooleanSupplier isLetIn,
-            BiConsumer<LivesetHost.Builder, PoolConfig> observe) {
+            BiConsumer<LivesetHost.Builder, PoolConfig> observe,
+            BiFunction<HeartbeatChannel, PoolConfig, HeartbeatChannel> share) {
+        this.share = share;
         this.observe = observe;
         kept = settings.watchdog() == null ? null : new KeptWatchdog(settings.watchdog());
         this.isLetIn = isLetIn;
@@ -67,7 +73,7 @@ final class AgentFactory {
                 watchdog = kept.lend();
                 builder.watchdog(watchdog);
             }
-            return world.build(builder.heartbeat(channel), pool);
+            return world.build(builder.heartbeat(share.apply(channel, pool)), pool);
         } catch (RuntimeException e) {
             channel.close();
             if (watchdog != null) {

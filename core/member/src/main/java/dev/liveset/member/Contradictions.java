@@ -10,8 +10,7 @@ final class Contradictions {
         SHADOW,
         VMS,
         OWN_SCHEDULER,
-        PLANNER,
-        LISTENER
+        PLANNER
     }
 
     private final List<Setting> given = new ArrayList<>();
@@ -34,9 +33,6 @@ final class Contradictions {
         }
         if (given.contains(Setting.OWN_SCHEDULER) && given.contains(Setting.PLANNER)) {
             warnings.add(both("planner(...) and scheduler(...) or livesetOnly(...)", "The planner is never asked"));
-        }
-        if (given.indexOf(Setting.LISTENER) != given.lastIndexOf(Setting.LISTENER)) {
-            warnings.add(both("a first and a second listener(...)", "Only the last one is called"));
         }
         return warnings;
     }

@@ -66,7 +66,8 @@ public final class Member implements AutoCloseable {
     private final Supervisor supervisor;
     private final PoolEditor editor;
     private final ProcedureRunner procedures;
-    private final PendingCommands commands;
+    private final JournalKeeper keeper;
+    private final RecordedCommands commands;
     private final Views views;
 
     private Member(
@@ -74,15 +75,34 @@ public final class Member implements AutoCloseable {
         this.settings = settings;
         this.world = world;
         tasks = new Tasks(world);
-        supervisor = new Supervisor(settings, world, hooks, this::observe);
+        supervisor = new Supervisor(settings, world, hooks, this::observe, this::share);
         views = new Views(supervisor, settings, world, problems);
         editor = new PoolEditor(supervisor, settings, world);
         procedures = new ProcedureRunner(supervisor, world, settings.hasVms());
-        commands = new PendingCommands(supervisor, this::host, world);
+        keeper = new JournalKeeper(settings, world, supervisor, views);
+        commands = new RecordedCommands(
+                new PendingCommands(supervisor, this::host, world), keeper, supervisor, world, "the application");
+    }
+
+    private Member(Member same, String origin) {
+        settings = same.settings;
+        world = same.world;
+        tasks = same.tasks;
+        supervisor = same.supervisor;
+        views = same.views;
+        editor = same.editor;
+        procedures = same.procedures;
+        keeper = same.keeper;
+        commands = same.commands.from(origin);
     }
 
     private void observe(LivesetHost.Builder agent, PoolConfig pool) {
         views.observe(agent, pool);
+        keeper.observe(agent, pool);
+    }
+
+    private HeartbeatChannel share(HeartbeatChannel channel, PoolConfig pool) {
+        return keeper.share(channel, pool);
     }
 
     /** Returns a builder for a member. */
@@ -109,7 +129,8 @@ public final class Member implements AutoCloseable {
      * or has fenced itself.
      */
     public CompletableFuture<HostEnd> ended() {
-        return tasks.publish(supervisor.ended());
+        return tasks.publish(
+                supervisor.ended().thenCompose(end -> keeper.flush().thenApply(any -> end)));
     }
 
     /**
@@ -140,6 +161,24 @@ public final class Member implements AutoCloseable {
      */
     public CompletableFuture<PoolView> view() {
         return tasks.publish(views.take());
+    }
+
+    /** Returns what has happened in the pool, and lets you listen to what happens next. */
+    public Journal journal() {
+        return keeper.journal();
+    }
+
+    /**
+     * Returns a handle to this same member, whose commands the {@link #journal} attributes to the given origin instead of
+     * "the application". It is cheap, and needs no closing: closing it closes the member.
+     *
+     * @param origin who gives the commands, such as a user's name
+     */
+    public Member as(String origin) {
+        if (origin.isBlank()) {
+            throw new IllegalArgumentException("the origin is empty; name a user or a program");
+        }
+        return new Member(this, origin);
     }
 
     /**
@@ -248,7 +287,7 @@ public final class Member implements AutoCloseable {
 
     /**
      * Returns the current agent, for its status, metrics and explanations. Do not keep, start or close it: the member
-     * replaces it after each change of the pool and each failed start.
+     * replaces it after each change of the pool and each failed start. Commands given to it bypass the journal.
      *
      * @throws LivesetException if no agent has started yet
      */
@@ -272,7 +311,8 @@ public final class Member implements AutoCloseable {
      * @param addresses where the host receives heartbeats, one for each of the pool's networks
      */
     public CompletableFuture<Void> admit(UUID id, String name, InetSocketAddress... addresses) {
-        return editor.admit(hostConfig(id, name, addresses));
+        HostConfig host = hostConfig(id, name, addresses);
+        return commands.run("admit " + name, id, () -> editor.admit(host));
     }
 
     /**
@@ -301,7 +341,7 @@ public final class Member implements AutoCloseable {
      * first. Ejecting a host that is not in the pool changes nothing.
      */
     public CompletableFuture<Void> eject(UUID host) {
-        return editor.eject(HostId.of(host));
+        return commands.run("eject %s", host, () -> editor.eject(HostId.of(host)));
     }
 
     /**
@@ -312,7 +352,8 @@ public final class Member implements AutoCloseable {
      * @param edit returns the wanted configuration, given the current one; it may be called more than once
      */
     public CompletableFuture<Void> change(UnaryOperator<PoolConfig> edit) {
-        return editor.change(Objects.requireNonNull(edit, "edit"));
+        Objects.requireNonNull(edit, "edit");
+        return commands.change(edit, editor::change);
     }
 
     /**
@@ -320,7 +361,8 @@ public final class Member implements AutoCloseable {
      * explains the arguments and how to prepare the disk.
      */
     public CompletableFuture<Void> replaceStatefile(StatefilePlace place, boolean neverReturns) {
-        return editor.replaceStatefile(Objects.requireNonNull(place, "place"), neverReturns);
+        Objects.requireNonNull(place, "place");
+        return commands.run("replace the lost statefile", null, () -> editor.replaceStatefile(place, neverReturns));
     }
 
     /**
@@ -328,7 +370,7 @@ public final class Member implements AutoCloseable {
      * member then keeps running. The host remains one of the pool's {@link #hosts}, and a new member can join again.
      */
     public CompletableFuture<Void> leave() {
-        return procedures.run(new Departure(world.nanoTime(), false));
+        return commands.run("let %s leave", null, () -> procedures.run(new Departure(world.nanoTime(), false)));
     }
 
     /**
@@ -376,7 +418,10 @@ public final class Member implements AutoCloseable {
 
     private CompletableFuture<Set<VmId>> drain(int target, boolean forReboot) {
         Drain drain = new Drain(world.nanoTime(), target, forReboot);
-        return procedures.run(drain, drain::stranded);
+        return commands.run(
+                forReboot ? CommandText.REBOOT : CommandText.MAINTENANCE,
+                target == Drain.SELF ? null : config().idOf(target).uuid(),
+                () -> procedures.run(drain, drain::stranded));
     }
 
     /**
@@ -384,7 +429,7 @@ public final class Member implements AutoCloseable {
      * nothing keeps the host out any more; {@link #state} shows when it has joined.
      */
     public CompletableFuture<Void> rejoin() {
-        return procedures.run(new Rejoin());
+        return commands.run(CommandText.HOST_ON, null, () -> procedures.run(new Rejoin()));
     }
 
     /**
@@ -396,7 +441,9 @@ public final class Member implements AutoCloseable {
      * lets another host become master. If it fails, the member keeps running, and the process must not exit.
      */
     public CompletableFuture<Void> handOver() {
-        return procedures.run(new PlannedRestart(world.nanoTime(), PlannedRestart.Extent.HAND_OVER));
+        return commands.run(
+                "hand %s over to its next process",
+                null, () -> procedures.run(new PlannedRestart(world.nanoTime(), PlannedRestart.Extent.HAND_OVER)));
     }
 
     /** Makes the checks of {@link #handOver}, and changes nothing. Call it before a restart that cannot be refused. */
@@ -426,7 +473,9 @@ public final class Member implements AutoCloseable {
      */
     @Internal
     public CompletableFuture<Void> prepareHandOver() {
-        return procedures.run(new PlannedRestart(world.nanoTime(), PlannedRestart.Extent.PREPARE));
+        return commands.run(
+                "prepare %s for its next process",
+                null, () -> procedures.run(new PlannedRestart(world.nanoTime(), PlannedRestart.Extent.PREPARE)));
     }
 
     /**
@@ -451,6 +500,7 @@ public final class Member implements AutoCloseable {
     public void close() {
         CompletableFuture<Void> done = procedures.run(new Departure(world.nanoTime(), true));
         world.await(done);
+        world.await(keeper.flush());
         try {
             done.getNow(null);
         } catch (CompletionException e) {
@@ -488,6 +538,7 @@ public final class Member implements AutoCloseable {
 
         private final Contradictions contradictions = new Contradictions();
         private final List<Supplier<List<Problem>>> problems = new ArrayList<>();
+        private final List<JournalListener> journalListeners = new ArrayList<>();
         private String place;
         private Function<String, StatefileVdi> opener;
         private HostConfig self;
@@ -658,10 +709,15 @@ public final class Member implements AutoCloseable {
             return customize(LivesetHost.Builder::livesetOnly);
         }
 
-        /** Sets the listener for the pool's events, for logs and monitoring. By default there is none. */
+        /** Adds a listener to the {@link Member#journal} before the member starts, so that it misses no event. */
+        public Builder journalListener(JournalListener listener) {
+            journalListeners.add(Objects.requireNonNull(listener, "listener"));
+            return this;
+        }
+
+        /** Adds a listener for this host's protocol events. For what happens in the pool, use a {@link #journalListener}. */
         public Builder listener(PoolListener listener) {
             Objects.requireNonNull(listener, "listener");
-            contradictions.note(Setting.LISTENER);
             return customize(host -> host.listener(listener));
         }
 
@@ -782,6 +838,9 @@ public final class Member implements AutoCloseable {
                         .log()
                         .warn("This pool has no key, so anyone on its network can forge heartbeats and commands."
                                 + " Set keys(...) on all hosts.");
+            }
+            if (used.keepsJournal() || !journalListeners.isEmpty()) {
+                journalListeners.forEach(member.journal()::addListener);
             }
             member.supervisor.start();
             if (joinDirectory != null && world == null) { // A simulated world has no shared directory.

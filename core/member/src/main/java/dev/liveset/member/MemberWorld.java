@@ -40,6 +40,16 @@ public interface MemberWorld {
         return LoggerFactory.getLogger("dev.liveset");
     }
 
+    /** Reports an exception that the member survives. A simulation fails instead. */
+    default void onFailure(String what, Throwable thrown) {
+        log().warn("{}.", what, thrown);
+    }
+
+    /** Returns whether the member keeps a journal even if the application never asks for it. */
+    default boolean keepsJournal() {
+        return true;
+    }
+
     /** Returns a random id for a new pool. */
     UUID newGeneration();
 

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -40,8 +41,9 @@ final class Observations {
      * @param sinceMillis when the host last joined or left the liveset, or was first seen
      * @param isExpected whether it is new, and still has time for its first start
      * @param failure why it is out of the liveset; null if unknown
+     * @param failover what has become of its VMs, as sentences; may be empty
      */
-    record Host(long sinceMillis, boolean isExpected, HostFailure failure) {}
+    record Host(long sinceMillis, boolean isExpected, HostFailure failure, String failover) {}
 
     /** An immutable copy for one view. All times are wall-clock times. */
     record Snapshot(
@@ -72,9 +74,15 @@ final class Observations {
     /** The last status while this host was online; null before the first. */
     private PoolStatus former;
 
+    private Function<UUID, String> failovers = host -> "";
+
     Observations(LongSupplier wallClockMillis) {
         this.wallClockMillis = wallClockMillis;
         local = new LocalProblems(wallClockMillis);
+    }
+
+    synchronized void explainWith(Function<UUID, String> summaries) {
+        failovers = summaries;
     }
 
     /** Returns the listener for the member's next agent. */
@@ -160,7 +168,7 @@ final class Observations {
         HostId id = picture.pool().idOf(host);
         long since = hostMillis.getOrDefault(id, now);
         if (picture.isIn(host)) {
-            return new Host(since, false, null);
+            return new Host(since, false, null, "");
         }
         Manifest manifest = picture.manifest(host);
         if (manifest != null && manifest.incarnation() == 0) {
@@ -171,7 +179,8 @@ final class Observations {
         return new Host(
                 since,
                 newcomers.contains(id) && now - since < limitMillis,
-                failures.isEmpty() ? null : failures.get(0));
+                failures.isEmpty() ? null : failures.get(0),
+                failovers.apply(id.uuid()));
     }
 
     private void forgetStartedVms(PoolPicture picture) {

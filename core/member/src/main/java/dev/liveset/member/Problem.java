@@ -233,6 +233,12 @@ public final class Problem {
         return with(new Subject(code.kind, vm.toString(), name, null, vm.uuid()));
     }
 
+    /** Restores the subject of a problem from its {@link #key}. */
+    Problem about(String key, String name, @Nullable UUID host, @Nullable UUID vm) {
+        String[] parts = key.split(" ", 2);
+        return with(new Subject(parts[0], parts.length > 1 ? parts[1] : "", name, host, vm));
+    }
+
     /** Names the host that the advice refers to. */
     Problem on(HostConfig host) {
         return with(
@@ -246,6 +252,10 @@ public final class Problem {
 
     private Problem with(Subject other) {
         return new Problem(code, other, message, advice, origin);
+    }
+
+    Problem causedBy(@Nullable VerdictCode cause) {
+        return new Problem(code, subject, message, advice, new Origin(origin.sinceMillis, cause, origin.detail));
     }
 
     Problem causedBy(HostFailure failure) {

@@ -181,7 +181,8 @@ final class ProblemSearch {
                     .withSince(known.sinceMillis());
         }
         HostFailure failure = known.failure();
-        String message = failure == null ? name + " is offline." : failure.withoutTime();
+        String what = failure == null ? name + " is offline." : failure.withoutTime();
+        String message = (what + " " + known.failover()).strip();
         String advice = failure == null
                 ? "Check " + name + "'s power. If it is running, check its status there."
                 : failure.advice();

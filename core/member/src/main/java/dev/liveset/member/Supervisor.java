@@ -5,6 +5,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Manifest;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -71,7 +73,8 @@ final class Supervisor {
             MemberSettings settings,
             MemberWorld world,
             MemberHooks hooks,
-            BiConsumer<LivesetHost.Builder, PoolConfig> observe) {
+            BiConsumer<LivesetHost.Builder, PoolConfig> observe,
+            BiFunction<HeartbeatChannel, PoolConfig, HeartbeatChannel> share) {
         this.world = world;
         this.hooks = hooks;
         tasks = new Tasks(world);
@@ -84,7 +87,8 @@ final class Supervisor {
                 world,
                 hooks.resumes() ? changed -> next = changed : null,
                 () -> lifecycle.isLetIn() || locator.findsNoLiveset(pool),
-                observe);
+                observe,
+                share);
     }
 
     void start() {
@@ -363,9 +367,14 @@ final class Supervisor {
 
     /** Reports an exception from the application's code. */
     void report(String what, Throwable thrown) {
+        remember(what, thrown);
+        world.log().warn("{}.", what, thrown);
+    }
+
+    /** Shows an exception among the {@link #problems}. */
+    void remember(String what, Throwable thrown) {
         reported =
                 new Reported(what + ": " + LivesetException.withCauses(thrown) + ".", world.nanoTime() + REPORT_NANOS);
-        world.log().warn("{}.", what, thrown);
     }
 
     /** Returns why the last start has failed, and what was reported within the last minute. */

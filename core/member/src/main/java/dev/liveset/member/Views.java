@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -145,6 +146,16 @@ final class Views {
         HostId id =
                 settings.self() == null ? supervisor.self() : settings.self().id();
         return id == null ? new UUID(0, 0) : id.uuid();
+    }
+
+    /** Returns the problems that only this host knows, without reading the statefile. */
+    List<Problem> localProblems() {
+        return observations.snapshot(null, host -> List.of(), ownProblems()).local();
+    }
+
+    /** Lets the problem of a failed host say what has become of its VMs. */
+    void explainWith(Function<UUID, String> failovers) {
+        observations.explainWith(failovers);
     }
 
     private List<Problem> ownProblems() {

@@ -4,6 +4,7 @@ import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
+import dev.liveset.member.Journal;
 import dev.liveset.member.Member;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
@@ -93,7 +94,9 @@ public final class TestPool implements AutoCloseable {
      * @param config a configuration from {@link SimPools}, which names the hosts as timelines do
      */
     public static TestPool of(PoolConfig config, SimSettings settings) {
-        return of(config, settings, 1);
+        TestPool pool = of(config, settings, 1);
+        pool.applications.forEach(ApplicationHost::keepJournal);
+        return pool;
     }
 
     static TestPool of(PoolConfig config, SimSettings settings, long seed) {
@@ -389,6 +392,16 @@ public final class TestPool implements AutoCloseable {
         }
         run.every(period.toNanos(), task);
         return this;
+    }
+
+    /**
+     * Returns the journal of the first host that is online. Its listeners end with that host's process, so listen on a
+     * {@link #member} that your test does not fail. Random schedules and the {@linkplain #pairs matrix} keep a journal
+     * only after this call, or if the members have a {@link Member.Builder#journalListener}.
+     */
+    public Journal journal() {
+        applications.forEach(ApplicationHost::keepJournal);
+        return start().anyMember().journal();
     }
 
     /** Returns what has happened so far, one line per event. */

@@ -1,8 +1,10 @@
 package dev.liveset.runtime.net;
 
+import dev.liveset.PoolConfig;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import java.nio.ByteBuffer;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -61,6 +63,16 @@ public final class SharedChannel implements HeartbeatChannel {
     @Override
     public void send(int host, ByteBuffer datagram) {
         behind.send(host, datagram);
+    }
+
+    @Override
+    public Consumer<ByteBuffer> returnPath() {
+        return behind.returnPath();
+    }
+
+    @Override
+    public void check(PoolConfig next, int self) {
+        behind.check(next, self);
     }
 
     @Override

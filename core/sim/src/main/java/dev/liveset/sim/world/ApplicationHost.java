@@ -46,6 +46,8 @@ public final class ApplicationHost {
     /** Null while no process runs. */
     private Running running;
 
+    private boolean keepsJournal;
+
     /**
      * @param setUp the application's code that configures a member
      * @param await runs the simulation until the future is done
@@ -70,6 +72,14 @@ public final class ApplicationHost {
         };
         hypervisor = null;
         id = pool.config().idOf(host.index());
+    }
+
+    /** Makes each member keep a journal. A campaign does without, because no decision depends on it. */
+    public void keepJournal() {
+        keepsJournal = true;
+        if (running != null) {
+            var unused = running.member.journal();
+        }
     }
 
     private boolean isOwn() {
@@ -232,6 +242,16 @@ public final class ApplicationHost {
                 return id;
             }
             return (found.edition().number() == 0 ? pool.config() : found).idOf(host.index());
+        }
+
+        @Override
+        public boolean keepsJournal() {
+            return keepsJournal;
+        }
+
+        @Override
+        public void onFailure(String what, Throwable thrown) {
+            pool.claims().violated("NothingThrown", what + " on " + host.name() + ": " + thrown);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.support;
 
+import dev.liveset.Words;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -22,15 +23,6 @@ public final class TimeText {
 
     /** A duration in the largest useful units. */
     public static String duration(long millis) {
-        long seconds = Math.max(0, millis / 1_000);
-        if (seconds < 120) {
-            return seconds + " s";
-        }
-        long minutes = seconds / 60;
-        if (minutes < 120) {
-            return minutes + " min";
-        }
-        long hours = minutes / 60;
-        return hours < 48 ? hours + " h " + minutes % 60 + " min" : hours / 24 + " days";
+        return Words.duration(millis);
     }
 }

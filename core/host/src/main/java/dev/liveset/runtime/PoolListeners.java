@@ -1,0 +1,29 @@
+package dev.liveset.runtime;
+
+import dev.liveset.agent.PoolEvent;
+import dev.liveset.recovery.PoolNews;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Calls several listeners in turn. One that throws does not keep the event from the others. */
+record PoolListeners(List<PoolListener> all) implements PoolListener {
+    @Override
+    public void onEvent(PoolEvent event) {
+        callFrom(0, listener -> listener.onEvent(event));
+    }
+
+    @Override
+    public void onNews(PoolNews news) {
+        callFrom(0, listener -> listener.onNews(news));
+    }
+
+    private void callFrom(int first, Consumer<PoolListener> call) {
+        if (first < all.size()) {
+            try {
+                call.accept(all.get(first));
+            } finally {
+                callFrom(first + 1, call);
+            }
+        }
+    }
+}

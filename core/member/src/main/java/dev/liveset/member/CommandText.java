@@ -1,0 +1,140 @@
+package dev.liveset.member;
+
+import dev.liveset.PoolConfig;
+import dev.liveset.VmId;
+import dev.liveset.Words;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.member.JournalEntry.Field;
+import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.Operation;
+import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSetting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Describes a command for the journal, also one that names a host or VM which does not exist.
+ *
+ * @param status null if this host has none
+ */
+record CommandText(PoolConfig pool, PoolStatus status, long nowMillis) {
+    static final String MAINTENANCE = "put %s into maintenance";
+    static final String REBOOT = "take %s out for a reboot";
+    static final String HOST_ON = "bring %s back";
+
+    JournalEntry of(PoolCommand command) {
+        Operation operation = Operation.of(command);
+        if (operation instanceof Operation.EnableHa ha) {
+            return of("switch HA " + (ha.enabled() ? "on" : "off"));
+        } else if (operation instanceof Operation.Tolerate tolerate) {
+            return of("tolerate " + Words.count(tolerate.hostFailures(), "host failure"));
+        } else if (operation instanceof Operation.DefineVm define) {
+            return ofNew("define ", define.vm());
+        } else if (operation instanceof Operation.AddVm add) {
+            return ofNew("add ", add.vm());
+        } else if (operation instanceof Operation.EditVm edit) {
+            return ofVm("set ", edit.values().vm(), " " + settings(edit.values(), edit.settings()));
+        } else if (operation instanceof Operation.EditHost edit) {
+            return ofHost("set %s " + attributes(edit.changes()), edit.host());
+        } else if (operation instanceof Operation.EditPool edit) {
+            return of("set " + attributes(edit.changes()));
+        } else if (operation instanceof Operation.RemoveVm remove) {
+            return ofVm("remove ", remove.vm(), "");
+        } else if (operation instanceof Operation.StartVm start) {
+            return ofVm("start ", start.vm(), start.preferredHost() < 0 ? "" : " on " + name(start.preferredHost()));
+        } else if (operation instanceof Operation.ShutdownVm stop) {
+            return ofVm("stop ", stop.vm(), "");
+        } else if (operation instanceof Operation.MoveVm move) {
+            return ofVm("migrate ", move.vm(), " to " + name(move.toHost()));
+        } else if (operation instanceof Operation.Maintenance maintenance) {
+            return ofHost(MAINTENANCE, maintenance.host());
+        } else if (operation instanceof Operation.LeaveForReboot reboot) {
+            return ofHost(REBOOT, reboot.host());
+        } else if (operation instanceof Operation.HostOn on) {
+            return ofHost(HOST_ON, on.host());
+        } else if (operation instanceof Operation.ConfirmDead dead) {
+            return ofHost("confirm that %s is off", dead.host());
+        } else if (operation instanceof Operation.PoolOff) {
+            return of("switch the pool off");
+        }
+        return of(operation instanceof Operation.PoolOn ? "switch the pool on" : operation.toString());
+    }
+
+    JournalEntry of(PoolConfig wanted) {
+        List<String> parts = new ArrayList<>();
+        if (wanted.policy() != pool.policy()) {
+            parts.add("the policy to " + wanted.policy().name().toLowerCase(Locale.ROOT));
+        }
+        if (!wanted.timings().equals(pool.timings())) {
+            parts.add("the timings");
+        }
+        if (!wanted.edition().statefile().equals(pool.edition().statefile())) {
+            parts.add("the statefile");
+        }
+        if (!wanted.hosts().equals(pool.hosts())) {
+            parts.add("the hosts to " + String.join(", ", wanted.names(wanted.countedHosts())));
+        }
+        return of("change " + (parts.isEmpty() ? "the configuration" : Words.and(parts)));
+    }
+
+    JournalEntry of(String text) {
+        return JournalEntry.of(JournalEvent.Type.COMMAND, nowMillis, "").with(Field.COMMAND, text);
+    }
+
+    /** @param text has {@code %s} for the host's name */
+    JournalEntry ofHost(String text, int host) {
+        JournalEntry entry = of(text.replace("%s", name(host)));
+        return exists(host) ? entry.about(pool.host(host)) : entry;
+    }
+
+    private JournalEntry ofNew(String verb, VmRecord vm) {
+        return of(verb + vm.name() + " " + settings(vm, Set.of(VmSetting.MEMORY, VmSetting.PROTECTION)))
+                .about(vm.vm(), vm.name());
+    }
+
+    private JournalEntry ofVm(String verb, VmId vm, String rest) {
+        String name = Notices.nameOf(vm, status);
+        return of(verb + name + rest).about(vm, name);
+    }
+
+    private String settings(VmRecord vm, Set<VmSetting> changed) {
+        return changed.stream()
+                .sorted()
+                .map(setting -> switch (setting) {
+                    case NAME -> "name=" + vm.name();
+                    case MEMORY -> "memory=" + vm.memoryMib() + " MiB";
+                    case PROTECTION -> "protection=" + vm.protection().name().toLowerCase(Locale.ROOT);
+                    case ORDER -> "order=" + vm.order();
+                    case START_DELAY -> "delay=" + vm.startDelayMillis() + " ms";
+                    case ALLOWED_HOSTS ->
+                        "hosts=" + String.join(",", pool.names(vm.allowedHosts() & pool.countedHosts()));
+                    case GROUP -> "group=" + vm.group();
+                    case HARD_GROUP -> "apart=" + (vm.hardGroup() ? "always" : "if-possible");
+                    case HALTED_STAYS_DOWN -> "stays-down=" + (vm.haltedStaysDown() ? "yes" : "no");
+                    case ATTRIBUTES -> attributes(vm.attributes());
+                })
+                .collect(Collectors.joining(" "));
+    }
+
+    private String attributes(Attributes changes) {
+        List<String> pairs = new ArrayList<>(changes.format(this::name));
+        // The format leaves out what the command clears.
+        Stream.of(changes.text().split(" ", -1))
+                .filter(pair -> pair.endsWith("="))
+                .forEach(pair -> pairs.add(pair + "(default)"));
+        return String.join(" ", pairs);
+    }
+
+    private String name(int host) {
+        return exists(host) ? pool.host(host).name() : "host " + host;
+    }
+
+    private boolean exists(int host) {
+        return host >= 0 && host < pool.hostCount();
+    }
+}

@@ -1,0 +1,233 @@
+package dev.liveset.member;
+
+import dev.liveset.fencing.VerdictCode;
+import dev.liveset.member.JournalEntry.Field;
+import dev.liveset.recovery.CommandResult;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that has happened in the pool. Test its {@link #type}, or its class for further facts. Later releases may
+ * add types, so show the {@link #message} of those that you do not know.
+ *
+ * <p>Immutable. The copies of an event on different hosts are equal. An event reports the past and proves nothing: before
+ * you start a VM yourself, ask for its host's {@link Member#fate}.
+ */
+@NullMarked
+public class JournalEvent {
+    /** What has happened. The first word names the event's class. */
+    public enum Type {
+        /** The VM was added to the pool, or was there when the journal began. */
+        VM_ADDED,
+        /** The VM is running. */
+        VM_STARTED,
+        /** The VM has moved to another host. */
+        VM_MIGRATED,
+        /** The VM was running on a host that has failed. */
+        VM_LOST,
+        /** The VM is running again after its host's failure. */
+        VM_RESTARTED,
+        /** The VM has ended although it should run. */
+        VM_DOWN,
+        /** The VM was stopped on purpose. */
+        VM_STOPPED,
+        /** The VM was removed from the pool. */
+        VM_REMOVED,
+        /** Anything else about a VM, such as a failed start. */
+        VM_NOTICE,
+        /** The host belongs to the pool, and has not been seen in the liveset yet. */
+        HOST_ADDED,
+        /** The host is in the liveset. */
+        HOST_JOINED,
+        /** The host has dropped out of the liveset. The event's time is that of its last sign of life. */
+        HOST_FAILED,
+        /** The host has left the liveset cleanly, for example to reboot. */
+        HOST_LEFT,
+        /** The host is out of the liveset for maintenance. */
+        HOST_MAINTENANCE,
+        /** The host was removed from the pool. */
+        HOST_REMOVED,
+        /** Anything else about a host, such as a warning that it has logged. */
+        HOST_NOTICE,
+        /** Another host is master. */
+        MASTER_CHANGED,
+        /** A {@link Problem} has lasted for ten seconds. */
+        PROBLEM_RAISED,
+        /** A problem that was raised is over. */
+        PROBLEM_ENDED,
+        /** A command that takes time, such as a drain, was given. */
+        COMMAND_BEGUN,
+        /** A command has its result. The event's time is when it was given. */
+        COMMAND,
+        /** Events are missing here. If you keep state, read it again from {@link Member#view}. */
+        GAP,
+        /** A host with a later release has recorded something that this release has no type for. */
+        OTHER
+    }
+
+    final JournalEntry entry;
+    private final long position;
+
+    private JournalEvent(JournalEntry entry, long position) {
+        this.entry = entry;
+        this.position = position;
+    }
+
+    static JournalEvent of(JournalEntry entry, long position) {
+        return switch (entry.type()) {
+            case VM_ADDED, VM_STARTED, VM_MIGRATED, VM_LOST, VM_RESTARTED, VM_DOWN, VM_STOPPED, VM_REMOVED, VM_NOTICE ->
+                new VmEvent(entry, position);
+            case HOST_ADDED, HOST_JOINED, HOST_FAILED, HOST_LEFT, HOST_MAINTENANCE, HOST_REMOVED, HOST_NOTICE ->
+                new HostEvent(entry, position);
+            case MASTER_CHANGED -> new MasterEvent(entry, position);
+            case PROBLEM_RAISED, PROBLEM_ENDED -> new ProblemEvent(entry, position);
+            case COMMAND_BEGUN, COMMAND -> new CommandEvent(entry, position);
+            case GAP, OTHER -> new JournalEvent(entry, position);
+        };
+    }
+
+    /** Returns what has happened. */
+    public final Type type() {
+        return entry.type();
+    }
+
+    /** Returns when it happened, by the clock of the host that recorded it. */
+    public final Instant time() {
+        return Instant.ofEpochMilli(entry.millis());
+    }
+
+    /** Returns what has happened, for people. Its wording may change. */
+    public final String message() {
+        return (type() == Type.PROBLEM_ENDED ? "Resolved: " : "") + entry.get(Field.MESSAGE);
+    }
+
+    /** Returns the host that the event is about, or the host of its VM. */
+    public final Optional<UUID> host() {
+        return entry.id(Field.HOST);
+    }
+
+    /** Returns the name that the {@link #host} had then, or an empty string. */
+    public final String hostName() {
+        return entry.get(Field.HOST_NAME);
+    }
+
+    /** Returns the VM that the event is about. */
+    public final Optional<UUID> vm() {
+        return entry.id(Field.VM);
+    }
+
+    /** Returns the name that the {@link #vm} had then, or an empty string. */
+    public final String vmName() {
+        return entry.get(Field.VM_NAME);
+    }
+
+    /**
+     * Returns the host that recorded the event; empty for a gap and for the history of earlier releases. To act once in
+     * the whole pool, act only where this is {@link Member#id}.
+     */
+    public final Optional<UUID> recordedBy() {
+        return entry.id(Field.BY);
+    }
+
+    /**
+     * Returns the place from which {@link Journal#after} continues. Positions grow, also across restarts, but are not
+     * consecutive, and are valid only on this host.
+     */
+    public final long position() {
+        return position;
+    }
+
+    @Override
+    public final boolean equals(@Nullable Object other) {
+        return other instanceof JournalEvent event && entry.equals(event.entry);
+    }
+
+    @Override
+    public final int hashCode() {
+        return Long.hashCode(entry.stamp());
+    }
+
+    @Override
+    public final String toString() {
+        return time() + " " + type() + " " + message();
+    }
+
+    /** An event about a {@link #vm}. */
+    public static final class VmEvent extends JournalEvent {
+        private VmEvent(JournalEntry entry, long position) {
+            super(entry, position);
+        }
+
+        /** Returns where the VM ran before it migrated or restarted. */
+        public Optional<UUID> previousHost() {
+            return entry.id(Field.FROM);
+        }
+    }
+
+    /** An event about a {@link #host}. */
+    public static final class HostEvent extends JournalEvent {
+        private HostEvent(JournalEntry entry, long position) {
+            super(entry, position);
+        }
+
+        /** Returns why the host has dropped out, if that is known. */
+        public Optional<VerdictCode> cause() {
+            return entry.constant(Field.CAUSE, VerdictCode.values());
+        }
+    }
+
+    /** The {@link #host} has become master. */
+    public static final class MasterEvent extends JournalEvent {
+        private MasterEvent(JournalEntry entry, long position) {
+            super(entry, position);
+        }
+
+        /** Returns the master before it. */
+        public Optional<UUID> previousMaster() {
+            return entry.id(Field.FROM);
+        }
+    }
+
+    /** A problem was raised or has ended. */
+    public static final class ProblemEvent extends JournalEvent {
+        private ProblemEvent(JournalEntry entry, long position) {
+            super(entry, position);
+        }
+
+        /** Returns the problem as it was then, without its {@link Problem#detail}. */
+        public Problem problem() {
+            return ProblemChanges.problemIn(entry);
+        }
+
+        /** Returns what a problem's two events share, and no other problem has meanwhile on any host. */
+        public String key() {
+            return entry.topic();
+        }
+    }
+
+    /** A command that was given to the member that {@linkplain #recordedBy recorded} it. */
+    public static final class CommandEvent extends JournalEvent {
+        private CommandEvent(JournalEntry entry, long position) {
+            super(entry, position);
+        }
+
+        /** Returns what was asked for, for example "switch HA off". */
+        public String command() {
+            return entry.get(Field.COMMAND);
+        }
+
+        /** Returns who gave the command; see {@link Member#as}. */
+        public String origin() {
+            return entry.get(Field.ORIGIN);
+        }
+
+        /** Returns the result; empty for {@link Type#COMMAND_BEGUN}. */
+        public Optional<CommandResult> result() {
+            return entry.constant(Field.CODE, CommandResult.Status.values())
+                    .map(status -> new CommandResult(status, entry.get(Field.DETAIL)));
+        }
+    }
+}

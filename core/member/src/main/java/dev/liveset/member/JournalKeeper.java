@@ -1,0 +1,226 @@
+package dev.liveset.member;
+
+import dev.liveset.HostConfig;
+import dev.liveset.HostId;
+import dev.liveset.HostSet;
+import dev.liveset.PoolConfig;
+import dev.liveset.agent.PoolEvent;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.heartbeat.HeartbeatChannel;
+import dev.liveset.member.JournalEntry.Field;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.PoolNews;
+import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.PoolListener;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+
+/**
+ * Keeps a member's journal up to date. The master records the changes of the pool, and every host what only it can
+ * know. No decision of the pool depends on this work.
+ */
+final class JournalKeeper {
+    private static final long TICK_NANOS = 1_000_000_000L;
+    private static final long SCAN_NANOS = 5 * TICK_NANOS;
+    private static final long SHORTEST_LOOK_NANOS = 250_000_000L;
+
+    /** Each look reads every manifest, so a larger pool is looked at less often. */
+    private static final long LOOK_NANOS_PER_HOST = 30_000_000L;
+
+    /** A VM that is still down this long after the status has changed is not about to start. */
+    private static final long BUSY_NANOS = 30 * TICK_NANOS;
+
+    private final MemberSettings settings;
+    private final MemberWorld world;
+    private final Supervisor supervisor;
+    private final Views views;
+    private final JournalStore store;
+    private final Journal journal;
+    private final JournalLink link;
+    private final Chore looking;
+    private final Chore scanning;
+    private final ProblemChanges problems = new ProblemChanges();
+    private final AtomicBoolean isStarted = new AtomicBoolean();
+
+    /** The failures of each host when they were last compared with the journal. */
+    private final Map<HostId, List<HostFailure>> compared = new HashMap<>();
+
+    /** An agent that cannot join repeats its warnings with every attempt. */
+    private final Set<String> warnedOffline = new HashSet<>();
+
+    private volatile long changedNanos;
+
+    JournalKeeper(MemberSettings settings, MemberWorld world, Supervisor supervisor, Views views) {
+        this.settings = settings;
+        this.world = world;
+        this.supervisor = supervisor;
+        this.views = views;
+        store = new JournalStore(world, settings.directory());
+        journal = new Journal(store, world, supervisor);
+        link = new JournalLink(store, world, this::online);
+        looking = new Chore(world, this::lookPauseNanos, this::look);
+        scanning = new Chore(world, () -> SCAN_NANOS, this::scan);
+    }
+
+    /** Returns the journal, which is kept from the first call on. */
+    Journal journal() {
+        if (isStarted.compareAndSet(false, true)) {
+            store.watch(looking::request);
+            views.explainWith(journal::lastFailover);
+            world.schedule(0, this::tick);
+        }
+        return journal;
+    }
+
+    boolean isStarted() {
+        return isStarted.get();
+    }
+
+    CompletableFuture<?> flush() {
+        return store.flush();
+    }
+
+    void record(List<JournalEntry> drafts) {
+        if (supervisor.self() != null) {
+            store.record(supervisor.index(), supervisor.self(), drafts);
+        }
+    }
+
+    /** The host that records for the pool. Without a master, somebody must still report that. */
+    static int recorder(PoolStatus status) {
+        return status.master() >= 0 ? status.master() : HostSet.lowest(status.liveset());
+    }
+
+    static boolean records(PoolStatus status) {
+        return status != null && recorder(status) == status.host();
+    }
+
+    private PoolStatus online() {
+        Agent agent = supervisor.agent();
+        return agent == null ? null : agent.online();
+    }
+
+    HeartbeatChannel share(HeartbeatChannel channel, PoolConfig pool) {
+        return link.share(channel, pool, pool.indexOf(supervisor.self()), settings.keys());
+    }
+
+    /** Follows the agent that is being built. */
+    void observe(LivesetHost.Builder agent, PoolConfig pool) {
+        HostConfig self = pool.host(pool.indexOf(supervisor.self()));
+        LocalRestarts restarts = new LocalRestarts();
+        agent.observer(new PoolListener() {
+            @Override
+            public void onEvent(PoolEvent event) {
+                if (isStarted() && event instanceof PoolEvent.StatusChanged changed) {
+                    record(restarts.onStatus(changed.status(), store.log(), world.wallClockMillis()));
+                    changedNanos = world.nanoTime();
+                    link.advance();
+                    looking.request();
+                } else if (isStarted()) {
+                    Notices.of(event, pool, online(), self, world.wallClockMillis())
+                            .ifPresent(JournalKeeper.this::note);
+                }
+            }
+
+            @Override
+            public void onNews(PoolNews news) {
+                if (isStarted()) {
+                    Notices.of(news, online(), self, world.wallClockMillis()).ifPresent(JournalKeeper.this::note);
+                }
+            }
+        });
+    }
+
+    private synchronized void note(JournalEntry notice) {
+        if (online() != null || warnedOffline.size() > StateChanges.MOST_AT_ONCE) {
+            warnedOffline.clear();
+        }
+        if (warnedOffline.add(notice.get(Field.MESSAGE)) && !supervisor.ended().isDone()) {
+            record(List.of(notice));
+        }
+    }
+
+    private void tick() {
+        if (!supervisor.ended().isDone()) {
+            link.advance();
+            scanning.request();
+            world.schedule(TICK_NANOS, this::tick);
+        }
+    }
+
+    private long lookPauseNanos() {
+        PoolConfig pool = supervisor.pool();
+        return Math.max(SHORTEST_LOOK_NANOS, pool == null ? 0 : LOOK_NANOS_PER_HOST * pool.hostCount());
+    }
+
+    private CompletableFuture<Void> look() {
+        Agent agent = supervisor.agent();
+        PoolStatus status = agent == null ? null : agent.online();
+        if (status != null && !link.hasCaughtUp(status)) {
+            looking.request();
+        } else if (records(status) && status.master() >= 0 && status.statefileAccess()) {
+            return supervisor.readManifests(agent.pool()).thenAccept(manifests -> compare(agent, manifests));
+        } else if (status != null) {
+            noteFailures(agent, status.host());
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private void compare(Agent agent, List<Manifest> manifests) {
+        PoolStatus status = agent.online();
+        if (!records(status) || manifests.isEmpty() || !agent.host().knowsVms()) {
+            return;
+        }
+        PoolPicture picture = new PoolPicture(agent.pool(), status, manifests);
+        record(StateChanges.between(store.log(), picture, host -> failures(agent, host), world.wallClockMillis()));
+        picture.hosts().stream()
+                .filter(host -> host == status.host() || !picture.isIn(host))
+                .forEach(host -> noteFailures(agent, host));
+        if (world.nanoTime() - changedNanos < BUSY_NANOS
+                && picture.vms().stream()
+                        .anyMatch(vm ->
+                                vm.state() != PoolPicture.VmState.RUNS && vm.state() != PoolPicture.VmState.OFF)) {
+            looking.request();
+        }
+    }
+
+    private static List<HostFailure> failures(Agent agent, int host) {
+        HostConfig config = agent.pool().host(host);
+        return HostFailure.in(config.name(), agent.host().why(config.id()));
+    }
+
+    private void noteFailures(Agent agent, int host) {
+        HostConfig config = agent.pool().host(host);
+        List<HostFailure> failures = failures(agent, host);
+        if (!failures.equals(compared.put(config.id(), failures))) {
+            record(Notices.ofUnrecorded(config, failures, journal.history()));
+        }
+    }
+
+    private CompletableFuture<Void> scan() {
+        PoolStatus status = online();
+        looking.request();
+        if (records(status) && link.hasCaughtUp(status)) {
+            return views.take().thenAccept(view -> {
+                if (view.isOnline() && records(online())) {
+                    onScanned(view.problems(), open -> ProblemChanges.wouldShow(view, open));
+                }
+            });
+        } else if (supervisor.index() >= 0 && !supervisor.ended().isDone()) {
+            onScanned(
+                    views.localProblems(),
+                    open -> ProblemChanges.isOwn(open, supervisor.self().uuid()));
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private void onScanned(List<Problem> found, Predicate<JournalEntry> wouldFind) {
+        record(problems.scan(store.log(), found, supervisor.self().uuid(), wouldFind, world.wallClockMillis()));
+    }
+}

@@ -1,0 +1,50 @@
+package dev.liveset.member;
+
+import dev.liveset.VmId;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.member.JournalEntry.Field;
+import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.VmRecord;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Finds the VMs that have ended and started again on this host so quickly that the master has not noticed. No clock. */
+final class LocalRestarts {
+    /** @param state what the journal said about the VM when it stopped running */
+    private record Break(JournalEntry state, long millis) {}
+
+    private final Map<VmId, Break> breaks = new HashMap<>();
+    private Map<VmId, ClaimState> before = Map.of();
+
+    /** Takes each status of one agent, and returns the entries to record. */
+    List<JournalEntry> onStatus(PoolStatus status, JournalLog log, long nowMillis) {
+        Map<VmId, ClaimState> now = new HashMap<>();
+        status.claims().forEach(claim -> now.put(claim.vm(), claim.state()));
+        breaks.values().removeIf(old -> !old.state.equals(log.state(old.state.topic())));
+        List<JournalEntry> found = new ArrayList<>();
+        before.forEach((vm, was) -> {
+            boolean runs = now.get(vm) == ClaimState.RUNNING;
+            if (was == ClaimState.RUNNING && !runs) {
+                JournalEntry state = log.state("vm " + vm.uuid());
+                VmRecord record = status.table().find(vm);
+                boolean isMoving = record == null || record.move() != null;
+                if (!isMoving && state != null && StateChanges.RUNNING.contains(state.type())) {
+                    breaks.put(vm, new Break(state, nowMillis));
+                }
+            } else if (was == ClaimState.STOPPING && runs) {
+                breaks.remove(vm); // It has never stopped.
+            } else if (runs && breaks.containsKey(vm)) {
+                Break ended = breaks.remove(vm);
+                JournalEntry last = ended.state.with(Field.FROM, null);
+                String name = Notices.nameOf(vm, status);
+                String where = " on " + last.get(Field.HOST_NAME) + ".";
+                found.add(last.followedBy(JournalEvent.Type.VM_DOWN, ended.millis, name + " went down" + where));
+                found.add(last.followedBy(JournalEvent.Type.VM_STARTED, nowMillis, name + " started" + where));
+            }
+        });
+        before = now;
+        return found;
+    }
+}

@@ -1,0 +1,105 @@
+package dev.liveset.member;
+
+import dev.liveset.HostConfig;
+import dev.liveset.PoolConfig;
+import dev.liveset.VmId;
+import dev.liveset.agent.PoolEvent;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.fencing.VerdictCode;
+import dev.liveset.member.JournalEntry.Field;
+import dev.liveset.recovery.PoolNews;
+import dev.liveset.recovery.VmRecord;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Turns what one host alone has seen into entries. Pure. */
+final class Notices {
+    /** Two reports of a failure within this time are about the same one. */
+    private static final long SAME_FAILURE_MILLIS = 60_000;
+
+    private Notices() {}
+
+    /** Empty for what the journal learns in another way. */
+    static Optional<JournalEntry> of(
+            PoolEvent event, PoolConfig pool, PoolStatus status, HostConfig self, long nowMillis) {
+        String sentence;
+        if (event instanceof PoolEvent.RestartFailed failed) {
+            sentence = nameOf(failed.vm(), status) + " could not be restarted: " + failed.why() + ".";
+            return Optional.of(ofVm(failed.vm(), status, sentence, nowMillis));
+        } else if (event instanceof PoolEvent.WouldHaveFenced fenced) {
+            sentence = "This host would have been fenced: "
+                    + HostFailure.cause(fenced.verdict().code()) + ".";
+            return Optional.of(ofHost(self, sentence, nowMillis)
+                    .with(Field.CAUSE, fenced.verdict().code()));
+        } else if (event instanceof PoolEvent.SectionRolledBack older) {
+            sentence = "The statefile returned outdated data for "
+                    + pool.host(older.host()).name() + ". Check the storage for a restored snapshot or a stale cache.";
+        } else if (event instanceof PoolEvent.GlobalSectionRolledBack) {
+            sentence =
+                    "The statefile returned outdated data. Check the storage for a restored snapshot or a stale cache.";
+        } else if (event instanceof PoolEvent.SectionOverwritten over) {
+            sentence = "The section of " + pool.host(over.host()).name() + " on the statefile could not be read for "
+                    + over.unreadable().toSeconds() + " s and was overwritten. Check that disk.";
+        } else if (event instanceof PoolEvent.Warning warning) {
+            sentence = warning.sentence();
+        } else {
+            return Optional.empty();
+        }
+        return Optional.of(ofHost(self, sentence, nowMillis));
+    }
+
+    static Optional<JournalEntry> of(PoolNews news, PoolStatus status, HostConfig self, long nowMillis) {
+        if (news.vm() != null) {
+            return Optional.of(ofVm(news.vm(), status, news.sentence(), nowMillis));
+        }
+        boolean isEnd = news instanceof PoolNews.HostFenced
+                || news instanceof PoolNews.FoundDead
+                || news instanceof PoolNews.HostLeft;
+        boolean isSeenByAll = news instanceof PoolNews.DiskLost || news instanceof PoolNews.NetworkLost;
+        return isEnd || isSeenByAll && !JournalKeeper.records(status)
+                ? Optional.empty()
+                : Optional.of(ofHost(self, news.sentence(), nowMillis));
+    }
+
+    private static JournalEntry ofVm(VmId vm, PoolStatus status, String sentence, long nowMillis) {
+        return JournalEntry.of(JournalEvent.Type.VM_NOTICE, nowMillis, sentence).about(vm, nameOf(vm, status));
+    }
+
+    /** @param status null if there is none yet */
+    static String nameOf(VmId vm, PoolStatus status) {
+        VmRecord known = status == null ? null : status.table().find(vm);
+        return known == null ? vm.toString() : known.name();
+    }
+
+    private static JournalEntry ofHost(HostConfig self, String sentence, long nowMillis) {
+        return JournalEntry.of(JournalEvent.Type.HOST_NOTICE, nowMillis, self.name() + ": " + sentence)
+                .about(self);
+    }
+
+    static JournalEntry ofFailure(JournalEvent.Type type, HostConfig host, HostFailure failure) {
+        return JournalEntry.of(type, failure.atMillis(), failure.withoutTime())
+                .about(host)
+                .with(Field.CAUSE, failure.code());
+    }
+
+    /**
+     * Returns the failures of a host that the journal lacks: those that no master has seen, as when the whole pool lost
+     * power, and causes that became known later.
+     */
+    static List<JournalEntry> ofUnrecorded(HostConfig host, List<HostFailure> failures, List<JournalEvent> history) {
+        return failures.stream()
+                .filter(failure -> failure.code() != VerdictCode.LEFT && failure.code() != VerdictCode.START_REFUSED)
+                .map(failure -> ofFailure(JournalEvent.Type.HOST_NOTICE, host, failure))
+                .filter(notice -> history.stream()
+                        .noneMatch(event -> event instanceof JournalEvent.HostEvent && isSame(event.entry, notice)))
+                .sorted(Comparator.comparingLong(JournalEntry::millis))
+                .toList();
+    }
+
+    private static boolean isSame(JournalEntry one, JournalEntry other) {
+        return Math.abs(one.millis() - other.millis()) <= SAME_FAILURE_MILLIS
+                && one.get(Field.CAUSE).equals(other.get(Field.CAUSE))
+                && one.get(Field.HOST).equals(other.get(Field.HOST));
+    }
+}

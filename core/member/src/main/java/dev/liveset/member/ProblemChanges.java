@@ -1,0 +1,133 @@
+package dev.liveset.member;
+
+import dev.liveset.fencing.VerdictCode;
+import dev.liveset.member.JournalEntry.Field;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/**
+ * Raises and ends problems. The journal says which are open, so a restart or a new master neither raises one again nor
+ * forgets to end it. It has no clock, and one thread at a time may use it.
+ */
+final class ProblemChanges {
+    /** Most VMs that are down are about to start. */
+    private static final int SCANS_TO_RAISE = 3;
+
+    /** A new process or master may not have noticed a problem yet. */
+    private static final int SCANS_TO_END = 2;
+
+    private static final int LONGEST_KEY = 100;
+
+    /** By topic: in how many scans in a row the journal was found to be wrong. */
+    private Map<String, Integer> disagreements = Map.of();
+
+    /** By topic: an open problem as it was last found. It ends with these facts. */
+    private final Map<String, JournalEntry> latest = new HashMap<>();
+
+    /**
+     * Returns the entries to record after a scan.
+     *
+     * @param wouldFind whether the scan would have found this open problem, if it still existed
+     */
+    List<JournalEntry> scan(
+            JournalLog log, List<Problem> found, UUID self, Predicate<JournalEntry> wouldFind, long nowMillis) {
+        Map<String, JournalEntry> open = log.states();
+        open.values().removeIf(state -> state.type() != JournalEvent.Type.PROBLEM_RAISED);
+        latest.keySet().retainAll(open.keySet());
+        Map<String, JournalEntry> present = new LinkedHashMap<>();
+        found.stream()
+                .map(problem -> raised(problem, self, nowMillis))
+                .forEach(entry -> present.putIfAbsent(entry.topic(), entry));
+        Map<String, Integer> before = disagreements;
+        disagreements = new HashMap<>();
+        List<JournalEntry> changes = new ArrayList<>();
+        present.forEach((topic, entry) -> {
+            if (open.remove(topic) != null) {
+                latest.put(topic, entry);
+            } else if (isDue(topic, before, SCANS_TO_RAISE, changes)) {
+                changes.add(entry);
+            }
+        });
+        open.forEach((topic, entry) -> {
+            if (wouldFind.test(entry) && isDue(topic, before, SCANS_TO_END, changes)) {
+                JournalEntry last = latest.getOrDefault(topic, entry);
+                changes.add(last.followedBy(JournalEvent.Type.PROBLEM_ENDED, nowMillis, last.get(Field.MESSAGE)));
+            }
+        });
+        return changes;
+    }
+
+    private boolean isDue(String topic, Map<String, Integer> before, int scans, List<JournalEntry> changes) {
+        int count = before.getOrDefault(topic, 0) + 1;
+        if (count >= scans && changes.size() < StateChanges.MOST_AT_ONCE) {
+            return true;
+        }
+        disagreements.put(topic, count);
+        return false;
+    }
+
+    static boolean isOwn(JournalEntry problem, UUID self) {
+        return problem.id(Field.OWNER).equals(Optional.of(self));
+    }
+
+    /** Whether the master's view would show the problem. A host that has failed, for example, shows no watchdog. */
+    static boolean wouldShow(PoolView view, JournalEntry open) {
+        Optional<UUID> owner = open.id(Field.OWNER);
+        if (owner.isPresent()) {
+            return isOwn(open, view.observer()) || view.host(owner.get()).isEmpty();
+        }
+        Problem problem = problemIn(open);
+        return switch (problem.code()) {
+            case POOL_LOST_STATEFILE, POOL_LOST_NETWORK, NO_MASTER, HOST_NOT_RESPONDING -> true;
+            case HOST_UNARMED, HOST_DEGRADED, HOST_HYPERVISOR_SILENT ->
+                !view.isStale()
+                        && problem.host()
+                                .flatMap(view::host)
+                                .map(HostView::isLive)
+                                .orElse(true);
+            default -> !view.isStale();
+        };
+    }
+
+    private static JournalEntry raised(Problem problem, UUID self, long nowMillis) {
+        String key = problem.key();
+        if (key.length() > LONGEST_KEY) {
+            key = key.substring(0, key.offsetByCodePoints(0, LONGEST_KEY / 2)) + " "
+                    + UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8));
+        }
+        Field subject =
+                problem.vm().isPresent() ? Field.VM_NAME : problem.host().isPresent() ? Field.HOST_NAME : Field.SUBJECT;
+        return JournalEntry.of(JournalEvent.Type.PROBLEM_RAISED, nowMillis, problem.message())
+                .with(Field.KEY, key)
+                .with(Field.OWNER, problem.isLocal() ? self : null)
+                .with(Field.CODE, problem.code())
+                .with(subject, problem.subject())
+                .with(Field.HOST, problem.host().orElse(null))
+                .with(Field.VM, problem.vm().orElse(null))
+                .with(Field.SINCE, problem.since().map(Instant::toEpochMilli).orElse(null))
+                .with(Field.CAUSE, problem.cause().orElse(null))
+                .with(Field.ADVICE, problem.advice());
+    }
+
+    /** A code from a later release reads as {@code APPLICATION}. */
+    static Problem problemIn(JournalEntry entry) {
+        Problem.Code code = entry.constant(Field.CODE, Problem.Code.values()).orElse(Problem.Code.APPLICATION);
+        String subject = entry.get(Field.VM_NAME) + entry.get(Field.HOST_NAME) + entry.get(Field.SUBJECT);
+        return Problem.of(code, entry.get(Field.MESSAGE), entry.get(Field.ADVICE))
+                .about(
+                        entry.get(Field.KEY),
+                        subject,
+                        entry.id(Field.HOST).orElse(null),
+                        entry.id(Field.VM).orElse(null))
+                .causedBy(entry.constant(Field.CAUSE, VerdictCode.values()).orElse(null))
+                .withSince(Long.parseLong(entry.fields().getOrDefault(Field.SINCE, "0")));
+    }
+}

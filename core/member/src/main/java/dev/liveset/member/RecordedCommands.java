@@ -1,0 +1,159 @@
+package dev.liveset.member;
+
+import dev.liveset.HostId;
+import dev.liveset.LivesetException;
+import dev.liveset.PoolConfig;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.member.JournalEntry.Field;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.PoolCommand;
+import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.PoolOrders;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** Records the commands of one origin in the journal. A command's future completes after its result is recorded. */
+final class RecordedCommands implements PoolOrders.Route {
+    private final PendingCommands commands;
+    private final JournalKeeper keeper;
+    private final Supervisor supervisor;
+    private final MemberWorld world;
+    private final String origin;
+
+    RecordedCommands(
+            PendingCommands commands, JournalKeeper keeper, Supervisor supervisor, MemberWorld world, String origin) {
+        this.commands = commands;
+        this.keeper = keeper;
+        this.supervisor = supervisor;
+        this.world = world;
+        this.origin = origin;
+    }
+
+    RecordedCommands from(String other) {
+        return new RecordedCommands(commands, keeper, supervisor, world, other);
+    }
+
+    @Override
+    public LivesetHost host() {
+        return commands.host();
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> await(
+            BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+        return commands.await(wait, limit);
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> submit(PoolCommand command) {
+        return submit(command, commands::submit);
+    }
+
+    CompletableFuture<CommandResult> submitAndRead(PoolCommand command) {
+        return submit(command, commands::submitAndRead);
+    }
+
+    private CompletableFuture<CommandResult> submit(
+            PoolCommand command, Function<PoolCommand, CompletableFuture<CommandResult>> way) {
+        if (!keeper.isStarted()) {
+            return way.apply(command);
+        }
+        PoolStatus before = host().status();
+        JournalEntry given = new CommandText(supervisor.pool(), before, world.wallClockMillis()).of(command);
+        return follow(() -> given, way.apply(command));
+    }
+
+    /**
+     * Records the beginning too, because this host may be out of the pool when it has the result.
+     *
+     * @param what has {@code %s} for the name of the host
+     * @param host null for this one
+     */
+    <T> CompletableFuture<T> run(String what, UUID host, Supplier<CompletableFuture<T>> procedure) {
+        if (!keeper.isStarted() || supervisor.index() < 0) {
+            return procedure.get();
+        }
+        PoolConfig pool = supervisor.pool();
+        int index = host == null ? supervisor.index() : PoolEditor.placeOf(pool, HostId.of(host));
+        CommandText text = new CommandText(pool, null, world.wallClockMillis());
+        JournalEntry given = index < 0
+                ? text.of(what.replace("%s", String.valueOf(host))).with(Field.HOST, host)
+                : text.ofHost(what, index);
+        CompletableFuture<T> call = procedure.get();
+        record(given, JournalEvent.Type.COMMAND_BEGUN, "Begun.");
+        return follow(() -> given, call);
+    }
+
+    /** What a change is about is known only once the editor has called the application's function. */
+    CompletableFuture<Void> change(
+            UnaryOperator<PoolConfig> edit, Function<UnaryOperator<PoolConfig>, CompletableFuture<Void>> editor) {
+        PoolConfig before = supervisor.pool();
+        if (!keeper.isStarted() || before == null) {
+            return editor.apply(edit);
+        }
+        CommandText text = new CommandText(before, null, world.wallClockMillis());
+        AtomicReference<PoolConfig> wanted = new AtomicReference<>();
+        record(text.of(before), JournalEvent.Type.COMMAND_BEGUN, "Begun.");
+        return follow(() -> text.of(Objects.requireNonNullElse(wanted.get(), before)), editor.apply(current -> {
+            wanted.set(edit.apply(current));
+            return wanted.get();
+        }));
+    }
+
+    private <T> CompletableFuture<T> follow(Supplier<JournalEntry> given, CompletableFuture<T> call) {
+        CompletableFuture<T> recorded = new CompletableFuture<>() {
+            @Override
+            public boolean cancel(boolean mayInterrupt) {
+                return call.cancel(mayInterrupt) && super.cancel(mayInterrupt);
+            }
+        };
+        CompletableFuture<T> afterRecording = call.handle((value, failure) -> resultOf(value, failure))
+                .thenCompose(result -> record(given.get(), result))
+                .thenCompose(any -> call);
+        // A timeout of the application's future withdraws the call too.
+        var unused = recorded.whenComplete((value, failure) -> call.cancel(false));
+        return new Tasks(world).publish(afterRecording, recorded);
+    }
+
+    private static CommandResult resultOf(Object value, Throwable failure) {
+        if (failure == null) {
+            return value instanceof CommandResult result ? result : CommandResult.OK;
+        }
+        Throwable cause = Tasks.cause(failure);
+        if (cause instanceof LivesetException e && e.isOutcomeUnknown()) {
+            return new CommandResult(CommandResult.Status.UNKNOWN, e.getMessage());
+        }
+        return CommandResult.refused(
+                cause instanceof CancellationException ? "It was cancelled." : String.valueOf(cause.getMessage()));
+    }
+
+    private CompletableFuture<?> record(JournalEntry given, CommandResult result) {
+        String outcome = switch (result.status()) {
+            case DONE -> "Done. ";
+            case REFUSED, NOT_MASTER -> "Refused. ";
+            case UNKNOWN -> "Outcome unknown. ";
+        };
+        record(
+                given.with(Field.CODE, result.status()).with(Field.DETAIL, result.sentence()),
+                JournalEvent.Type.COMMAND,
+                (outcome + result.sentence()).strip());
+        // The process may exit as soon as it has the result.
+        return supervisor.isActive() ? CompletableFuture.completedFuture(null) : keeper.flush();
+    }
+
+    private void record(JournalEntry given, JournalEvent.Type type, String outcome) {
+        int self = supervisor.index();
+        String where = self < 0 ? "" : " on " + supervisor.pool().host(self).name();
+        String message = "Command from " + origin + where + ": " + given.get(Field.COMMAND) + ". " + outcome;
+        keeper.record(List.of(given.followedBy(type, given.millis(), message).with(Field.ORIGIN, origin)));
+    }
+}
