@@ -180,9 +180,9 @@ public final class EditionVote {
         return missing;
     }
 
-    /** Returns the hosts that are removed by the configuration that this host has promised to accept, or holds. */
+    /** Returns the slots that are vacant in the configuration that this host has promised to accept, or holds. */
     public long hostsToRemove() {
-        return running.countedHosts() & ~(next == null ? held : next).countedHosts();
+        return running.allHosts() & ~(next == null ? held : next).countedHosts();
     }
 
     /** Returns the configuration that other hosts may switch to at any moment, or null if there is none. */
