@@ -1,14 +1,13 @@
 package dev.liveset.daemon.support;
 
+import dev.liveset.runtime.files.ProgramRun;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,8 +16,6 @@ import java.util.stream.Collectors;
 /** Starts programs with their arguments intact in any locale, and runs them with a deadline. */
 public final class Programs {
     private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7f]+");
-
-    private static final long DRAIN_MILLIS = 50;
 
     private Programs() {}
 
@@ -49,26 +46,7 @@ public final class Programs {
      */
     public static OptionalInt run(ProcessBuilder builder, Duration limit, Consumer<byte[]> output)
             throws IOException, InterruptedException {
-        Process process = builder.start();
-        try (InputStream out = process.getInputStream();
-                InputStream errors = process.getErrorStream()) {
-            process.getOutputStream().close();
-            for (long begun = System.nanoTime(); System.nanoTime() - begun < limit.toNanos(); ) {
-                boolean hasEnded = process.waitFor(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
-                // A full pipe would block the program. A blocking read would wait for a child that keeps the pipe open.
-                output.accept(out.readNBytes(out.available()));
-                output.accept(errors.readNBytes(errors.available()));
-                if (hasEnded) {
-                    return OptionalInt.of(process.exitValue());
-                }
-            }
-            return OptionalInt.empty();
-        } finally {
-            if (process.isAlive()) {
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly();
-            }
-        }
+        return ProgramRun.run(builder, new byte[0], limit, output);
     }
 
     static List<String> command(List<String> words, Charset locale) {
