@@ -56,6 +56,8 @@ final class CodecRatios {
                 ratios.measure(
                         "codec",
                         options(CycleBenchmark.class)
+                                .exclude("asShipped")
+                                .param("deadline", "false")
                                 .param("folder", "/dev/shm")
                                 .param("keyed", String.valueOf(keyed)),
                         keyed ? "Keyed" : "");

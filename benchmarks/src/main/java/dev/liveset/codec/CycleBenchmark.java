@@ -2,6 +2,7 @@ package dev.liveset.codec;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.runtime.FileStatefileVdi;
+import dev.liveset.runtime.disk.DeadlineVdi;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
@@ -48,11 +49,16 @@ public class CycleBenchmark {
     @Param({"true", "false"})
     public boolean keyed;
 
+    /** Whether the I/O runs on a second thread with a deadline, as in a host. */
+    @Param({"true", "false"})
+    public boolean deadline;
+
     private final StatefileSnapshot snapshot = new StatefileSnapshot();
     private final HostSection own = BenchmarkPool.section(1);
     private final FileStatefileVdi[] files = new FileStatefileVdi[2];
     private final Path[] paths = new Path[2];
     private StatefileStore store;
+    private StatefileVdi disk;
     private int shown;
 
     /**
@@ -78,7 +84,8 @@ public class CycleBenchmark {
                 }
             }
         }
-        store = new StatefileStore(new PoolCodec(pool, 1, keys), 5, new Turns());
+        disk = deadline ? new DeadlineVdi("disk", new Turns(), pool.longestWatchdogNanos()) : new Turns();
+        store = new StatefileStore(new PoolCodec(pool, 1, keys), 5, disk);
     }
 
     @Benchmark
@@ -94,9 +101,19 @@ public class CycleBenchmark {
         return snapshot;
     }
 
+    /** The cycle with the JVM flags of {@code liveset.service}. */
+    @Benchmark
+    @Fork(
+            value = 1,
+            jvmArgsAppend = {"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xms16m", "-Xmx256m"})
+    public StatefileSnapshot asShipped() throws IOException {
+        return cycle();
+    }
+
     @TearDown
     public void remove() throws IOException {
         store.close();
+        disk.close();
         for (int file = 0; file < 2; file++) {
             files[file].close();
             Files.delete(paths[file]);

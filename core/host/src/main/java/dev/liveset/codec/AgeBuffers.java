@@ -24,12 +24,24 @@ final class AgeBuffers implements AutoCloseable {
     AgeBuffers(int hostCount) {
         ages = new HostSection.Ages[spans.length][hostCount];
         for (int span = 0; span < spans.length; span++) {
-            spans[span] = CheckedMemory.allocate(HostSectionLayout.offset(hostCount));
-            for (int host = 0; host < hostCount; host++) {
-                int offset = HostSectionLayout.offset(host) + HostSectionLayout.SINCE_HEARTBEAT;
-                ages[span][host] = spans[span].newBuffer(offset, AGES_BYTES).asIntBuffer()::get;
-            }
+            allocate(span);
         }
+    }
+
+    private CheckedMemory allocate(int span) {
+        int hostCount = ages[span].length;
+        spans[span] = CheckedMemory.allocate(HostSectionLayout.offset(hostCount));
+        for (int host = 0; host < hostCount; host++) {
+            int offset = HostSectionLayout.offset(host) + HostSectionLayout.SINCE_HEARTBEAT;
+            ages[span][host] = spans[span].newBuffer(offset, AGES_BYTES).asIntBuffer()::get;
+        }
+        return spans[span];
+    }
+
+    /** Leaves the buffer from {@link #next} to a read that hangs, and returns a new one. */
+    CheckedMemory replaceNext() {
+        spans[arriving].close();
+        return allocate(arriving);
     }
 
     /** Returns the buffer for the next read into this snapshot. No snapshot is using that buffer. */

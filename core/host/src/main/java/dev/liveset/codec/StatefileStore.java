@@ -16,6 +16,7 @@ import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 
@@ -212,7 +213,7 @@ public final class StatefileStore implements AutoCloseable {
         long readable = -1L;
         boolean globalReadable = true;
         try {
-            vdi.read(0, span.buffer(0, sections * SECTION));
+            readAll(leavesAges);
         } catch (IOException whole) {
             globalReadable = readSection(0);
             readable = 0;
@@ -243,6 +244,20 @@ public final class StatefileStore implements AutoCloseable {
         }
         if (copy != null) {
             copy.onRead(span, into, regions);
+        }
+    }
+
+    private void readAll(boolean leavesAges) throws IOException {
+        ByteBuffer all = span.buffer(0, sections * SECTION);
+        if (leavesAges && vdi instanceof InPlaceReads disk) {
+            try {
+                disk.readInPlace(0, all);
+            } catch (IOException e) {
+                span = disk.keeps(all) ? inPlace.replaceNext() : span;
+                throw e;
+            }
+        } else {
+            vdi.read(0, all);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.liveset.runtime.disk;
 
 import dev.liveset.LivesetException;
+import dev.liveset.codec.InPlaceReads;
 import dev.liveset.runtime.support.DaemonThreads;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import java.util.function.Supplier;
  * statefile thread, which could then not switch to another disk. The calls use a private thread and buffer, so one that
  * returns late cannot touch the caller's memory. Until it returns, all further calls fail immediately.
  */
-public final class DeadlineVdi implements StatefileVdi {
+public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     private static final long CLOSE_MILLIS = 100;
 
     private enum Call {
@@ -32,6 +33,9 @@ public final class DeadlineVdi implements StatefileVdi {
     private Call call;
 
     private ByteBuffer buffer = ByteBuffer.allocate(0);
+    /** The private buffer, or the one that the caller of {@link #readInPlace} has lent. */
+    private ByteBuffer target;
+
     private long offset;
     private long size;
     private Throwable failure;
@@ -70,6 +74,19 @@ public final class DeadlineVdi implements StatefileVdi {
     }
 
     @Override
+    public synchronized void readInPlace(long at, ByteBuffer into) throws IOException {
+        prepare(at, 0);
+        target = into;
+        await(Call.READ);
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public synchronized boolean keeps(ByteBuffer lent) {
+        return call != null && target == lent;
+    }
+
+    @Override
     public synchronized void write(long at, ByteBuffer from) throws IOException {
         prepare(at, from.remaining());
         buffer.put(from).flip();
@@ -93,6 +110,7 @@ public final class DeadlineVdi implements StatefileVdi {
             buffer = ByteBuffer.allocateDirect(length + 2 * ALIGNMENT_BYTES).alignedSlice(ALIGNMENT_BYTES);
         }
         buffer.clear().limit(length);
+        target = buffer;
         offset = at;
         failure = null;
     }
@@ -150,7 +168,7 @@ public final class DeadlineVdi implements StatefileVdi {
         }
         switch (next) {
             case SIZE -> size = disk.sizeBytes();
-            case READ -> disk.read(offset, buffer);
+            case READ -> disk.read(offset, target);
             case WRITE -> disk.write(offset, buffer);
         }
     }

@@ -84,15 +84,20 @@ public final class DirectFile implements AutoCloseable {
                 : new DirectFile(null, AsynchronousFileChannel.open(path, options, new DirectExecutor()));
     }
 
-    /** Reads only the pages that hold the requested bytes. */
+    /** Reads only the pages that hold the requested bytes. Whole pages go straight into an aligned buffer. */
     public void read(long offset, ByteBuffer into) throws IOException {
         long position = offset;
+        if (into.isDirect()
+                && into.hasRemaining()
+                && ((offset | into.remaining() | into.alignmentOffset(into.position(), PAGE)) & PAGE - 1) == 0) {
+            position += Math.max(0, readPages(into, offset));
+        }
         while (into.hasRemaining()) {
             long begin = position & -PAGE;
             int before = (int) (position - begin);
             long wanted = (long) before + into.remaining() + PAGE - 1 & -PAGE;
             pages.clear().limit((int) Math.min(wanted, AT_ONCE));
-            int length = Math.min(readPages(begin) - before, into.remaining());
+            int length = Math.min(readPages(pages, begin) - before, into.remaining());
             if (length <= 0) {
                 throw new EOFException("the statefile ends at byte " + position + ", before the end of what is read");
             }
@@ -101,12 +106,12 @@ public final class DirectFile implements AutoCloseable {
         }
     }
 
-    private int readPages(long begin) throws IOException {
+    private int readPages(ByteBuffer into, long begin) throws IOException {
         if (file != null) {
-            return file.read(pages, begin);
+            return file.read(into, begin);
         }
         try {
-            return unaligned.read(pages, begin).get(); // The read has already run, on this thread.
+            return unaligned.read(into, begin).get(); // The read has already run, on this thread.
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         } catch (InterruptedException e) {
