@@ -9,4 +9,5 @@ module dev.liveset.linux {
 
     exports dev.liveset.io;
     exports dev.liveset.io.libvirt;
+    exports dev.liveset.io.storage;
 }

@@ -120,6 +120,7 @@ class ArchitectureTest {
                     and(
                             HOST_BASE,
                             "replay",
+                            "runtime.files",
                             "runtime.net",
                             "runtime.state",
                             "runtime.calls",
@@ -132,7 +133,17 @@ class ArchitectureTest {
             Map.entry("member", and(A_HOST, "runtime.net", "failover.targets", "runtime.files")),
             Map.entry(
                     "io",
-                    Set.of("", "statefile", "fencing", "recovery", "codec", "runtime", "runtime.files", "member")),
+                    Set.of(
+                            "",
+                            "statefile",
+                            "fencing",
+                            "recovery",
+                            "codec",
+                            "runtime",
+                            "runtime.files",
+                            "member",
+                            "io.storage")),
+            Map.entry("io.storage", Set.of("", "statefile", "codec", "runtime.files", "member")),
             Map.entry("io.libvirt", Set.of("", "recovery", "io", "runtime.files")),
             Map.entry("sim.xhad", Set.of("")),
             Map.entry("sim.parts", A_HOST),

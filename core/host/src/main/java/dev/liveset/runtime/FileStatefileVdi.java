@@ -6,6 +6,7 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.codec.FormatGuard;
 import dev.liveset.runtime.disk.DirectFile;
 import dev.liveset.runtime.disk.PathIdentityCheck;
+import dev.liveset.runtime.files.MountTable;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.EOFException;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -26,30 +26,6 @@ import java.util.function.LongSupplier;
  * <a href="{@docRoot}/manual/STORAGE.html">STORAGE</a>.
  */
 public final class FileStatefileVdi implements StatefileVdi, FormatGuard {
-    /** File systems that only one machine can write to. */
-    private static final Set<String> LOCAL = Set.of(
-            "apfs",
-            "bcachefs",
-            "btrfs",
-            "exfat",
-            "ext2",
-            "ext3",
-            "ext4",
-            "f2fs",
-            "fuse.fuse-overlayfs",
-            "fuseblk",
-            "jfs",
-            "ntfs",
-            "NTFS",
-            "ntfs3",
-            "overlay",
-            "ramfs",
-            "reiserfs",
-            "rootfs",
-            "tmpfs",
-            "vfat",
-            "xfs",
-            "zfs");
 
     private static final int CHUNK_BYTES = 64 * ALIGNMENT_BYTES;
 
@@ -87,7 +63,7 @@ public final class FileStatefileVdi implements StatefileVdi, FormatGuard {
         }
         try {
             String fileSystem = Mount.typeOf(path);
-            long blockBytes = LOCAL.contains(fileSystem) ? 0 : DirectFile.blockBytes(path);
+            long blockBytes = MountTable.LOCAL.contains(fileSystem) ? 0 : DirectFile.blockBytes(path);
             return open(path, fileSystem, blockBytes, System::nanoTime);
         } catch (IOException e) {
             throw new LivesetException(
@@ -101,7 +77,7 @@ public final class FileStatefileVdi implements StatefileVdi, FormatGuard {
     /** {@code blockBytes} is 0 if the file system has no direct I/O. */
     static FileStatefileVdi open(Path path, String fileSystem, long blockBytes, LongSupplier clock) throws IOException {
         // The common network and cluster file systems all have direct I/O, so an unknown one without it is local.
-        boolean local = LOCAL.contains(fileSystem) || (fileSystem.equals(Mount.UNKNOWN) && blockBytes == 0);
+        boolean local = MountTable.LOCAL.contains(fileSystem) || (fileSystem.equals(Mount.UNKNOWN) && blockBytes == 0);
         PathIdentityCheck same = new PathIdentityCheck(path, !local, clock);
         FileChannel file =
                 FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.liveset.LivesetException;
 import dev.liveset.runtime.disk.DirectFile;
 import dev.liveset.runtime.disk.PathIdentityCheck;
+import dev.liveset.runtime.files.MountTable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -17,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -153,11 +153,12 @@ class FileStatefileVdiTest {
     }
 
     @Test
-    void shouldReadTheKernelsListOfMounts() {
-        List<Mount> mounts = new ArrayList<>();
-        Mount.parse("36 35 98:0 /mnt1 /mnt/my\\040share rw,noatime master:1 - nfs4 server:/x rw,vers=4.2", mounts);
-        Mount.parse("no mount", mounts);
-        assertEquals(List.of(new Mount("98:0", Path.of("/mnt/my share"), "nfs4")), mounts);
+    void shouldReadTheKernelsListOfMounts() throws Exception {
+        String table = "36 35 98:0 /mnt1 /mnt/my\\040share rw,noatime master:1 - nfs4 server:/x rw,vers=4.2\nno mount";
+        assertEquals(
+                List.of(new MountTable.Entry(
+                        "98:0", Path.of("/mnt/my share"), "nfs4", "server:/x", List.of("rw", "vers=4.2"))),
+                MountTable.read(Files.writeString(directory.resolve("mountinfo"), table)));
         assertEquals("259:1048575", Mount.deviceNumber(0xfff1_03ffL));
     }
 
@@ -169,18 +170,20 @@ class FileStatefileVdiTest {
                 3 0 0:3 / /a\rb%41#?\\134040\\9 rw - xfs c rw
                 4 0 0:4 / /\\000 rw - xfs d rw
                 """;
-        List<Mount> mounts =
-                Mount.read(Files.writeString(directory.resolve("mountinfo"), table, StandardCharsets.ISO_8859_1));
+        List<MountTable.Entry> mounts =
+                MountTable.read(Files.writeString(directory.resolve("mountinfo"), table, StandardCharsets.ISO_8859_1));
         assertEquals(
-                List.of("vfat", "nfs4", "xfs"), mounts.stream().map(Mount::type).toList());
+                List.of("vfat", "nfs4", "xfs"),
+                mounts.stream().map(MountTable.Entry::type).toList());
         assertEquals("/caf%E9", mounts.get(0).point().toUri().getRawPath());
         assertEquals(Path.of("/a\rb%41#?\\040\\9"), mounts.get(2).point());
     }
 
     @Test
     void shouldTakeTheInnermostMountAndNoneInAChroot() {
-        Mount share = new Mount("0:2", Path.of("/srv"), "nfs4");
-        List<Mount> mounts = List.of(share, new Mount("0:1", Path.of("/"), "ext4"));
+        MountTable.Entry share = new MountTable.Entry("0:2", Path.of("/srv"), "nfs4", "", List.of());
+        List<MountTable.Entry> mounts =
+                List.of(share, new MountTable.Entry("0:1", Path.of("/"), "ext4", "", List.of()));
         assertEquals("nfs4", Mount.typeOf("0:9", Path.of("/srv/statefile"), mounts));
         assertEquals(Mount.UNKNOWN, Mount.typeOf("0:9", Path.of("/pool/statefile"), List.of(share)));
     }

@@ -3,6 +3,7 @@ package dev.liveset.io;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.codec.FormatGuard;
+import dev.liveset.io.storage.HostStorage;
 import dev.liveset.runtime.Mount;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -18,8 +19,10 @@ import java.util.function.LongSupplier;
  * the page cache and a write is durable when it returns. All I/O fails while the path points to a different disk from
  * the one that was opened.
  *
- * <p>Offsets and lengths must be multiples of 4096. Buffers need no alignment, because data is copied through an
- * internal page-aligned buffer. Only one thread may do I/O at a time. Another thread may call {@link #close()} while an
+ * <p>Offsets and lengths must be multiples of 4096. A read fills a page-aligned direct buffer in place; all other
+ * data is copied through an internal buffer.
+ *
+ * <p>Only one thread may do I/O at a time. Another thread may call {@link #close()} while an
  * I/O hangs; the device and the internal buffer are then released when the hung I/O returns.
  */
 public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
@@ -40,6 +43,9 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
     private final Path name;
     private final SameDevice same;
     private final long sizeBytes;
+    private final BufferAddresses addresses = new BufferAddresses();
+    private final String readText;
+    private final String writeText;
     private final PageMemory memory;
     private final Transfer reading;
     private final Transfer writing;
@@ -55,6 +61,8 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
             Transfer writing,
             Runnable release) {
         this.name = name;
+        readText = "reading " + name;
+        writeText = "writing " + name;
         this.same = same;
         this.sizeBytes = sizeBytes;
         this.memory = memory;
@@ -145,6 +153,7 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
      */
     @Override
     public void requireFormattable(long bytes) {
+        HostStorage.ofThisMachine().requireConcurrentWrites(name);
         int fd = Libc.open(name.toString(), O_EXCL | Libc.O_CLOEXEC, 0);
         if (fd < 0) {
             int errno = Libc.errno();
@@ -169,9 +178,13 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
     public void read(long offset, ByteBuffer into) throws IOException {
         begin(offset, into);
         try {
+            if (into.isDirect() && !into.isReadOnly() && into.alignmentOffset(into.position(), ALIGNMENT_BYTES) == 0) {
+                reading.moveAll(addresses.of(into), into.remaining(), offset, readText);
+                into.position(into.limit());
+            }
             for (long at = offset; into.hasRemaining(); ) {
                 int length = Math.min(into.remaining(), BOUNCE_BYTES);
-                reading.moveAll(memory.address(0, length), length, at, "reading " + name);
+                reading.moveAll(memory.address(0, length), length, at, readText);
                 into.put(into.position(), memory.buffer(), 0, length).position(into.position() + length);
                 at += length;
             }
@@ -187,7 +200,7 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
             for (long at = offset; from.hasRemaining(); ) {
                 int length = Math.min(from.remaining(), BOUNCE_BYTES);
                 memory.buffer().put(0, from, from.position(), length);
-                writing.moveAll(memory.address(0, length), length, at, "writing " + name);
+                writing.moveAll(memory.address(0, length), length, at, writeText);
                 from.position(from.position() + length);
                 at += length;
             }

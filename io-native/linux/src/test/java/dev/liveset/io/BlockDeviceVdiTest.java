@@ -57,6 +57,12 @@ class BlockDeviceVdiTest {
             reader.read(0, back);
             assertFalse(back.hasRemaining());
             assertEquals(whole.flip(), back.flip());
+
+            ByteBuffer aligned = ByteBuffer.allocateDirect(5 * SECTOR).alignedSlice(SECTOR);
+            reader.read(0, aligned.position(SECTOR).limit(3 * SECTOR));
+            assertFalse(aligned.hasRemaining());
+            assertEquals(whole.limit(2 * SECTOR), aligned.position(SECTOR));
+            assertEquals(0, aligned.getLong(0));
         }
     }
 

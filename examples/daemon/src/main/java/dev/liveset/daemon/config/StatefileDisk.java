@@ -4,6 +4,7 @@ import dev.liveset.codec.StatefileWriters;
 import dev.liveset.etcd.EtcdAccess;
 import dev.liveset.etcd.EtcdVdi;
 import dev.liveset.io.BlockDeviceVdi;
+import dev.liveset.io.storage.HostStorage;
 import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -48,7 +49,8 @@ public final class StatefileDisk {
     public static Path locate(Path statefile) {
         String text = statefile.toString();
         return text.startsWith(SERIAL)
-                ? new DiskSerials().find(text.substring(SERIAL.length()).strip())
+                ? HostStorage.ofThisMachine()
+                        .diskWithSerial(text.substring(SERIAL.length()).strip())
                 : statefile;
     }
 

@@ -1,8 +1,11 @@
 package dev.liveset.daemon.setup;
 
 import dev.liveset.LivesetException;
+import dev.liveset.MeasuredTimes;
 import dev.liveset.PoolConfig;
 import dev.liveset.ShellWords;
+import dev.liveset.TimingPresets;
+import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.PoolFile;
@@ -12,6 +15,9 @@ import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.xen.XenHost;
 import dev.liveset.io.libvirt.LibvirtDomains;
 import dev.liveset.io.libvirt.StartProblem;
+import dev.liveset.io.storage.HostStorage;
+import dev.liveset.member.FailoverTime;
+import dev.liveset.runtime.files.SystemdUnits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +34,9 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Checkup {
     private final Settings settings;
     private final PoolFile file;
-    private final Mounts mounts;
+    private final Path root;
+    private final HostStorage machine = HostStorage.ofThisMachine();
+    private final Set<Path> images = ConcurrentHashMap.newKeySet();
     /** The files and devices that must be there after a reboot. */
     private final Set<Path> storage = ConcurrentHashMap.newKeySet();
 
@@ -44,7 +52,7 @@ public final class Checkup {
     Checkup(Path config, Path root) {
         settings = Settings.read(config);
         file = HostFile.pool(config);
-        mounts = new Mounts(root);
+        this.root = root;
         pool = file.pool();
         name = settings.get("name").orElse("this host");
     }
@@ -60,12 +68,13 @@ public final class Checkup {
         if (settings.get("domains").isPresent()) {
             Check vms = check("the VMs", this::vms);
             checks.add(vms);
-            XenHost.find(mounts.root()).ifPresent(xen -> checks.add(check("Xen", found -> xen(xen, found))));
+            XenHost.find(root).ifPresent(xen -> checks.add(check("Xen", found -> xen(xen, found))));
             for (String other : others) {
                 checks.add(check("the connection to " + other, found -> migration(other, found)));
             }
             vms.await(); // It lists the storage that must come back at boot.
         }
+        checks.add(check("the failover time", this::failover));
         checks.add(check("the start at boot", this::boot));
         checks.add(check("the alert program", this::alerts));
         Set<Finding> findings = new LinkedHashSet<>();
@@ -140,9 +149,16 @@ public final class Checkup {
         }
         Path disk = file.with(pool).statefile();
         findings.add(Finding.ok("The statefile " + StatefileDisk.words(disk) + " is readable."));
-        PathCheck.of(disk, pool.timings()).ifPresent(findings::add);
         if (!StatefileDisk.isEtcd(disk)) {
-            storage.add(StatefileDisk.locate(disk));
+            Path located = StatefileDisk.locate(disk);
+            storage.add(located);
+            machine.examineStatefile(located, pool.timings()).forEach(found -> findings.add(Finding.of(found)));
+            machine.examineLinks(
+                            located,
+                            pool.hosts().stream()
+                                    .flatMap(host -> host.addresses().stream())
+                                    .toList())
+                    .ifPresent(found -> findings.add(Finding.of(found)));
         }
     }
 
@@ -165,8 +181,8 @@ public final class Checkup {
     }
 
     private void watchdog(List<Finding> findings) throws IOException {
-        findings.add(WatchdogCheck.of(settings, pool.timings(), mounts.root()));
-        findings.addAll(WatchdogCheck.driver(mounts.root()));
+        findings.add(WatchdogCheck.of(settings, pool.timings(), root));
+        findings.addAll(WatchdogCheck.driver(root));
     }
 
     private void xen(XenHost xen, List<Finding> findings) throws IOException, InterruptedException {
@@ -218,6 +234,7 @@ public final class Checkup {
         try {
             LibvirtDomains.Domain domain = libvirt.shared(vm);
             storage.addAll(domain.images());
+            images.addAll(domain.images());
             for (StartProblem problem : domain.problems()) {
                 if (problem.effect() != StartProblem.Effect.ONLY_HERE) { // The check of the storage reports those.
                     findings.add(Finding.problem(domain.name() + ": " + problem.what() + ".", problem.fix()));
@@ -253,48 +270,57 @@ public final class Checkup {
     }
 
     private void boot(List<Finding> findings) throws IOException {
-        if (!mounts.isEnabled("liveset.service")) {
+        if (!SystemdUnits.isEnabled(root, "liveset.service")) {
             findings.add(Finding.problem("Liveset does not start at boot.", "Enable it: systemctl enable liveset"));
         }
-        if (mounts.isEnabled("libvirt-guests.service")) {
+        if (SystemdUnits.isEnabled(root, "libvirt-guests.service")) {
             findings.add(Finding.problem(
                     "libvirt-guests would suspend and start VMs behind the pool's back.",
                     "Disable it: systemctl disable libvirt-guests"));
         }
         for (Path path : storage.stream().sorted().toList()) {
-            storageAtBoot(path, findings);
+            machine.examineBoot(path).forEach(found -> findings.add(Finding.of(found)));
         }
         if (findings.isEmpty()) {
             findings.add(Finding.ok("The storage and Liveset come back at boot, and libvirt-guests is off."));
         }
     }
 
-    private void storageAtBoot(Path path, List<Finding> findings) throws IOException {
-        Mounts.Mount mount = mounts.of(path);
-        boolean isDevice = path.toRealPath().startsWith("/dev");
-        if (mounts.isLocal(path)) {
-            findings.add(
-                    Finding.problem(path + " is on a local file system.", "Move it to storage that all hosts share."));
-        } else if (!isDevice && !mounts.returnsAtBoot(mount)) {
-            findings.add(Finding.problem(
-                    mount.point() + " is not mounted at boot.",
-                    "Add it: echo "
-                            + ShellWords.quote(String.join(
-                                    " ",
-                                    mount.source(),
-                                    mount.point().toString().replace(" ", "\\040"),
-                                    mount.type(),
-                                    "defaults,_netdev 0 0"))
-                            + " >> /etc/fstab"));
+    private void failover(List<Finding> findings) throws IOException {
+        for (Path image : images) {
+            machine.examineImage(image).ifPresent(found -> findings.add(Finding.of(found)));
         }
-        if (isDevice || mount.source().startsWith("/dev/")) {
-            for (String target : mounts.manualTargets(isDevice ? path : Path.of(mount.source()))) {
-                findings.add(Finding.problem(
-                        "This host does not log in to the iSCSI target " + target + " at boot.",
-                        "Change that: iscsiadm -m node -T " + ShellWords.quote(target)
-                                + " -o update -n node.startup -v automatic"));
-            }
+        FailoverTime time = machine.failoverTime(pool, images);
+        if (time.limit().isPresent()) {
+            findings.add(Finding.ok(time.sentence()));
         }
+        Reply times = ask("host", "times");
+        if (times.code() == 0) {
+            MeasuredTimes measured =
+                    MeasuredTimes.parse("the daemon", times.text().lines().toList());
+            Path disk = StatefileDisk.locate(file.with(pool).statefile());
+            time.fastestPreset(
+                            measured,
+                            preset -> StatefileDisk.isEtcd(disk)
+                                    ? preset.statefileTimeoutNanos()
+                                            >= TimingPresets.balanced().statefileTimeoutNanos()
+                                    : machine.allows(disk, preset))
+                    .ifPresent(preset -> findings.add(advice(preset, measured, pool.timings())));
+        }
+    }
+
+    static Finding advice(String preset, MeasuredTimes measured, Timings current) {
+        String command = "liveset ha timings " + preset;
+        List<String> objections = measured.against(current);
+        if (!objections.isEmpty()) {
+            return Finding.warning(
+                    "The timings are too tight for this host: " + objections.get(0) + ".", "Change them: " + command);
+        }
+        boolean isFaster = TimingPresets.named(preset).watchdogTimeoutNanos() < current.watchdogTimeoutNanos();
+        return new Finding(
+                Finding.Level.OK,
+                "The fastest preset that this host's measurements allow is " + preset + ".",
+                isFaster ? "If every host says so after its heaviest load: " + command : "");
     }
 
     private void alerts(List<Finding> findings) {

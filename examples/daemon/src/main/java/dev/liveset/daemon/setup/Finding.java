@@ -1,5 +1,7 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.io.storage.StorageFinding;
+
 /**
  * The result of one check.
  *
@@ -25,6 +27,10 @@ record Finding(Level level, String what, String fix) {
     /** Something that would make a failover fail. */
     static Finding problem(String what, String fix) {
         return new Finding(Level.PROBLEM, what, fix);
+    }
+
+    static Finding of(StorageFinding found) {
+        return new Finding(found.isProblem() ? Level.PROBLEM : Level.WARNING, found.what(), found.fix());
     }
 
     String text() {

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.PoolConfig;
 import dev.liveset.ShellWords;
 import dev.liveset.TimingPresets;
 import dev.liveset.codec.PoolKeys;
@@ -8,6 +9,7 @@ import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.LogOptions;
+import dev.liveset.io.storage.HostStorage;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -81,8 +83,8 @@ public final class PoolCreateCommand implements Callable<Integer> {
         if (!Files.isDirectory(shared) && (shared.getParent() == null || !Files.isDirectory(shared.getParent()))) {
             throw Settings.invalid("There is no directory " + shared + ". Mount the shared storage first.");
         }
-        Mounts mounts = new Mounts(Path.of("/"));
-        Settings settings = settings(shared, mounts);
+        HostStorage storage = HostStorage.ofThisMachine();
+        Settings settings = settings(shared, storage);
         PoolFile file = settings.check(host.config());
         Path disk = StatefileDisk.locate(file.statefile());
         if (!force && StatefileDisk.exists(disk) && (StatefileDisk.isFile(disk) || hasData(disk))) {
@@ -109,8 +111,14 @@ public final class PoolCreateCommand implements Callable<Integer> {
         out.println("  statefile  " + StatefileDisk.words(file.statefile()) + ", policy "
                 + settings.get("policy").orElse("xenserver") + ", timings "
                 + settings.get("timings").orElse("custom"));
-        PathCheck.of(disk, file.pool().timings()).ifPresent(finding -> out.println("Warning: " + finding.text()));
-        if (mounts.isLocal(shared)) {
+        out.println("  failover   "
+                + storage.failoverTime(file.pool(), List.of(shared)).sentence());
+        if (!StatefileDisk.isEtcd(disk)) {
+            storage.examineStatefile(disk, file.pool().timings())
+                    .forEach(
+                            found -> out.println("Warning: " + Finding.of(found).text()));
+        }
+        if (storage.isLocal(shared)) {
             out.println("Warning: " + shared + " is on a local file system, so other machines cannot join this pool.");
         }
         out.flush();
@@ -129,7 +137,7 @@ public final class PoolCreateCommand implements Callable<Integer> {
         return !first.clear().equals(ByteBuffer.allocate(first.capacity()));
     }
 
-    private Settings settings(Path shared, Mounts mounts) throws IOException, InterruptedException {
+    private Settings settings(Path shared, HostStorage storage) throws IOException, InterruptedException {
         String named = statefile == null ? shared.resolve("statefile").toString() : statefile;
         Path disk = StatefileDisk.named(Path.of("here"), named);
         if (disk.toString().matches("/dev/(s|v|xv)d[a-z]+[0-9]*|/dev/nvme.*|/dev/dm-.*")) {
@@ -143,7 +151,8 @@ public final class PoolCreateCommand implements Callable<Integer> {
         }
         UUID id = UUID.randomUUID();
         // Under the default policy, a stall of such storage after a host failure could reset all the other hosts.
-        boolean stalls = StatefileDisk.isEtcd(disk) || mounts.isHyperconverged(StatefileDisk.locate(disk));
+        boolean stalls = StatefileDisk.isEtcd(disk)
+                || storage.policyFor(StatefileDisk.locate(disk)) == PoolConfig.Policy.MAJORITY;
         Settings settings = new Settings()
                 .set("pool", poolName == null ? host.name() : poolName)
                 .set("generation", UUID.randomUUID().toString())
@@ -153,7 +162,7 @@ public final class PoolCreateCommand implements Callable<Integer> {
                 .set("policy", stalls ? "majority" : "xenserver")
                 .set("host." + host.name(), id + " " + String.join(" ", addresses))
                 .set("domains", shared.resolve("domains").toString());
-        ThisMachine.setHypervisor(settings, mounts.root());
+        ThisMachine.setHypervisor(settings, Path.of("/"));
         host.complete(settings, id);
         return settings;
     }
@@ -169,9 +178,8 @@ public final class PoolCreateCommand implements Callable<Integer> {
     }
 
     private static String timingsFor(Path disk) {
-        boolean isSlow = PathCheck.of(disk, TimingPresets.balanced())
-                .filter(finding -> finding.level() == Finding.Level.PROBLEM)
-                .isPresent();
+        boolean isSlow = !StatefileDisk.isEtcd(disk)
+                && !HostStorage.ofThisMachine().allows(StatefileDisk.locate(disk), TimingPresets.balanced());
         return isSlow ? "patient" : "balanced";
     }
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Detects the name, hypervisor, memory and addresses of this machine. */
 final class ThisMachine {
@@ -32,6 +33,16 @@ final class ThisMachine {
     }
 
     private ThisMachine() {}
+
+    /** Returns the entries of a directory that may be missing. */
+    static List<Path> files(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.sorted().toList();
+        }
+    }
 
     static String name() throws IOException {
         return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip().split("\\.", 2)[0];

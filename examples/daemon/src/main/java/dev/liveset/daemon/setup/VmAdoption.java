@@ -9,13 +9,17 @@ import dev.liveset.daemon.support.PlainText;
 import dev.liveset.io.libvirt.LibvirtDomains;
 import dev.liveset.io.libvirt.LibvirtDomains.Domain;
 import dev.liveset.io.libvirt.StartProblem;
+import dev.liveset.io.storage.HostStorage;
+import dev.liveset.io.storage.StorageFinding;
 import dev.liveset.recovery.Attribute;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -182,13 +186,19 @@ public final class VmAdoption {
         return list.text().contains("\"" + vm + "\"");
     }
 
-    private String summary(Domain domain, String name, String here) throws InterruptedException {
+    private String summary(Domain domain, String name, String here) throws IOException, InterruptedException {
         StringBuilder text = new StringBuilder(
                 domain.runsHere()
                         ? name + " is protected, and keeps running on " + here + "."
                         : name + " is protected. If it is stopped, start it: "
                                 + ShellWords.command("vm", "start", name));
         text.append(lines("Warning: ", domain.problems()));
+        Set<StorageFinding> locks = new LinkedHashSet<>();
+        for (Path image : domain.images()) {
+            HostStorage.ofThisMachine().examineImage(image).ifPresent(locks::add);
+        }
+        locks.forEach(found ->
+                text.append("\nWarning: ").append(PlainText.of(Finding.of(found).text())));
         failingHosts(domain.id())
                 .ifPresent(hosts -> text.append("\nWarning: it cannot start on ")
                         .append(PlainText.of(hosts))

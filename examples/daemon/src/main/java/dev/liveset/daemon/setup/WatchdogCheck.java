@@ -97,7 +97,7 @@ final class WatchdogCheck {
     private static boolean hasLine(String pattern, Path root, String... places) throws IOException {
         for (String name : places) {
             Path place = root.resolve(name);
-            for (Path file : Files.isDirectory(place) ? Mounts.list(place) : List.of(place)) {
+            for (Path file : Files.isDirectory(place) ? ThisMachine.files(place) : List.of(place)) {
                 if (Files.isRegularFile(file)
                         && Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
                                 .anyMatch(line -> line.strip().replace('-', '_').matches(pattern + "( .*)?"))) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
+import dev.liveset.MeasuredTimes;
 import dev.liveset.TimingPresets;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,11 +27,6 @@ class SetupTest {
     private Path write(String name, String text) throws IOException {
         Files.createDirectories(root.resolve(name).getParent());
         return Files.writeString(root.resolve(name), text);
-    }
-
-    private void link(String name, Path target) throws IOException {
-        Files.createDirectories(root.resolve(name).getParent());
-        Files.createSymbolicLink(root.resolve(name), target);
     }
 
     private static ThisMachine.Link on(String device, String address) throws IOException {
@@ -61,42 +57,16 @@ class SetupTest {
     }
 
     @Test
-    void shouldKnowWhichStorageIsSharedAndComesBack() throws IOException {
-        write("proc/mounts", """
-                /dev/vda1 / ext4 rw 0 0
-                nas:/a /nowhere/nfs\\040a nfs4 rw 0 0
-                nas:/b /nowhere/my-nfs nfs4 rw 0 0
-                h1:/v /nowhere/gluster fuse.glusterfs rw 0 0
-                """);
-        write(
-                "etc/fstab",
-                "nas:/a /nowhere/nfs\\040a/ nfs4 defaults 0 0\nh1:/v /nowhere/gluster glusterfs noauto 0 0\n");
-        Mounts mounts = new Mounts(root);
-
-        assertTrue(mounts.isLocal(Path.of("/nowhere/disk")));
-        assertFalse(mounts.isLocal(Path.of("/nowhere/nfs a/disk")));
-        assertTrue(mounts.isHyperconverged(Path.of("/nowhere/gluster/statefile")));
-        assertFalse(mounts.isHyperconverged(Path.of("/nowhere/my-nfs/statefile")));
-        assertTrue(mounts.returnsAtBoot(mounts.of(Path.of("/nowhere/nfs a/disk"))));
-        assertFalse(mounts.returnsAtBoot(mounts.of(Path.of("/nowhere/gluster"))));
-        assertFalse(mounts.returnsAtBoot(mounts.of(Path.of("/nowhere/my-nfs"))));
-        link("etc/systemd/system/remote-fs.target.wants/nowhere-my\\x2dnfs.mount", Path.of("unit"));
-        assertTrue(mounts.returnsAtBoot(mounts.of(Path.of("/nowhere/my-nfs"))));
-    }
-
-    @Test
-    void shouldFindAnIscsiTargetWithoutLoginAtBootBehindMultipath() throws IOException {
-        link(
-                "sys/class/block/sdq",
-                write("sys/devices/host2/session7/block/sdq/dev", "").getParent());
-        write("sys/class/block/dm-77/slaves/sdq", "");
-        write("sys/class/iscsi_session/session7/targetname", "iqn.example:pool\n");
-        String node = "etc/iscsi/nodes/iqn.example:pool/10.0.1.9,3260,1/default";
-        write(node, "node.startup = manual\n");
-        assertEquals(List.of("iqn.example:pool"), new Mounts(root).manualTargets(Path.of("/dev/dm-77")));
-
-        write(node, "node.startup = automatic\n");
-        assertEquals(List.of(), new Mounts(root).manualTargets(Path.of("/dev/dm-77")));
+    void shouldGiveTheCommandForOtherTimings() {
+        MeasuredTimes slow = MeasuredTimes.parse("times", List.of("statefile-latency 80 1000"));
+        assertEquals(
+                Finding.Level.WARNING,
+                Checkup.advice("balanced", slow, TimingPresets.fast()).level());
+        assertEquals(
+                "", Checkup.advice("balanced", slow, TimingPresets.balanced()).fix());
+        assertTrue(Checkup.advice("balanced", slow, TimingPresets.patient())
+                .fix()
+                .endsWith("liveset ha timings balanced"));
     }
 
     @Test

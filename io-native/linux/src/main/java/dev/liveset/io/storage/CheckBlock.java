@@ -1,4 +1,4 @@
-package dev.liveset.daemon.admin.storage;
+package dev.liveset.io.storage;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,12 +1,10 @@
-package dev.liveset.daemon.config;
+package dev.liveset.io.storage;
 
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
-import dev.liveset.daemon.support.PlainText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,10 +29,6 @@ final class DiskSerials {
 
     private final Path disks;
     private final Path devices;
-
-    DiskSerials() {
-        this(Path.of("/sys/block"), Path.of("/dev"));
-    }
 
     DiskSerials(Path disks, Path devices) {
         this.disks = disks;
@@ -71,7 +65,7 @@ final class DiskSerials {
     /** All disks that have a serial number, by device. */
     private Map<Path, String> known() throws IOException {
         Map<Path, String> known = new TreeMap<>();
-        for (Path disk : entries(disks)) {
+        for (Path disk : Sysfs.list(disks)) {
             String serial = serial(disk);
             if (!serial.isEmpty()) {
                 known.put(devices.resolve(disk.getFileName().toString().replace('!', '/')), serial);
@@ -100,7 +94,7 @@ final class DiskSerials {
     /** Links are named BUS-SERIAL or BUS-MODEL_SERIAL, and several may lead to one disk. */
     private List<Path> byLink(String serial) throws IOException {
         List<Path> found = new ArrayList<>();
-        for (Path link : entries(devices.resolve("disk").resolve("by-id"))) {
+        for (Path link : Sysfs.list(devices.resolve("disk").resolve("by-id"))) {
             String name = link.getFileName().toString();
             boolean named = name.equals(serial) || name.endsWith("-" + serial) || name.endsWith("_" + serial);
             if (named && !PARTITION.matcher(name).matches() && Files.exists(link)) {
@@ -108,16 +102,6 @@ final class DiskSerials {
             }
         }
         return found;
-    }
-
-    private static List<Path> entries(Path directory) throws IOException {
-        List<Path> entries = new ArrayList<>();
-        if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> found = Files.newDirectoryStream(directory)) {
-                found.forEach(entries::add);
-            }
-        }
-        return entries;
     }
 
     private static String list(Map<Path, String> known) {
@@ -136,6 +120,6 @@ final class DiskSerials {
     }
 
     private static LivesetException invalid(String sentence) {
-        return new LivesetException(Code.CANNOT_ACCESS_STATEFILE, PlainText.of(sentence));
+        return new LivesetException(Code.CANNOT_ACCESS_STATEFILE, sentence.replaceAll("\\p{C}", "."));
     }
 }

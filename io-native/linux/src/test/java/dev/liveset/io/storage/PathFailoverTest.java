@@ -1,4 +1,4 @@
-package dev.liveset.daemon.admin.storage;
+package dev.liveset.io.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,7 +21,9 @@ class PathFailoverTest {
     }
 
     private Optional<String> againstBalanced(String device) throws IOException {
-        return PathFailover.of(classes, device).orElseThrow().against(TimingPresets.named("balanced"));
+        return PathFailover.of(classes, BlockLayer.stack(classes, device))
+                .orElseThrow()
+                .against(TimingPresets.named("balanced"));
     }
 
     @Test
@@ -35,19 +37,26 @@ class PathFailoverTest {
         write("iscsi_connection/connection7:0/recv_tmo", "5");
         write("iscsi_connection/connection7:0/ping_tmo", "5");
         assertEquals(Optional.of("path failover takes up to 15 s, but 10 s are tolerated"), againstBalanced("dm-1"));
-        assertTrue(PathFailover.of(classes, "sdb").orElseThrow().description().contains("only one path"));
+        assertTrue(PathFailover.of(classes, BlockLayer.stack(classes, "sdb"))
+                .orElseThrow()
+                .description()
+                .contains("only one path"));
 
         write("iscsi_connection/connection7:0/recv_tmo", "1");
         write("iscsi_connection/connection7:0/ping_tmo", "2");
         assertEquals(Optional.empty(), againstBalanced("dm-1"));
 
         write("iscsi_connection/connection7:0/recv_tmo", "0");
-        assertEquals(35, PathFailover.of(classes, "dm-1").orElseThrow().seconds());
-        assertEquals(Optional.empty(), PathFailover.of(classes, "vda"));
+        assertEquals(
+                35,
+                PathFailover.of(classes, BlockLayer.stack(classes, "dm-1"))
+                        .orElseThrow()
+                        .seconds());
+        assertEquals(Optional.empty(), PathFailover.of(classes, BlockLayer.stack(classes, "vda")));
     }
 
     @Test
     void hasNoObjectionToANewFileOnALocalDisk() throws IOException {
-        assertEquals(Optional.empty(), PathFailover.objection(classes.resolve("new/statefile"), TimingPresets.fast()));
+        assertEquals(Optional.empty(), HostStorage.ofThisMachine().pathFailover(classes.resolve("new/statefile")));
     }
 }

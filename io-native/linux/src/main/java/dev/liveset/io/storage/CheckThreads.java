@@ -1,4 +1,4 @@
-package dev.liveset.daemon.admin.storage;
+package dev.liveset.io.storage;
 
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -11,13 +11,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Runs the I/O of a storage check on separate threads, because hanging storage can block a thread forever. */
-final class StorageCheck {
+final class CheckThreads {
     private static final long PAUSE_MILLIS = 5;
 
     private final long patienceNanos;
 
     /** @param patienceNanos after which a request counts as one that hangs */
-    StorageCheck(long patienceNanos) {
+    CheckThreads(long patienceNanos) {
         this.patienceNanos = patienceNanos;
     }
 

@@ -1,4 +1,4 @@
-package dev.liveset.daemon.admin.storage;
+package dev.liveset.io.storage;
 
 import dev.liveset.IoReason;
 import dev.liveset.TimeHistogram;

@@ -1,4 +1,4 @@
-package dev.liveset.daemon.config;
+package dev.liveset.io.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

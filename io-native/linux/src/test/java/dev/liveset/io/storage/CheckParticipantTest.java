@@ -1,4 +1,4 @@
-package dev.liveset.daemon.admin.storage;
+package dev.liveset.io.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -156,7 +156,7 @@ class CheckParticipantTest {
 
     @Test
     void shouldFailStorageThatHangs() throws Exception {
-        StorageCheck check = new StorageCheck(200_000_000);
+        CheckThreads check = new CheckThreads(200_000_000);
         CountDownLatch held = new CountDownLatch(1);
         Disk hanging = new Disk() {
             @Override

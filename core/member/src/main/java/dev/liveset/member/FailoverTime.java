@@ -1,0 +1,120 @@
+package dev.liveset.member;
+
+import dev.liveset.MeasuredTimes;
+import dev.liveset.PoolConfig;
+import dev.liveset.TimingPresets;
+import dev.liveset.Timings;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The longest time from a host's power cut or crash until another host can start the first of its VMs. It assumes that the
+ * host was the master, and that storage and network are as slow as the timings allow. Immutable.
+ */
+@NullMarked
+public final class FailoverTime {
+    /** The longest pause between two attempts to start a VM whose disk is locked. */
+    private static final Duration RETRY = Duration.ofSeconds(10);
+    /** The master writes both slots of its table, and the new host reads it and writes both slots of its claim. */
+    private static final int REQUESTS_FOR_START = 5;
+
+    private static final long ENOUGH_SAMPLES = 1_000;
+
+    private final Timings timings;
+    private final PoolConfig.Policy policy;
+    private final String locks;
+    /** Null if the locks never expire. */
+    private final @Nullable Duration lease;
+
+    private FailoverTime(Timings timings, PoolConfig.Policy policy, String locks, @Nullable Duration lease) {
+        this.timings = timings;
+        this.policy = policy;
+        this.locks = locks;
+        this.lease = lease;
+    }
+
+    /** Returns the time for VMs whose storage keeps no locks of a dead host. */
+    public static FailoverTime of(PoolConfig pool) {
+        return new FailoverTime(pool.timings(), pool.policy(), "", Duration.ZERO);
+    }
+
+    /**
+     * Returns the time if some disks stay locked for a lease. The longest lease counts. It is added in full although it runs
+     * during the pool's own wait, because a server may release expired locks late.
+     *
+     * @param name such as "the NFS lease"
+     */
+    public FailoverTime withLocks(String name, Duration time) {
+        return lease != null && time.compareTo(lease) > 0 ? new FailoverTime(timings, policy, name, time) : this;
+    }
+
+    /** Returns the time if some disks stay locked until the dead host has booted. */
+    public FailoverTime withLastingLocks(String name) {
+        return new FailoverTime(timings, policy, name, null);
+    }
+
+    /** Returns the time, or nothing if it has no limit. */
+    public Optional<Duration> limit() {
+        return Optional.ofNullable(lease)
+                .map(wait -> (wait.isZero() ? wait : wait.plus(RETRY)).plusNanos(poolNanos(timings)));
+    }
+
+    private long poolNanos(Timings of) {
+        // Each request may wait for a cycle's read and write, and the new host notices the table within two cycles.
+        long start = REQUESTS_FOR_START * 3 * of.ioBoundNanos() + 2 * of.statefileIntervalNanos();
+        return of.proof().under(policy).failoverOfMaster().nanos() + start;
+    }
+
+    /** Names the longest single wait, such as "the watchdog timeout (16 s)". */
+    public String largestPart() {
+        Duration watchdog = Duration.ofNanos(timings.watchdogTimeoutNanos());
+        if (lease == null) {
+            return locks;
+        }
+        return lease.compareTo(watchdog) > 0
+                ? locks + " (" + seconds(lease) + ")"
+                : "the watchdog timeout (" + seconds(watchdog) + ")";
+    }
+
+    /** States the time and its largest part for an operator. */
+    public String sentence() {
+        return limit().map(time -> "VMs start again within " + seconds(time)
+                        + " of a host's crash. The largest part is " + largestPart() + ".")
+                .orElse("After a host's crash, " + locks + " keep VMs down until that host has booted.");
+    }
+
+    /**
+     * Returns the name of the fastest {@linkplain TimingPresets preset} that a host's measurements allow. Returns nothing if
+     * none does, or if the host has measured too little. Under the majority policy, the storage is expected to stall when a
+     * host fails, so a preset must tolerate as long a stall as {@code balanced}.
+     *
+     * @param isAllowed any further condition, such as the failover time of multipath
+     */
+    public Optional<String> fastestPreset(MeasuredTimes measured, Predicate<Timings> isAllowed) {
+        boolean isEnough = Stream.of(
+                        MeasuredTimes.Kind.STATEFILE_LATENCY,
+                        MeasuredTimes.Kind.HEARTBEAT_LATENESS,
+                        MeasuredTimes.Kind.PAUSE)
+                .allMatch(kind -> measured.of(kind).count() >= ENOUGH_SAMPLES);
+        long stallNanos =
+                policy == PoolConfig.Policy.MAJORITY ? TimingPresets.balanced().statefileTimeoutNanos() : 0;
+        return TimingPresets.NAMES.stream()
+                .filter(name -> {
+                    Timings preset = TimingPresets.named(name);
+                    return isEnough
+                            && preset.statefileTimeoutNanos() >= stallNanos
+                            && measured.against(preset).isEmpty()
+                            && isAllowed.test(preset);
+                })
+                .min(Comparator.comparingLong(name -> poolNanos(TimingPresets.named(name))));
+    }
+
+    private static String seconds(Duration time) {
+        return time.plusSeconds(1).minusNanos(1).toSeconds() + " s";
+    }
+}

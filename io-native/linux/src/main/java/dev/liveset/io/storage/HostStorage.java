@@ -1,0 +1,259 @@
+package dev.liveset.io.storage;
+
+import dev.liveset.IoReason;
+import dev.liveset.LivesetException;
+import dev.liveset.PoolConfig;
+import dev.liveset.ShellWords;
+import dev.liveset.Timings;
+import dev.liveset.member.FailoverTime;
+import dev.liveset.runtime.files.MountTable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Examines how this machine reaches the statefile and the disks of VMs, and changes nothing. A path may be a file, a
+ * directory or a block device, and need not exist yet. A call can block for as long as that storage hangs.
+ */
+public final class HostStorage {
+    private static final long RBD_EXCLUSIVE_LOCK = 1 << 2;
+
+    private final Path root;
+    private final Path classes;
+
+    /** @param root the directory that holds {@code proc}, {@code sys} and {@code etc} */
+    HostStorage(Path root) {
+        this.root = root;
+        classes = root.resolve("sys/class");
+    }
+
+    public static HostStorage ofThisMachine() {
+        return new HostStorage(Path.of("/"));
+    }
+
+    /**
+     * Returns the device of the disk with this serial number, which is the same on every host.
+     *
+     * @throws LivesetException unless exactly one disk has it; the message lists the disks
+     */
+    public Path diskWithSerial(String serial) {
+        return new DiskSerials(root.resolve("sys/block"), root.resolve("dev")).find(serial);
+    }
+
+    /** Returns whether the path is on a file system that only this machine can reach. */
+    public boolean isLocal(Path path) throws IOException {
+        return !isDevice(path) && MountTable.LOCAL.contains(mount(path).type());
+    }
+
+    /**
+     * Returns the policy for a pool with this statefile. Ceph, Gluster and DRBD stall for all hosts when one fails, which
+     * only the majority policy survives.
+     */
+    public PoolConfig.Policy policyFor(Path statefile) throws IOException {
+        boolean stalls = mount(statefile).type().matches(".*(ceph|gluster).*")
+                || layers(statefile).stream().anyMatch(BlockLayer::isReplicatedByHosts);
+        return stalls ? PoolConfig.Policy.MAJORITY : PoolConfig.Policy.XENSERVER;
+    }
+
+    /** Returns false if these timings are known to be too short for a failover between the paths to the statefile. */
+    public boolean allows(Path statefile, Timings timings) {
+        return examinePaths(statefile, timings)
+                .filter(StorageFinding::isProblem)
+                .isEmpty();
+    }
+
+    /** Examines multipath's failover time, and the features of a Ceph image that the kernel has mapped. */
+    public List<StorageFinding> examineStatefile(Path statefile, Timings timings) throws IOException {
+        return Stream.concat(examinePaths(statefile, timings).stream(), examineRbd(statefile).stream())
+                .toList();
+    }
+
+    /** Throws {@link LivesetException}, with the fix, if the disk lets only one host write at a time. */
+    public void requireConcurrentWrites(Path statefile) {
+        try {
+            examineRbd(statefile).ifPresent(found -> {
+                throw new LivesetException(LivesetException.Code.INVALID_CONFIG, found.what() + " " + found.fix());
+            });
+        } catch (IOException e) {
+            throw new LivesetException(
+                    LivesetException.Code.CANNOT_ACCESS_STATEFILE,
+                    statefile + " cannot be examined: " + IoReason.of(e) + ".",
+                    e);
+        }
+    }
+
+    private Optional<StorageFinding> examinePaths(Path statefile, Timings timings) {
+        try {
+            return pathFailover(statefile)
+                    .flatMap(paths -> paths.against(timings)
+                            .map(why -> new StorageFinding(
+                                    true,
+                                    "The loss of one path to the statefile could reset this host: " + why + " ("
+                                            + paths.settings() + ").",
+                                    "Lower these settings, or use slower timings: liveset ha timings patient")));
+        } catch (IOException e) {
+            return Optional.of(new StorageFinding(
+                    false, "The path failover settings could not be read: " + e.getMessage() + ".", ""));
+        }
+    }
+
+    private Optional<StorageFinding> examineRbd(Path statefile) throws IOException {
+        for (String id : layers(statefile).stream()
+                .flatMap(layer -> layer.rbdId().stream())
+                .toList()) {
+            Path image = root.resolve("sys/bus/rbd/devices").resolve(id);
+            String features = Sysfs.text(image.resolve("features"));
+            if (features.matches("0x\\p{XDigit}{1,16}")
+                    && (Long.parseUnsignedLong(features.substring(2), 16) & RBD_EXCLUSIVE_LOCK) != 0) {
+                String name = Sysfs.text(image.resolve("pool")) + "/" + Sysfs.text(image.resolve("name"));
+                return Optional.of(new StorageFinding(
+                        true,
+                        "The RBD image " + name + " has the feature exclusive-lock. A host that dies with that lock"
+                                + " stalls the statefile, which can reset all other hosts.",
+                        "Use an image without it: rbd create --size 64M --image-feature layering POOL/IMAGE"));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Examines whether locks on a VM's image would delay its restart after its host has died. */
+    public Optional<StorageFinding> examineImage(Path image) throws IOException {
+        MountTable.Entry mount = mount(image);
+        if (NfsLocks.lastUntilReboot(mount)) {
+            return Optional.of(new StorageFinding(
+                    true,
+                    mount.point() + " uses NFSv3 locks, so its VMs cannot restart until their dead host has booted.",
+                    "Mount it with NFSv4, or see 'Disk locks on NFS' in the manual."));
+        }
+        return NfsLocks.hasLease(mount)
+                ? Optional.of(new StorageFinding(
+                        false,
+                        "The NFS server keeps a dead host's images on " + mount.point() + " locked for "
+                                + NfsLocks.lease(root, mount).toSeconds() + " s.",
+                        "To shorten that, see 'Disk locks on NFS' in the manual."))
+                : Optional.empty();
+    }
+
+    /** Returns the pool's failover time for VMs with these images. */
+    public FailoverTime failoverTime(PoolConfig pool, Collection<Path> images) throws IOException {
+        FailoverTime time = FailoverTime.of(pool);
+        Set<MountTable.Entry> used = new LinkedHashSet<>();
+        for (Path image : images) {
+            used.add(mount(image));
+        }
+        for (MountTable.Entry mount : used) {
+            if (NfsLocks.lastUntilReboot(mount)) {
+                return time.withLastingLocks("the NFSv3 locks on " + mount.point());
+            } else if (NfsLocks.hasLease(mount)) {
+                time = time.withLocks("the NFS lease on " + mount.point(), NfsLocks.lease(root, mount));
+            }
+        }
+        return time;
+    }
+
+    /** Examines whether the storage is shared, and whether this machine attaches it again after a reboot. */
+    public List<StorageFinding> examineBoot(Path path) throws IOException {
+        StorageAtBoot boot = new StorageAtBoot(root);
+        MountTable.Entry mount = mount(path);
+        List<StorageFinding> findings = new ArrayList<>();
+        if (isLocal(path)) {
+            findings.add(new StorageFinding(
+                    true, path + " is on a local file system.", "Move it to storage that all hosts share."));
+        } else if (!isDevice(path) && !boot.mounts(mount.point(), mounts())) {
+            String options = mount.options().stream()
+                    .filter(option -> option.matches("vers=3|nolock|local_lock=(all|posix)"))
+                    .map(option -> "," + option)
+                    .collect(Collectors.joining("", "defaults,_netdev", ""));
+            String line = String.join(
+                    " ", mount.source(), mount.point().toString().replace(" ", "\\040"), mount.type(), options, "0 0");
+            findings.add(new StorageFinding(
+                    true,
+                    mount.point() + " is not mounted at boot.",
+                    "Add it: echo " + ShellWords.quote(line) + " >> /etc/fstab"));
+        }
+        for (String target : boot.manualTargets(layers(path))) {
+            findings.add(new StorageFinding(
+                    true,
+                    "This host does not log in to the iSCSI target " + target + " at boot.",
+                    "Change that: iscsiadm -m node -T " + ShellWords.quote(target)
+                            + " -o update -n node.startup -v automatic"));
+        }
+        return findings;
+    }
+
+    /**
+     * Examines whether one network card carries both the heartbeats and a statefile on NFS or iSCSI.
+     *
+     * @param heartbeats addresses of the pool; those of other machines are ignored
+     */
+    public Optional<StorageFinding> examineLinks(Path statefile, Collection<InetSocketAddress> heartbeats)
+            throws IOException {
+        NetworkLinks links = new NetworkLinks(classes);
+        List<String> servers = new ArrayList<>(List.of(mount(statefile).option("addr")));
+        for (BlockLayer layer : layers(statefile)) {
+            if (layer.iscsiSession().isPresent()) {
+                servers.add(Sysfs.text(classes.resolve(
+                        "iscsi_connection/connection" + layer.iscsiSession().get() + ":0/persistent_address")));
+            }
+        }
+        servers.removeIf(String::isEmpty);
+        Set<String> ofStorage = new TreeSet<>();
+        for (String server : servers) {
+            ofStorage.addAll(links.towards(server));
+        }
+        Set<String> ofHeartbeats = new TreeSet<>();
+        for (InetSocketAddress address : heartbeats) {
+            ofHeartbeats.addAll(address.isUnresolved() ? Set.of() : links.of(address.getAddress()));
+        }
+        return ofStorage.size() == 1 && ofStorage.equals(ofHeartbeats)
+                ? Optional.of(new StorageFinding(
+                        false,
+                        "Heartbeats and the statefile share the link "
+                                + ofStorage.iterator().next() + ", so an outage of its switch resets every host on it.",
+                        "Add a second heartbeat network, or bond two links to different switches."))
+                : Optional.empty();
+    }
+
+    Optional<PathFailover> pathFailover(Path path) throws IOException {
+        return PathFailover.of(classes, layers(path));
+    }
+
+    private List<BlockLayer> layers(Path path) throws IOException {
+        Optional<Path> device = isDevice(path)
+                ? Optional.of(path)
+                : MountTable.path(mount(path).source()).filter(source -> source.startsWith("/dev"));
+        return device.isEmpty()
+                ? List.of()
+                : BlockLayer.stack(classes, real(device.get()).getFileName().toString());
+    }
+
+    private MountTable.Entry mount(Path path) throws IOException {
+        return MountTable.containing(real(path), mounts())
+                .orElse(new MountTable.Entry("", Path.of("/"), "", "", List.of()));
+    }
+
+    private List<MountTable.Entry> mounts() {
+        return MountTable.read(root.resolve("proc/self/mountinfo"));
+    }
+
+    private static boolean isDevice(Path path) throws IOException {
+        return real(path).startsWith("/dev");
+    }
+
+    private static Path real(Path path) throws IOException {
+        Path absolute = path.toAbsolutePath().normalize();
+        return Files.exists(absolute)
+                ? absolute.toRealPath()
+                : real(absolute.getParent()).resolve(absolute.getFileName());
+    }
+}

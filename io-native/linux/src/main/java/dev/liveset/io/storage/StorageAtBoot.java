@@ -1,0 +1,71 @@
+package dev.liveset.io.storage;
+
+import dev.liveset.runtime.files.MountTable;
+import dev.liveset.runtime.files.SystemdUnits;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds out whether the machine with this root directory attaches storage again after a reboot. */
+record StorageAtBoot(Path root) {
+    /** Whether fstab, an automounter or an enabled systemd unit mounts it. */
+    boolean mounts(Path point, List<MountTable.Entry> mounted) throws IOException {
+        for (String line : MountTable.lines(root.resolve("etc/fstab"))) {
+            String[] words = line.strip().split("\\s+", -1);
+            if (words.length >= 4
+                    && !words[0].startsWith("#")
+                    && MountTable.path(words[1]).equals(Optional.of(point))) {
+                List<String> options = List.of(words[3].split(",", -1));
+                if (!options.contains("noauto") || options.contains("x-systemd.automount")) {
+                    return true;
+                }
+            }
+        }
+        return point.getNameCount() == 0
+                || mounted.stream().anyMatch(other -> other.type().equals("autofs") && point.startsWith(other.point()))
+                || SystemdUnits.isEnabled(root, unitOf(point));
+    }
+
+    private static String unitOf(Path point) {
+        StringBuilder name = new StringBuilder();
+        for (byte next : point.toString().substring(1).getBytes(StandardCharsets.UTF_8)) {
+            boolean isPlain = next > 0 && (Character.isLetterOrDigit(next) || ":_./".indexOf(next) >= 0);
+            name.append(isPlain ? Character.toString(next) : "\\x%02x".formatted(next));
+        }
+        return name.toString().replace('/', '-') + ".mount";
+    }
+
+    /** Returns the iSCSI targets of a disk to which this machine does not log in. */
+    Set<String> manualTargets(List<BlockLayer> layers) throws IOException {
+        Set<String> targets = new TreeSet<>();
+        for (BlockLayer layer : layers) {
+            if (layer.iscsiSession().isPresent()) {
+                String target = Sysfs.text(root.resolve(
+                        "sys/class/iscsi_session/session" + layer.iscsiSession().get() + "/targetname"));
+                if (!logsIn(root.resolve("etc/iscsi/nodes/" + target))
+                        && !logsIn(root.resolve("var/lib/iscsi/nodes/" + target))) {
+                    targets.add(target);
+                }
+            }
+        }
+        return targets;
+    }
+
+    private static boolean logsIn(Path node) throws IOException {
+        if (Files.isRegularFile(node)) {
+            return Files.readAllLines(node).stream()
+                    .anyMatch(line -> line.matches("node\\.(conn\\[0]\\.)?startup *= *(automatic|onboot) *"));
+        }
+        for (Path below : Sysfs.list(node)) {
+            if (logsIn(below)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

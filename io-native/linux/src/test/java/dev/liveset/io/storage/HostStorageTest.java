@@ -1,0 +1,175 @@
+package dev.liveset.io.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.Generation;
+import dev.liveset.HostConfig;
+import dev.liveset.HostId;
+import dev.liveset.LivesetException;
+import dev.liveset.PoolConfig;
+import dev.liveset.TimingPresets;
+import dev.liveset.runtime.FileStatefileVdi;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HostStorageTest {
+    @TempDir
+    Path root;
+
+    private HostStorage storage;
+
+    private Path write(String name, String text) throws IOException {
+        Files.createDirectories(root.resolve(name).getParent());
+        return Files.writeString(root.resolve(name), text);
+    }
+
+    private void link(String name, Path target) throws IOException {
+        Files.createDirectories(root.resolve(name).getParent());
+        Files.createSymbolicLink(root.resolve(name), target);
+    }
+
+    @BeforeEach
+    void mount() throws IOException {
+        storage = new HostStorage(root);
+        write("proc/self/mountinfo", """
+                1 0 8:1 / / rw - ext4 /dev/vda1 rw
+                2 1 0:2 / /nowhere/nfs\\040a rw - nfs4 nas:/a rw,vers=4.2,local_lock=none,addr=127.0.0.1
+                3 1 0:3 / /nowhere/my-nfs rw shared:7 - nfs4 nas:/b rw,vers=4.0
+                4 1 0:4 / /nowhere/gluster rw - fuse.glusterfs h1:/v rw
+                5 1 0:5 / /nowhere/v3 rw - nfs nas:/c rw,vers=3,hard,local_lock=flock
+                6 1 0:6 / /nowhere/v3/nolock rw - nfs nas:/d rw,vers=3,hard,nolock,local_lock=all
+                """);
+        write("proc/self/mountstats", """
+                device nas:/b mounted on /nowhere/my-nfs with fstype nfs4 statvers=1.1
+                device nas:/a mounted on /nowhere/nfs\\040a with fstype nfs4 statvers=1.1
+                \tnfsv4:\tacl=0x3,sessions,pnfs=not configured,lease_time=20,lease_expired=0
+                """);
+    }
+
+    private static Path on(String mount) {
+        return Path.of("/nowhere", mount, "disk");
+    }
+
+    @Test
+    void shouldKnowWhichStorageIsSharedAndComesBack() throws IOException {
+        write(
+                "etc/fstab",
+                "nas:/a /nowhere/nfs\\040a/ nfs4 defaults 0 0\nh1:/v /nowhere/gluster glusterfs noauto 0 0\n");
+        assertTrue(storage.isLocal(on("")));
+        assertEquals(PoolConfig.Policy.MAJORITY, storage.policyFor(on("gluster")));
+        assertEquals(PoolConfig.Policy.XENSERVER, storage.policyFor(on("my-nfs")));
+        assertEquals(List.of(), storage.examineBoot(on("nfs a")));
+        assertEquals(1, storage.examineBoot(on("gluster")).size());
+        assertEquals(1, storage.examineBoot(on("my-nfs")).size());
+        assertTrue(storage.examineBoot(on("v3/nolock")).get(0).fix().contains("_netdev,vers=3,nolock"));
+        link("etc/systemd/system/remote-fs.target.wants/nowhere-my\\x2dnfs.mount", Path.of("unit"));
+        assertEquals(List.of(), storage.examineBoot(on("my-nfs")));
+    }
+
+    @Test
+    void shouldFindAnIscsiTargetWithoutLoginAtBootBehindMultipath() throws IOException {
+        link(
+                "sys/class/block/sdq",
+                write("sys/devices/host2/session7/block/sdq/dev", "").getParent());
+        write("sys/class/block/dm-77/slaves/sdq", "");
+        write("sys/class/iscsi_session/session7/targetname", "iqn.example:pool\n");
+        String node = "etc/iscsi/nodes/iqn.example:pool/10.0.1.9,3260,1/default";
+        write(node, "node.startup = manual\n");
+        assertTrue(storage.examineBoot(Path.of("/dev/dm-77")).get(0).what().contains("iqn.example:pool"));
+
+        write(node, "node.startup = automatic\n");
+        assertEquals(List.of(), storage.examineBoot(Path.of("/dev/dm-77")));
+    }
+
+    @Test
+    void shouldCountTheLocksOfNfs() throws IOException {
+        PoolConfig pool = new PoolConfig(
+                "p",
+                Generation.parse(new UUID(1, 1).toString()),
+                List.of(new HostConfig(
+                        HostId.of(new UUID(1, 2)),
+                        "a",
+                        List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)))),
+                TimingPresets.balanced(),
+                PoolConfig.Mode.STRICT);
+        assertEquals(Optional.empty(), storage.examineImage(on("v3/nolock")));
+        assertTrue(storage.examineImage(on("v3")).orElseThrow().isProblem());
+        assertFalse(storage.examineImage(on("nfs a")).orElseThrow().isProblem());
+        assertEquals(
+                "the watchdog timeout (16 s)",
+                storage.failoverTime(pool, List.of(on("v3/nolock"))).largestPart());
+        assertEquals(
+                "the NFS lease on /nowhere/nfs a (20 s)",
+                storage.failoverTime(pool, List.of(on("nfs a"))).largestPart());
+        assertEquals(
+                "the NFS lease on /nowhere/my-nfs (90 s)",
+                storage.failoverTime(pool, List.of(on("my-nfs"), on("nfs a"))).largestPart());
+        assertEquals(
+                Optional.empty(),
+                storage.failoverTime(pool, List.of(on("nfs a"), on("v3"))).limit());
+    }
+
+    @Test
+    void shouldRefuseAnRbdImageWithExclusiveLockEvenBelowAnotherDevice() throws IOException {
+        Path disk = Path.of("/dev/dm-77");
+        write("sys/class/block/dm-77/slaves/rbd3p1", "");
+        link(
+                "sys/class/block/rbd3p1",
+                write("sys/devices/rbd/3/block/rbd3/rbd3p1/dev", "").getParent());
+        write("sys/bus/rbd/devices/3/features", "0x000000000000003d\n");
+        assertTrue(assertThrows(LivesetException.class, () -> storage.requireConcurrentWrites(disk))
+                .getMessage()
+                .contains("--image-feature layering"));
+        assertTrue(
+                storage.examineStatefile(disk, TimingPresets.balanced()).get(0).isProblem());
+
+        write("sys/bus/rbd/devices/3/features", "0x0000000000000001\n");
+        assertEquals(List.of(), storage.examineStatefile(disk, TimingPresets.balanced()));
+        assertEquals(PoolConfig.Policy.MAJORITY, storage.policyFor(disk));
+    }
+
+    @Test
+    void shouldWarnOfOneCardButNotOfABond() throws IOException {
+        List<InetSocketAddress> heartbeats = List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
+        write("sys/class/net/lo/lower_vnet0", "");
+        write("sys/class/net/lo/lower_eth0", "");
+        write("sys/class/net/eth0/device", "");
+        assertTrue(storage.examineLinks(on("nfs a"), heartbeats)
+                .orElseThrow()
+                .what()
+                .contains("link eth0"));
+        assertEquals(Optional.empty(), storage.examineLinks(on(""), heartbeats));
+
+        write("sys/class/net/lo/lower_eth1", "");
+        write("sys/class/net/eth1/device", "");
+        assertEquals(Optional.empty(), storage.examineLinks(on("nfs a"), heartbeats));
+    }
+
+    @Test
+    void shouldCheckANewFileButSpareOneWithData() throws Exception {
+        Path file = root.resolve("disk");
+        StorageCheck check = new StorageCheck("disk", file, () -> FileStatefileVdi.open(file));
+        StorageCheck.Result alone = check.run(Duration.ZERO, OptionalInt.of(0), false);
+        assertFalse(alone.passed());
+        assertTrue(alone.troubles().get(0).startsWith("No other machine was seen"));
+
+        Files.writeString(file, "precious", StandardOpenOption.WRITE);
+        assertThrows(LivesetException.class, () -> check.run(Duration.ZERO, OptionalInt.empty(), false));
+        assertEquals('p', Files.readAllBytes(file)[0]);
+    }
+}
