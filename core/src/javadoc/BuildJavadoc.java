@@ -41,7 +41,7 @@ final class BuildJavadoc {
 
     /** The jars on the class path that the modules require. The rest of it belongs to the build tools. */
     private static final Pattern REQUIRED_JAR =
-            Pattern.compile("(slf4j-api|chronicle-bytes|chronicle-core|jna|jackson-core)-\\d.*");
+            Pattern.compile("(jspecify|slf4j-api|chronicle-bytes|chronicle-core|jna|jackson-core)-\\d.*");
 
     private static final Pattern PAGE_LINK = Pattern.compile("(\\w+)\\.md(#.*)?");
     private static final List<Extension> TABLES = List.of(TablesExtension.create());

@@ -2,6 +2,7 @@
 module dev.liveset.etcd {
     requires transitive dev.liveset.host;
     requires com.fasterxml.jackson.core;
+    requires static org.jspecify;
 
     exports dev.liveset.etcd;
 }

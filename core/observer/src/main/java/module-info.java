@@ -1,6 +1,8 @@
 /** Asks a pool from the outside whether a host is provably fenced. Runs on Java 11, and is usable on its own. */
 @SuppressWarnings("module") // The modules named below are compiled later.
 module dev.liveset.observer {
+    requires static org.jspecify;
+
     exports dev.liveset.observer;
     exports dev.liveset.observer.udp;
     exports dev.liveset.observer.protocol to

@@ -1,5 +1,8 @@
 package dev.liveset;
 
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A numbered version of the pool's configuration. A running pool changes its configuration by moving from one edition
  * to the next; see <a href="{@docRoot}/manual/EDITIONS.html">EDITIONS</a>.
@@ -14,14 +17,15 @@ package dev.liveset;
  * @param statefile the disk that hosts read and write
  * @param mirror a second disk that hosts also write while the statefile is being moved; otherwise null
  */
+@NullMarked
 public record Edition(
         long number,
         long after,
         long former,
-        Timings others,
+        @Nullable Timings others,
         boolean diskOnly,
         StatefilePlace statefile,
-        StatefilePlace mirror) {
+        @Nullable StatefilePlace mirror) {
     /** Version 0 of a pool's configuration: the one that the statefile was formatted with. */
     public static final Edition FIRST = new Edition(0, 0, 0, null);
 
@@ -34,7 +38,7 @@ public record Edition(
     /**
      * Creates a configuration version whose statefile is on the disk that the hosts were originally configured with.
      */
-    public Edition(long number, long after, long former, Timings others) {
+    public Edition(long number, long after, long former, @Nullable Timings others) {
         this(number, after, former, others, false, StatefilePlace.GIVEN, null);
     }
 
@@ -52,7 +56,7 @@ public record Edition(
                 withNumber, before.edition().number, ConfigDigest.whole(before), others, diskOnly, statefile, mirror);
     }
 
-    Edition withOthers(Timings timings) {
+    Edition withOthers(@Nullable Timings timings) {
         return new Edition(number, after, former, timings, diskOnly, statefile, mirror);
     }
 

@@ -1,6 +1,7 @@
 package dev.liveset;
 
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A UUID that is written to a pool's statefile when it is formatted, and that distinguishes it from earlier statefiles.
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @param value exactly 32 hexadecimal ASCII characters, in upper or lower case as configured
  */
+@NullMarked
 public record Generation(String value) {
     public Generation {
         HostId.requireHex("generation", value);

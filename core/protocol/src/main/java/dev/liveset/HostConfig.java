@@ -2,6 +2,7 @@ package dev.liveset;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The identity and network addresses of one host in a pool.
@@ -11,6 +12,7 @@ import java.util.List;
  * @param addresses the addresses on which the host receives heartbeats, one per network, with the networks in the same
  *     order for every host; may be empty in simulations
  */
+@NullMarked
 public record HostConfig(HostId id, String name, List<InetSocketAddress> addresses) {
     private static final String VACANT = "(vacant)";
 

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A host's UUID, written as 32 hexadecimal characters without dashes.
@@ -13,6 +14,7 @@ import java.util.UUID;
  *
  * @param value exactly 32 hexadecimal ASCII characters
  */
+@NullMarked
 public record HostId(String value) implements Comparable<HostId> {
     /** The length of an id in the statefile and in packets, in bytes. */
     public static final int LENGTH_BYTES = 32;

@@ -1,9 +1,12 @@
 package dev.liveset;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * Operations on a set of hosts that is stored as a bit mask in a {@code long}. Bit <i>i</i> stands for the host with
  * index <i>i</i> in {@link PoolConfig#hosts()}. Liveset uses this form because it needs no allocation.
  */
+@NullMarked
 public final class HostSet {
     /** The maximum number of hosts in a pool. */
     public static final int MAX_HOSTS = 64;

@@ -1,10 +1,14 @@
 package dev.liveset;
 
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /**
  * An error that an operator can fix, such as an invalid configuration or a failed start. It has a stable
  * {@link #code() code} and a message that says what to do. A host that can no longer run safely does not throw this
  * exception; it fences itself instead.
  */
+@NullMarked
 public final class LivesetException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -80,7 +84,7 @@ public final class LivesetException extends RuntimeException {
         this.code = code;
     }
 
-    public LivesetException(Code code, String sentence, Throwable cause) {
+    public LivesetException(Code code, String sentence, @Nullable Throwable cause) {
         super(sentence, cause);
         this.code = code;
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The delays that a host has measured in its storage, its network and its own process. Use {@link #against} to check
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  *
  * @param histograms one histogram for each kind of measurement; kinds that were not measured are absent
  */
+@NullMarked
 public record MeasuredTimes(Map<Kind, TimeHistogram> histograms) {
     /** With fewer samples than this, the longest sample is a poor estimate of the worst case. */
     static final long ENOUGH = 1_000;

@@ -1,11 +1,14 @@
 package dev.liveset;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The step of the membership protocol that a host has reached. The host publishes its phase in its heartbeats and in
  * the statefile. The eight phases whose names start with {@code FH} are the steps of fault handling, in which the hosts
  * agree on who survives a failure; see <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a>. A phase is stored and
  * sent as its ordinal.
  */
+@NullMarked
 public enum Phase {
     STARTING,
     STARTED,

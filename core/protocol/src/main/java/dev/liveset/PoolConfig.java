@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration that all hosts of a pool must share: the statefile's id ({@link Generation}), the hosts, the
@@ -14,6 +16,7 @@ import java.util.function.ToLongFunction;
  * takes a free slot whatever its id, so the list of a pool that has changed need not be sorted. Derive the next
  * configuration of a running pool from its current one, not with a constructor.
  */
+@NullMarked
 public final class PoolConfig {
     /** Whether the pool may include hosts that run xhad, XenServer's own HA daemon. */
     public enum Mode {
@@ -365,7 +368,7 @@ public final class PoolConfig {
     }
 
     /** Returns the id of the host with the given index, or null if the index is -1 (no host). */
-    public HostId idOf(int index) {
+    public @Nullable HostId idOf(int index) {
         return index < 0 ? null : hosts.get(index).id();
     }
 

@@ -1,9 +1,12 @@
 package dev.liveset;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The state of the pool as a whole, as stored in the statefile; see
  * <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a>. The ordinal is the number stored on disk.
  */
+@NullMarked
 public enum PoolState {
     /** HA is not enabled on this statefile. */
     NONE,

@@ -6,12 +6,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a configuration change of a running pool into safe steps. Hosts do not all switch at the same instant, so each
  * configuration must be safe to run alongside the previous one. See
  * <a href="{@docRoot}/manual/EDITIONS.html">EDITIONS</a>.
  */
+@NullMarked
 public final class PoolSteps {
 
     private PoolSteps() {}
@@ -113,7 +116,7 @@ public final class PoolSteps {
      *
      * @param out the hosts that are not in the liveset, as a {@link HostSet}
      */
-    public static String refusal(PoolConfig now, PoolConfig next, long out) {
+    public static @Nullable String refusal(PoolConfig now, PoolConfig next, long out) {
         if (now.mode() != PoolConfig.Mode.STRICT || next.mode() != PoolConfig.Mode.STRICT) {
             return "A pool with XenServer's daemon in it cannot be changed while it runs.";
         }
@@ -136,7 +139,7 @@ public final class PoolSteps {
      * (see {@link #refusal}), or null if all steps are allowed. Call this before the first step, so that a change does
      * not stop halfway.
      */
-    public static String firstRefusal(PoolConfig now, PoolConfig wanted, long out) {
+    public static @Nullable String firstRefusal(PoolConfig now, PoolConfig wanted, long out) {
         PoolConfig before = now;
         for (PoolConfig step : between(now, wanted)) {
             String refusal = refusal(before, step, out);

@@ -1,5 +1,7 @@
 package dev.liveset;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The location of the statefile, used when a running pool moves it to another disk; see
  * <a href="{@docRoot}/manual/EDITIONS.html">EDITIONS</a>.
@@ -7,6 +9,7 @@ package dev.liveset;
  * @param disk the name that every host uses to open the disk; your application decides what the name means
  * @param maxVms the number of VMs that the disk was formatted for
  */
+@NullMarked
 public record StatefilePlace(String disk, int maxVms) {
     /**
      * A placeholder that stands for the disk that each host was originally configured with. Its {@code disk} is empty,

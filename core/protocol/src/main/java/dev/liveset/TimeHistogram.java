@@ -3,6 +3,7 @@ package dev.liveset;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * An immutable histogram of durations.
@@ -10,6 +11,7 @@ import java.util.TreeMap;
  * @param countByNanos the count of each bucket, keyed by the bucket's upper bound in nanoseconds; each bucket starts
  *     where the previous one ends
  */
+@NullMarked
 public record TimeHistogram(Map<Long, Long> countByNanos) {
     /** Each power of two is split into eight buckets, so a bucket's upper bound is at most an eighth too high. */
     private static final int STEPS_BITS = 3;

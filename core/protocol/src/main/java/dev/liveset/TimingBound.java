@@ -2,6 +2,7 @@ package dev.liveset;
 
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A proven upper limit on a duration, calculated as the sum of the worst-case times of its steps.
@@ -9,6 +10,7 @@ import java.util.Locale;
  * @param name the name of the duration
  * @param terms the steps, in order
  */
+@NullMarked
 public record TimingBound(String name, List<Term> terms) {
     /**
      * One step in the calculation of a time limit.

@@ -4,11 +4,13 @@ import dev.liveset.LivesetException.Code;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Ready-made {@link Timings} that pass all safety checks. Choose a named preset, XenServer's timings, or timings
  * derived from a single timeout.
  */
+@NullMarked
 public final class TimingPresets {
     private static final long SECOND = 1_000_000_000L;
     private static final long MILLI = 1_000_000L;

@@ -3,12 +3,14 @@ package dev.liveset;
 import dev.liveset.LivesetException.Code;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The safety analysis of a set of timings. It evaluates each timing rule in
  * <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a> and gives the worst-case times for detection, fencing, removal
  * and failover. Unsafe timings can be analyzed too, to show why they are rejected.
  */
+@NullMarked
 public final class TimingProof {
     private final List<TimingRelation> relations;
     private final TimingBounds bounds;

@@ -1,6 +1,7 @@
 package dev.liveset;
 
 import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * One inequality between timing values. It is either required for safety or only recommended.
@@ -16,6 +17,7 @@ import java.util.Locale;
  * @param parameter the timing parameter that needs the smallest change to fix a violation
  * @param mendedNanos the nearest value of that parameter that satisfies the inequality, in nanoseconds
  */
+@NullMarked
 public record TimingRelation(
         String rule,
         String left,

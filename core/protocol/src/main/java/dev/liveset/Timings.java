@@ -1,6 +1,7 @@
 package dev.liveset;
 
 import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The intervals and timeouts of a pool, which must be the same on every host. Most applications take one of the
@@ -9,6 +10,7 @@ import java.time.Duration;
  * <p>The builder checks the safety rules R1 to R5 in <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a> and rejects
  * values that violate any of them. That page refers to these values by symbols, such as T1 for the heartbeat timeout.
  */
+@NullMarked
 public final class Timings {
     private final TimingValues values;
     private final TimingProof proof;

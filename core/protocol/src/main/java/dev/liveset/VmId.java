@@ -1,6 +1,8 @@
 package dev.liveset;
 
 import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The UUID of a VM. It is stored as two longs to save memory.
@@ -8,6 +10,7 @@ import java.util.UUID;
  * @param high the most significant 64 bits
  * @param low the least significant 64 bits
  */
+@NullMarked
 public record VmId(long high, long low) implements Comparable<VmId> {
     /** Returns the VM id for the given UUID. */
     public static VmId of(UUID uuid) {
@@ -42,7 +45,7 @@ public record VmId(long high, long low) implements Comparable<VmId> {
 
     // A record's own methods are slow without the optimizing compiler, which the daemon does not use.
     @Override
-    public final boolean equals(Object other) {
+    public final boolean equals(@Nullable Object other) {
         return other instanceof VmId id && high == id.high && low == id.low;
     }
 

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The endpoints and credentials for connecting to etcd. Immutable; {@link #toString()} never shows the password.
@@ -29,6 +30,7 @@ import java.util.regex.Pattern;
  * password-file=/etc/liveset.etcd}. The options are {@code prefix}, {@code user}, {@code password-file},
  * {@code cacert}, {@code cert}, {@code key} and {@code timeout}.
  */
+@NullMarked
 public final class EtcdAccess {
     private static final Pattern ENDPOINT =
             Pattern.compile("(?:(https?):/+)?([^/:\\[\\]\\s]+|\\[[0-9a-fA-F:.%]+])(?::([0-9]{1,5}))?/*");

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Stores the statefile in etcd, for pools without shared storage. Each block of 4096 bytes is one key, and blocks that
@@ -26,6 +27,7 @@ import java.util.function.LongSupplier;
  * cluster every five minutes, as Kubernetes does. {@link #warning()} returns a warning if etcd does not permit
  * compaction or is running out of space.
  */
+@NullMarked
 public final class EtcdVdi implements StatefileVdi, FormatGuard {
     /** Below etcd's limit of 128 operations per transaction. */
     private static final int BLOCKS_AT_ONCE = 120;

@@ -1,12 +1,14 @@
 package dev.liveset.codec;
 
 import java.io.IOException;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * An optional interface that a {@link dev.liveset.statefile.StatefileVdi} can implement to make formatting safer. It
  * stops {@link StatefileFormat#format} from overwriting a disk that this machine is using for something else, or from
  * formatting a file whose file system is too full.
  */
+@NullMarked
 public interface FormatGuard {
     /**
      * Checks that the disk can be formatted, before anything is changed. An implementation may overwrite existing zeros

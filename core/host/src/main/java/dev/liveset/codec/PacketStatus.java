@@ -1,9 +1,12 @@
 package dev.liveset.codec;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The result of validating a received heartbeat. For a rejected heartbeat, the status names the first check that
  * failed. See <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a>.
  */
+@NullMarked
 public enum PacketStatus {
     /** The packet passed all checks and was decoded. */
     ACCEPTED,

@@ -11,12 +11,15 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration versions (editions) that a pool's hosts have recorded in the statefile. The pool may have changed
  * since a host was configured, so a starting host uses this class to find the current configuration. See
  * <a href="{@docRoot}/manual/EDITIONS.html">EDITIONS</a>.
  */
+@NullMarked
 public final class PoolEditions {
     private static final int SECTION = GlobalSectionLayout.SECTION_BYTES;
 
@@ -87,7 +90,7 @@ public final class PoolEditions {
      * @param newestOn a function that returns the {@link #newest} configuration on the disk with the given name, or
      *     null if that disk cannot be read
      */
-    public static PoolConfig follow(PoolConfig known, Function<String, PoolConfig> newestOn) {
+    public static PoolConfig follow(PoolConfig known, Function<String, @Nullable PoolConfig> newestOn) {
         PoolConfig found = known;
         Set<String> seen = new HashSet<>();
         while (seen.add(disk(found))) {
@@ -107,7 +110,8 @@ public final class PoolEditions {
      * @hidden
      */
     @Internal
-    public static PoolConfig forwardingAddress(StatefileVdi vdi, PoolConfig given, PoolKeys keys) throws IOException {
+    public static @Nullable PoolConfig forwardingAddress(StatefileVdi vdi, PoolConfig given, PoolKeys keys)
+            throws IOException {
         try (CheckedMemory memory = CheckedMemory.allocate(Geometry.AREA + SECTION)) {
             vdi.read(Geometry.AREA, memory.buffer(Geometry.AREA, SECTION));
             return signpost(new PoolWordCodec(new Seal(keys)), memory, given);
@@ -120,6 +124,7 @@ public final class PoolEditions {
     }
 
     /** Returns the configuration record in a host's section, or null if there is none. */
+    @Nullable
     PoolWord word(int host) {
         return words[host];
     }
@@ -211,7 +216,7 @@ public final class PoolEditions {
      * @param found the newest configuration on this disk
      * @param newestOn as for {@link #follow}
      */
-    public PoolConfig unlessMoved(PoolConfig found, Function<String, PoolConfig> newestOn) {
+    public PoolConfig unlessMoved(PoolConfig found, Function<String, @Nullable PoolConfig> newestOn) {
         StatefilePlace here = signpost == null ? null : signpost.edition().mirror();
         if (here == null || areSame() || disk(found).equals(disk(signpost))) {
             return found;

@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The secret keys with which a pool's hosts sign their packets and statefile writes. A host signs with the first key
@@ -21,6 +22,7 @@ import java.util.stream.Collectors;
  *
  * <p>{@code KeyChange} replaces the key while HA is on.
  */
+@NullMarked
 public final class PoolKeys {
     /** The minimum length of a key, in bytes. */
     public static final int MIN_KEY_BYTES = 16;

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Undoes the last configuration change of a pool whose hosts are all stopped; see
@@ -21,6 +22,7 @@ import java.util.List;
  * statefile's header under a new version number, and each host finds it there at its next start. Nothing else in the
  * statefile changes, and the statefile stays on its current disk.
  */
+@NullMarked
 public final class PoolUndo {
     private PoolUndo() {}
 

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A decoded listing of a statefile written by Liveset or by XenServer's HA daemon, for troubleshooting. It shows every
@@ -22,6 +23,7 @@ import java.util.Set;
  * @param parts the parts of the statefile: the pool-wide header, each host's heartbeat data, and any parts that hold
  *     the state of the VMs
  */
+@NullMarked
 public record StatefileDump(List<Part> parts) {
     /**
      * One part of the statefile: the pool-wide header, one host's heartbeat data, or one stored copy of a larger record

@@ -18,11 +18,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Formats a statefile for a pool, and checks whether an existing one is usable; see
  * <a href="{@docRoot}/manual/FORMATS.html">FORMATS</a>. Use it only while none of the pool's hosts is running.
  */
+@NullMarked
 public final class StatefileFormat {
     private static final int SECTION = GlobalSectionLayout.SECTION_BYTES;
 

@@ -10,11 +10,13 @@ import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Prepares another disk to take over the statefile of a running pool. See
  * <a href="{@docRoot}/manual/EDITIONS.html">EDITIONS</a>.
  */
+@NullMarked
 public final class StatefileMove {
     private static final int SECTION = GlobalSectionLayout.SECTION_BYTES;
 

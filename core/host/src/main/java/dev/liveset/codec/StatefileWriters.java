@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Detects whether any host is writing to a statefile, for tools that must not change the statefile of a running pool.
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
  * detects hosts of any pool, including hosts that run XenServer's HA daemon. It cannot detect a host that is running
  * without access to this disk.
  */
+@NullMarked
 public final class StatefileWriters {
     /** Covers several write intervals of any common timings, for hosts whose sections give no watchdog timeout. */
     private static final long MIN_MILLIS = 10_000;

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Records the input of a host's agent, so that its decisions can be replayed later from a {@link Recording}. The
@@ -25,6 +26,7 @@ import java.util.function.LongSupplier;
  * flushed to disk every two seconds and when the host fences itself. An external reset therefore loses at most the last
  * 2.5 seconds.
  */
+@NullMarked
 public final class HostRecorder implements AutoCloseable {
     /** How much of its input a host records. */
     public enum Mode {

@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file in which a host recorded the state of its agent and the next few minutes of input. Replaying it repeats the
@@ -28,6 +30,7 @@ import java.util.List;
  * <p>This class can also read all the input in a recording from an earlier release. However, only the release that
  * wrote a recording can repeat the host's decisions; see {@link #canCheckDecisions}.
  */
+@NullMarked
 public final class Recording {
     private static final long MOST_BYTES = 256L << 20;
 
@@ -59,7 +62,11 @@ public final class Recording {
      * @hidden
      */
     @Internal
-    public record Outcome(long steps, Instant end, Event differs, Throwable failure) {}
+    public record Outcome(
+            long steps,
+            Instant end,
+            @Nullable Event differs,
+            @Nullable Throwable failure) {}
 
     private final Path path;
     private final Opening opening;

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Stores the statefile in a regular file. A real pool needs a network or cluster file system; a local one is enough for
@@ -25,6 +26,7 @@ import java.util.function.LongSupplier;
  * share the same cache. All I/O fails while the path points to a different file from the one that was opened. See
  * <a href="{@docRoot}/manual/STORAGE.html">STORAGE</a>.
  */
+@NullMarked
 public final class FileStatefileVdi implements StatefileVdi, FormatGuard {
 
     private static final int CHUNK_BYTES = 64 * ALIGNMENT_BYTES;

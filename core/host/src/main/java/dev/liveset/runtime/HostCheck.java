@@ -1,7 +1,10 @@
 package dev.liveset.runtime;
 
+import org.jspecify.annotations.NullMarked;
+
 /** Checks whether this host is fit to run VMs; see {@link Monitoring#withHostCheck}. */
 @FunctionalInterface
+@NullMarked
 public interface HostCheck {
     /**
      * Returns normally if the host is healthy. The host calls this every five seconds. A call that takes longer than

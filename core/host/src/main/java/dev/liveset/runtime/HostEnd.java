@@ -2,8 +2,11 @@ package dev.liveset.runtime;
 
 import dev.liveset.LivesetException;
 import dev.liveset.fencing.Verdict;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Why the agent of a {@link LivesetHost} stopped. This is the result of {@link LivesetHost#ended()}. */
+@NullMarked
 public sealed interface HostEnd {
     /**
      * The agent stopped with its watchdog disarmed, because the start failed or the host left the pool cleanly.
@@ -11,7 +14,7 @@ public sealed interface HostEnd {
      * @param code the error code, or null after a clean leave
      * @param sentence a message for the operator
      */
-    record Stopped(LivesetException.Code code, String sentence) implements HostEnd {}
+    record Stopped(LivesetException.@Nullable Code code, String sentence) implements HostEnd {}
 
     /**
      * The host would have fenced itself, but it is in shadow mode (a trial mode without a watchdog). The agent has
@@ -21,7 +24,7 @@ public sealed interface HostEnd {
      * @param verdict the reason, or null if the agent failed because of a bug
      * @param sentence the reason, as a message for the operator
      */
-    record WouldHaveFenced(Verdict verdict, String sentence) implements HostEnd {}
+    record WouldHaveFenced(@Nullable Verdict verdict, String sentence) implements HostEnd {}
 
     /**
      * The host fenced itself, but the reset has not ended this process yet. The watchdog is still running and is no
@@ -30,5 +33,5 @@ public sealed interface HostEnd {
      * @param verdict the reason, or null if the agent failed because of a bug
      * @param sentence the reason, as a message for the operator
      */
-    record Fenced(Verdict verdict, String sentence) implements HostEnd {}
+    record Fenced(@Nullable Verdict verdict, String sentence) implements HostEnd {}
 }

@@ -3,6 +3,7 @@ package dev.liveset.runtime;
 import dev.liveset.codec.PacketStatus;
 import dev.liveset.statefile.SectionStatus;
 import java.util.Map;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The metrics of a {@link LivesetHost}: I/O latencies, and counts of the input that it has rejected.
@@ -15,6 +16,7 @@ import java.util.Map;
  * @param olderGlobalSections how often this host read a version of the statefile's pool-wide header that was older than
  *     one it had read before
  */
+@NullMarked
 public record HostFigures(
         Latency statefile,
         Latency heartbeat,

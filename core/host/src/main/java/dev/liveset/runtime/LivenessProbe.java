@@ -1,9 +1,11 @@
 package dev.liveset.runtime;
 
 import dev.liveset.recovery.VmRecord;
+import org.jspecify.annotations.NullMarked;
 
 /** Checks whether the guest in a running VM still responds; see {@link Monitoring#withLiveness}. */
 @FunctionalInterface
+@NullMarked
 public interface LivenessProbe {
     /**
      * Returns whether the guest responds. The VM's host calls this every five seconds, for up to eight VMs at a time. A

@@ -47,6 +47,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One host of a pool, embedded in your application. It joins the liveset (the set of hosts known to be alive), sends
@@ -59,6 +61,7 @@ import java.util.function.UnaryOperator;
  * watchdog that it was built with, and closes them when its agent stops. Thread-safe.
  * <a href="{@docRoot}/manual/EMBEDDING.html">EMBEDDING</a> has a complete example.
  */
+@NullMarked
 public final class LivesetHost implements AutoCloseable {
     private static final Duration LEAVE_LIMIT = Duration.ofSeconds(30);
     static final Duration COMMAND_PATIENCE = Duration.ofSeconds(30);
@@ -185,7 +188,7 @@ public final class LivesetHost implements AutoCloseable {
      * @hidden
      */
     @Internal
-    public void inherit(PoolStatus last) {
+    public void inherit(@Nullable PoolStatus last) {
         parts.futures().inherit(last);
     }
 
@@ -329,7 +332,7 @@ public final class LivesetHost implements AutoCloseable {
     }
 
     /** Returns the latest status of this host and the pool, or null if there is none yet. */
-    public PoolStatus status() {
+    public @Nullable PoolStatus status() {
         return parts.status();
     }
 
@@ -762,7 +765,7 @@ public final class LivesetHost implements AutoCloseable {
          * Sets the ID by which Liveset detects that this host has rebooted. The default is the kernel's boot ID;
          * override it for a host that is not a whole machine. The ID must change each time that host boots.
          */
-        public Builder bootId(UUID id) {
+        public Builder bootId(@Nullable UUID id) {
             bootId = id;
             return this;
         }

@@ -6,6 +6,7 @@ import dev.liveset.recovery.MonitoringSettings;
 import dev.liveset.recovery.Probe;
 import java.time.Duration;
 import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * How a host reacts to failures that leave it running: a VM that loses its disk, a hung guest, or a fault in the host
@@ -17,6 +18,7 @@ import java.util.Objects;
  *         .withHostCheck(() -> requireCarrier("bond0")));
  * }</pre>
  */
+@NullMarked
 public final class Monitoring {
     /** No liveness probe, no host check, and a storage limit of one minute. */
     public static final Monitoring DEFAULTS = new Monitoring(MonitoringSettings.DEFAULTS, null, null);

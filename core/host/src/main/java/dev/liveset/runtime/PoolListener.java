@@ -2,6 +2,7 @@ package dev.liveset.runtime;
 
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.recovery.PoolNews;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Receives events from the pool. Events are delivered in order, one at a time, on a dedicated thread.
@@ -11,6 +12,7 @@ import dev.liveset.recovery.PoolNews;
  * events other than status updates are counted in the log.
  */
 @FunctionalInterface
+@NullMarked
 public interface PoolListener {
     /** Called for each event, such as a change of status or the removal of a host. */
     void onEvent(PoolEvent event);

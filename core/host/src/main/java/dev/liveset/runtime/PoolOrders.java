@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Commands for the whole pool, such as starting a VM or putting a host into maintenance. Get an instance from
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
  * started, stopped or moved, use {@link VmOrder#done}. Timeouts and results are the same as for
  * {@link LivesetHost#submit}.
  */
+@NullMarked
 public final class PoolOrders {
     private static final int ANY = -1;
 

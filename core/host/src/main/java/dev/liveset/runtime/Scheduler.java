@@ -1,12 +1,14 @@
 package dev.liveset.runtime;
 
 import dev.liveset.observer.Fate;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Your application's own scheduler, which restarts VMs in place of Liveset; see
  * <a href="{@docRoot}/manual/EMBEDDING.html">EMBEDDING</a>. Liveset never calls it on the agent's thread, so its methods
  * may block.
  */
+@NullMarked
 public interface Scheduler {
     /**
      * Restarts the VMs of a fenced host. The master calls this for each fenced incarnation until a call has returned

@@ -2,8 +2,10 @@ package dev.liveset.runtime;
 
 import dev.liveset.LivesetException;
 import dev.liveset.agent.PoolStatus;
+import org.jspecify.annotations.NullMarked;
 
 /** The outcome of {@link LivesetHost#start()}. */
+@NullMarked
 public sealed interface StartResult {
     /**
      * The host has joined the liveset.

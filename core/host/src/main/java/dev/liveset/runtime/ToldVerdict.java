@@ -1,6 +1,7 @@
 package dev.liveset.runtime;
 
 import dev.liveset.fencing.Verdict;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A decision about a host, such as fencing or removing it, together with which host reported the decision and when.
@@ -11,4 +12,5 @@ import dev.liveset.fencing.Verdict;
  *     the message was read, on the reading host's clock.
  * @param verdict the decision and its reason
  */
+@NullMarked
 public record ToldVerdict(int toldBy, long wallClockMillis, Verdict verdict) {}

@@ -21,6 +21,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>Sending and receiving allocate no memory as long as all hosts use their configured addresses and ports. Receiving
  * a datagram from any other address allocates about 130 bytes, unless the previous datagram came from the same sender.
  */
+@NullMarked
 public final class UdpHeartbeatChannel implements HeartbeatChannel {
     private static final int MAX_PER_POLL = 256;
     private static final int MAX_DATAGRAM_BYTES = 2048;

@@ -1,6 +1,7 @@
 package dev.liveset.runtime;
 
 import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The timeouts for calls to a {@link dev.liveset.recovery.Hypervisor}; all must be positive. If a call times out, its
@@ -12,6 +13,7 @@ import java.time.Duration;
  * @param stop the timeout for stopping a VM, including the time that the guest gets to shut down
  * @param move the timeout for a live migration
  */
+@NullMarked
 public record VmDeadlines(Duration look, Duration start, Duration stop, Duration move) {
     /** The defaults: 10 s to list the VMs, 60 s to start, 2 min to stop, and 30 min to migrate. */
     public static final VmDeadlines USUAL = new VmDeadlines(

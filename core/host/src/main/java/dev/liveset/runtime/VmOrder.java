@@ -4,11 +4,13 @@ import dev.liveset.recovery.CommandResult;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Tracks a command to start, stop or move a VM. The command is first stored durably ({@link #written}) and then carried
  * out ({@link #done()}). Cancelling either future only ends the wait, so the outcome of the command is then unknown.
  */
+@NullMarked
 public final class VmOrder {
     private static final Duration USUAL = Duration.ofMinutes(3);
 

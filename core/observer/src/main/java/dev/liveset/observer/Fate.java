@@ -2,6 +2,8 @@ package dev.liveset.observer;
 
 import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a pool knows about one incarnation of one host, with the evidence. An incarnation is one run of the host's
@@ -10,6 +12,7 @@ import java.util.UUID;
  * <p>Only {@link Kind#FENCED} proves that VMs have stopped, and only those of that incarnation. A scheduler
  * should therefore record the incarnation in which it started a VM, and ask about that one.
  */
+@NullMarked
 public final class Fate {
     /** What has become of an incarnation. */
     public enum Kind {
@@ -68,7 +71,7 @@ public final class Fate {
     }
 
     @Override
-    public boolean equals(Object other) {
+    public boolean equals(@Nullable Object other) {
         if (other == null || other.getClass() != Fate.class) {
             return false;
         }

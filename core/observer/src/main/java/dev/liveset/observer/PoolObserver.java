@@ -3,6 +3,7 @@ package dev.liveset.observer;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Asks a pool about its hosts from the outside, for example from a management server. An observer has no vote and no
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Open one with {@code UdpPoolObserver.open}. Thread-safe. See
  * <a href="{@docRoot}/manual/OBSERVING.html">OBSERVING</a>.
  */
+@NullMarked
 public interface PoolObserver extends AutoCloseable {
     /**
      * Returns the fate of the host's newest incarnation. Blocks until a member has answered, or for the observer's

@@ -1,6 +1,7 @@
 package dev.liveset.failover;
 
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The result of an admission check: whether the pool could still restart its protected VMs after the target number of
@@ -13,6 +14,7 @@ import java.util.Optional;
  *     changed pool would not survive. For {@link Verdict#WOULD_NOT_FIT}, it lists the VMs that do not fit, and its list
  *     of lost hosts is empty. For any other verdict there is no counter-example.
  */
+@NullMarked
 public record Admission(Verdict verdict, Optional<Proof> proof, Optional<CounterExample> counterExample) {
 
     static Admission proven(Proof proof) {

@@ -1,5 +1,7 @@
 package dev.liveset.failover;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * A group of VMs that should run on different hosts.
  *
@@ -8,6 +10,7 @@ package dev.liveset.failover;
  *     only when it can
  * @param racks whether the VMs must also be in different {@linkplain PlannerHost#rack() racks}
  */
+@NullMarked
 public record AntiAffinityGroup(String name, boolean hard, boolean racks) {
     public AntiAffinityGroup {
         Checks.name(name, "anti-affinity group");

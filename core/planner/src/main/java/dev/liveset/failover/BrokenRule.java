@@ -5,12 +5,14 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A placement rule that running VMs break.
  *
  * @param vms the indices of the VMs that break it
  */
+@NullMarked
 public record BrokenRule(Kind kind, List<Integer> vms) {
     /** The kinds of rule, most important first. */
     public enum Kind {

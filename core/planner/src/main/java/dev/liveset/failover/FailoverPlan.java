@@ -7,8 +7,10 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.NullMarked;
 
 /** A restart plan: where the VMs of lost hosts restart, in which order, and which VMs cannot be placed. Immutable. */
+@NullMarked
 public final class FailoverPlan {
 
     private final PlannerPool pool;

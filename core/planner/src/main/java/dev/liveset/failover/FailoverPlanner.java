@@ -3,6 +3,7 @@ package dev.liveset.failover;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides where the VMs of lost hosts restart, and calculates how many host failures a pool can tolerate. Hosts and VMs
@@ -22,6 +23,7 @@ import java.util.Optional;
  * only if {@link #maxHostFailuresToTolerate} is true of {@link #plan}, and if every host has the same planner.
  */
 @FunctionalInterface
+@NullMarked
 public interface FailoverPlanner {
 
     /**

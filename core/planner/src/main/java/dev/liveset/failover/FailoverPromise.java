@@ -1,6 +1,7 @@
 package dev.liveset.failover;
 
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The failover guarantee: how many host failures a pool is currently guaranteed to survive.
@@ -12,6 +13,7 @@ import java.util.List;
  * @param nonAgile the protected VMs that are restricted to certain hosts; the guarantee does not cover such a VM once
  *     all of its hosts have failed
  */
+@NullMarked
 public record FailoverPromise(
         FailoverPlan now, PromisedLosses simultaneous, PromisedLosses sequential, List<NonAgileVm> nonAgile) {
 

@@ -1,5 +1,7 @@
 package dev.liveset.failover;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * A VM that needs a restart but cannot be placed, and the host that comes closest to fitting it.
  *
@@ -11,6 +13,7 @@ package dev.liveset.failover;
  *     the problem
  * @param missing the size of the shortfall, in MiB for memory
  */
+@NullMarked
 public record LeftOver(int vm, Reason reason, int nearestHost, String resource, long missing) {
 
     /** Why a VM cannot be placed. */

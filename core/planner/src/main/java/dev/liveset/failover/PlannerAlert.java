@@ -1,6 +1,9 @@
 package dev.liveset.failover;
 
+import org.jspecify.annotations.NullMarked;
+
 /** An alert for the operator about failover capacity or a failed restart. {@link PlannerAlerts} raises them. */
+@NullMarked
 public sealed interface PlannerAlert {
 
     /**

@@ -4,11 +4,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Turns a series of planner results and restart outcomes into alerts. Each alert is raised once, when its condition
  * first occurs. Not thread-safe.
  */
+@NullMarked
 public final class PlannerAlerts {
 
     private static final int UNKNOWN = Integer.MAX_VALUE;

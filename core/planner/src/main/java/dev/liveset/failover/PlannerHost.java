@@ -2,6 +2,7 @@ package dev.liveset.failover;
 
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A host, as input to the planner.
@@ -14,6 +15,7 @@ import java.util.Objects;
  * @param resources the host's capacity for each resource other than memory, by name; a missing entry counts as 0
  * @param rack the name of the rack or room whose hosts can fail together; if empty, the host counts as a rack of its own
  */
+@NullMarked
 public record PlannerHost(
         String name,
         long memoryMib,

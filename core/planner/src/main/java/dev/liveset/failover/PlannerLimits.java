@@ -1,5 +1,7 @@
 package dev.liveset.failover;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * Limits on how much the planner searches. The limits count steps, not time, so every machine gets the same answer.
  *
@@ -11,6 +13,7 @@ package dev.liveset.failover;
  *     than quick capacity calculations can show; at least 0. In pools of up to 256 VMs, the search that covers hosts
  *     failing one after another gets thirty times as many steps.
  */
+@NullMarked
 public record PlannerLimits(int nodesPerPlan, long stepsPerPromise) {
 
     /** Limits for everyday use. With them, the planner takes tens of milliseconds for a pool of 64 hosts. */

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The planner's input: the hosts, the VMs, where each VM runs, and the placement constraints. Immutable.
@@ -11,6 +13,7 @@ import java.util.Objects;
  * <p>A host's free memory is its total memory minus its reserved memory and the memory of all VMs on it. An
  * overcommitted host has zero free memory.
  */
+@NullMarked
 public final class PlannerPool {
 
     private final List<PlannerHost> hosts;
@@ -67,7 +70,7 @@ public final class PlannerPool {
 
     /** Two pools are equal if they have equal hosts, VMs, groups and resources, in the same order. */
     @Override
-    public boolean equals(Object other) {
+    public boolean equals(@Nullable Object other) {
         return other instanceof PlannerPool pool
                 && hosts.equals(pool.hosts)
                 && vms.equals(pool.vms)

@@ -2,6 +2,7 @@ package dev.liveset.failover;
 
 import java.util.BitSet;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Tracks a changing pool. For each proposed change, such as starting a VM, it can check whether the pool would still
@@ -12,6 +13,7 @@ import java.util.Optional;
  *
  * <p>Not thread-safe.
  */
+@NullMarked
 public final class PlannerSession {
 
     private final PlannerLimits limits;

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A VM, as input to the planner. Create one with {@link #named}.
@@ -23,6 +25,7 @@ import java.util.Objects;
  * @param group the index of the VM's anti-affinity group, or {@link #NO_GROUP}
  * @param resources how much the VM needs of each resource other than memory, by name; a missing entry counts as 0
  */
+@NullMarked
 public record PlannerVm(
         String name,
         long memoryMib,
@@ -31,7 +34,7 @@ public record PlannerVm(
         Protection protection,
         int order,
         Duration startDelay,
-        BitSet allowedHosts,
+        @Nullable BitSet allowedHosts,
         int group,
         Map<String, Long> resources) {
 
@@ -74,7 +77,7 @@ public record PlannerVm(
 
     /** Returns a copy of the set of hosts on which the VM may run, or null if it may run on every host. */
     @Override
-    public BitSet allowedHosts() {
+    public @Nullable BitSet allowedHosts() {
         return allowedHosts == null ? null : (BitSet) allowedHosts.clone();
     }
 
@@ -106,7 +109,7 @@ public record PlannerVm(
     }
 
     /** Returns a copy that may run only on {@code hosts}. Null allows every host. */
-    public PlannerVm allowedOn(BitSet hosts) {
+    public PlannerVm allowedOn(@Nullable BitSet hosts) {
         return new PlannerVm(
                 name, memoryMib, host, incomingHost, protection, order, startDelay, hosts, group, resources);
     }

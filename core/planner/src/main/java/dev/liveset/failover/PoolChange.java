@@ -1,6 +1,9 @@
 package dev.liveset.failover;
 
+import org.jspecify.annotations.NullMarked;
+
 /** A change to a pool, which a {@link PlannerSession} can check or apply. */
+@NullMarked
 public sealed interface PoolChange {
 
     /** Returns a copy of {@code pool} with this change applied. */

@@ -1,6 +1,7 @@
 package dev.liveset.failover;
 
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * How many host failures a pool is guaranteed to survive, for either simultaneous or sequential failures.
@@ -11,6 +12,7 @@ import java.util.Optional;
  * @param proof how {@code promised} was established
  * @param counterExample a loss of {@code promised + 1} hosts that the planner cannot handle; empty if none was found
  */
+@NullMarked
 public record PromisedLosses(int promised, int upperBound, Proof proof, Optional<CounterExample> counterExample) {
 
     /** Returns whether {@link #promised()} equals {@link #upperBound()}, so that no planner could do better. */

@@ -1,6 +1,9 @@
 package dev.liveset.failover;
 
+import org.jspecify.annotations.NullMarked;
+
 /** How the planner proved that a pool survives a certain number of host failures. */
+@NullMarked
 public enum Proof {
     /** The planner made a restart plan for every way in which the guaranteed number of hosts can fail. */
     EVERY_LOSS_PLANNED("a plan for every loss of that many hosts"),

@@ -1,6 +1,9 @@
 package dev.liveset.failover;
 
+import org.jspecify.annotations.NullMarked;
+
 /** Whether a VM is restarted when its host fails. */
+@NullMarked
 public enum Protection {
     /** The VM is restarted whenever it is not running, and the planner reserves failover capacity for it. */
     PROTECTED,

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Whether a pool survives the loss of any one {@linkplain PlannerHost#rack() rack}. The proof is a restart plan for the
@@ -17,6 +18,7 @@ import java.util.function.Function;
  * @param racks the racks that have a live host; empty if no host is in a rack
  * @param counterExample the hosts of a rack whose loss leaves protected VMs without a host; empty if there is none
  */
+@NullMarked
 public record RackTolerance(List<Rack> racks, Optional<CounterExample> counterExample) {
     /**
      * Hosts that can fail together.

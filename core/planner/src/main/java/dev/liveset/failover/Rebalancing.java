@@ -1,6 +1,7 @@
 package dev.liveset.failover;
 
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The migrations that restore a pool's placement rules and even out its memory load. Each one is possible once the
@@ -11,6 +12,7 @@ import java.util.List;
  * @param isFewest whether a search has shown that no shorter list achieves as much
  * @param isPartial whether the list was cut off at {@link #MAX_MOVES}, so that another run finds more
  */
+@NullMarked
 public record Rebalancing(List<Move> moves, List<BrokenRule> stillBroken, boolean isFewest, boolean isPartial) {
     /** The maximum number of migrations in one result. */
     public static final int MAX_MOVES = 500;

@@ -5,8 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
 
 /** Suggests the smallest single changes that would let a pool tolerate a target number of host failures. */
+@NullMarked
 public final class Remedies {
 
     /** The maximum number of hosts and of VMs to try, so that large pools still get a quick answer. */

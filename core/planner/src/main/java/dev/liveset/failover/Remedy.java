@@ -1,6 +1,9 @@
 package dev.liveset.failover;
 
+import org.jspecify.annotations.NullMarked;
+
 /** A single change that would let a pool tolerate its target number of host failures. */
+@NullMarked
 public sealed interface Remedy {
 
     /** Add an enabled host with the given memory for VMs, in MiB. */

@@ -2,6 +2,7 @@ package dev.liveset.failover;
 
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A group of VMs that a restart plan starts at the same time.
@@ -10,6 +11,7 @@ import java.util.List;
  * @param placements the VMs and their hosts: protected VMs first, then by descending memory
  * @param pauseAfter how long to wait before the next wave: the longest start delay of any VM in this wave
  */
+@NullMarked
 public record RestartWave(int order, List<Placement> placements, Duration pauseAfter) {
     public RestartWave {
         placements = List.copyOf(placements);

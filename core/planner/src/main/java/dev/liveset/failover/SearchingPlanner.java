@@ -3,12 +3,14 @@ package dev.liveset.failover;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The default planner. It places all protected VMs whenever a placement exists and can be found within its search
  * limits. It reports that a pool survives a number of host failures only if it can prove that its own restart plans
  * handle those failures; see <a href="{@docRoot}/manual/PLANNER.html">PLANNER</a>.
  */
+@NullMarked
 public final class SearchingPlanner implements FailoverPlanner {
 
     private final PlannerLimits limits;

@@ -1,6 +1,7 @@
 package dev.liveset.failover;
 
 import java.util.BitSet;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A simple planner that places VMs in order of decreasing size, each on the host with the most free memory. It serves
@@ -10,6 +11,7 @@ import java.util.BitSet;
  * that a pool survives a number of host failures only after making a plan for every way in which that many hosts can
  * fail. For a large pool, it therefore reports a low number.
  */
+@NullMarked
 public final class WorstFitPlanner implements FailoverPlanner {
 
     private final int planLimit;

@@ -2,8 +2,10 @@ package dev.liveset.agent;
 
 import dev.liveset.PoolState;
 import dev.liveset.recovery.PoolCommand;
+import org.jspecify.annotations.NullMarked;
 
 /** A command that an operator or your application gives to one host. */
+@NullMarked
 public sealed interface Command {
     /** Calls the method of the visitor that matches this command's type. */
     void giveTo(Taker taker);

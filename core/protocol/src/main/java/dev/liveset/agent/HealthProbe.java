@@ -1,5 +1,7 @@
 package dev.liveset.agent;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * Checks and restarts this host's management agent, the service that manages its VMs; see the health check in
  * <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a>.
@@ -7,6 +9,7 @@ package dev.liveset.agent;
  * <p>Both methods may block and throw. Liveset calls them one at a time on a separate thread and never interrupts them.
  * A call that takes longer than {@link HealthSettings} allows counts as failed, whatever its result.
  */
+@NullMarked
 public interface HealthProbe {
     /**
      * Returns normally if the management agent is healthy. Otherwise throws an exception that describes the problem in

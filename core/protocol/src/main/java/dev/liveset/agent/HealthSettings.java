@@ -1,6 +1,7 @@
 package dev.liveset.agent;
 
 import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * How often a host checks its management agent (the service that manages its VMs), and how it reacts to a failed check.
@@ -12,6 +13,7 @@ import java.time.Duration;
  *     check may make the host fence itself
  * @param restartTimeout the total time that all restarts may take to make the management agent healthy again
  */
+@NullMarked
 public record HealthSettings(Duration interval, Duration timeout, int restarts, Duration restartTimeout) {
     private static final Duration LONGEST = Duration.ofDays(1);
 

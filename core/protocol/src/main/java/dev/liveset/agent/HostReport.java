@@ -1,5 +1,7 @@
 package dev.liveset.agent;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * What the reporting host knows about one host of the pool. The described host may be the reporting host itself. Ages
  * are in milliseconds, and -1 means never.
@@ -24,6 +26,7 @@ package dev.liveset.agent;
  *     liveset
  * @param statefileCorrupted whether the described host finds the statefile corrupted
  */
+@NullMarked
 public record HostReport(
         int sinceStatefileMillis,
         int sinceHeartbeatMillis,

@@ -1,6 +1,7 @@
 package dev.liveset.agent;
 
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A detailed snapshot of what one host knows about its pool, for diagnostics. XenServer's HA daemon, xhad, returns
@@ -13,6 +14,7 @@ import java.util.List;
  * @param olderSections how many times, since its agent started, this host has ignored a host's section of the statefile
  *     because it had already read newer content there
  */
+@NullMarked
 public record LivesetReport(PoolStatus status, List<HostReport> hosts, long stalePackets, long olderSections) {
     public LivesetReport {
         hosts = List.copyOf(hosts);

@@ -3,8 +3,10 @@ package dev.liveset.agent;
 import dev.liveset.VmId;
 import dev.liveset.fencing.Verdict;
 import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
 
 /** An event that a host reports to your application. Each change is reported once. */
+@NullMarked
 public sealed interface PoolEvent {
     /** The host's state, the liveset, the master or a VM has changed. The event carries the complete new status. */
     record StatusChanged(PoolStatus status) implements PoolEvent {}

@@ -7,6 +7,7 @@ import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.PoolTable;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * An immutable snapshot of what one host knows about itself and the pool. Sets of hosts are {@link dev.liveset.HostSet}
@@ -32,6 +33,7 @@ import java.util.Optional;
  * @param claims the VMs that may be running on this host
  * @param online whether this host is in the liveset and is neither starting nor stopping
  */
+@NullMarked
 public record PoolStatus(
         int host,
         Phase phase,

@@ -1,6 +1,7 @@
 package dev.liveset.fencing;
 
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * One observation that supports a {@link Verdict}.
@@ -9,6 +10,7 @@ import java.util.List;
  * @param fact a description of the observation, including units
  * @param ages the times that the description mentions, in machine-readable form
  */
+@NullMarked
 public record Evidence(String subject, String fact, List<Age> ages) {
     /** The source of an observation. */
     public enum Channel {

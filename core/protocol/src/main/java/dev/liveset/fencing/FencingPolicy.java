@@ -1,6 +1,7 @@
 package dev.liveset.fencing;
 
 import dev.liveset.PoolConfig;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides whether this host survives a failure or fences itself. The decision depends only on the given facts, so every
@@ -23,6 +24,7 @@ import dev.liveset.PoolConfig;
  * itself.
  */
 @FunctionalInterface
+@NullMarked
 public interface FencingPolicy {
     /**
      * What a host does after the hosts have agreed on their view of a failure (after the third rendezvous).

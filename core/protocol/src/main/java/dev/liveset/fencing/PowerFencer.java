@@ -1,6 +1,7 @@
 package dev.liveset.fencing;
 
 import dev.liveset.HostId;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * An optional interface to a device that can cut a host's power and confirm that it is off, such as a BMC or a PDU. A
@@ -35,6 +36,7 @@ import dev.liveset.HostId;
  *       only frozen may run twice. Test this by switching each host off and on once before you use the power fencer.
  * </ul>
  */
+@NullMarked
 public interface PowerFencer {
     /**
      * Cuts the host's power, unless it is already off, and reports the result. An exception is treated as

@@ -1,6 +1,7 @@
 package dev.liveset.fencing;
 
 import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The result of a call to a {@link PowerFencer}.
@@ -8,6 +9,7 @@ import java.util.Objects;
  * @param status the outcome
  * @param evidence a description for the operator: which device was asked and what it reported
  */
+@NullMarked
 public record PowerReport(Status status, String evidence) {
     /** The outcome of an attempt to cut a host's power. */
     public enum Status {

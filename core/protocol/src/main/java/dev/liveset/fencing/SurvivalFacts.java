@@ -1,5 +1,7 @@
 package dev.liveset.fencing;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The input of a {@link FencingPolicy}: what the hosts have agreed on by the third rendezvous of a fault-handling
  * round. A host is identified by its index in the pool's configuration, and sets of hosts are
@@ -16,6 +18,7 @@ package dev.liveset.fencing;
  * @param rule1 whether survival rule 1 holds: this host has the statefile and is in the best partition
  * @param rule2 whether survival rule 2 holds: no host has the statefile, and all hosts hear each other
  */
+@NullMarked
 public record SurvivalFacts(
         int self,
         long configuredHosts,

@@ -1,6 +1,7 @@
 package dev.liveset.fencing;
 
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A decision about a host, such as fencing or removing it, together with the evidence for it. The {@link VerdictCode}
@@ -10,6 +11,7 @@ import java.util.List;
  * @param host the index of the host that the decision is about
  * @param evidence the observations behind the decision, most important first
  */
+@NullMarked
 public record Verdict(VerdictCode code, int host, List<Evidence> evidence) {
     public Verdict {
         evidence = List.copyOf(evidence);

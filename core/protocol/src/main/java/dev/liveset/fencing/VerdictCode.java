@@ -1,9 +1,12 @@
 package dev.liveset.fencing;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The kinds of decision that are made about a host. Each has a description for the operator, the rule that applies, and
  * what would have led to a different decision. The constants are never renamed or reused.
  */
+@NullMarked
 public enum VerdictCode {
     /**
      * The host fenced itself because it lost the statefile while another host still had it, and the pool's policy did

@@ -1,6 +1,7 @@
 package dev.liveset.fencing;
 
 import dev.liveset.LivesetException;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A timer that must be fed regularly and otherwise resets the host. Examples are a hardware watchdog and a separate
@@ -9,6 +10,7 @@ import dev.liveset.LivesetException;
  *
  * <p>Liveset calls it from one thread, in order. A call must not block for more than a few milliseconds.
  */
+@NullMarked
 public interface Watchdog extends AutoCloseable {
     /**
      * Starts the timer.

@@ -3,6 +3,8 @@ package dev.liveset.heartbeat;
 import dev.liveset.PoolConfig;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The network transport for heartbeats. It sends datagrams to the other hosts over one or more networks, and it may
@@ -11,6 +13,7 @@ import java.util.function.Consumer;
  * <p>Only the agent's thread calls it, except that {@link #wakeup()}, {@link #linkUp()} and {@link #check} may be
  * called from any thread.
  */
+@NullMarked
 public interface HeartbeatChannel extends AutoCloseable {
     /** A callback for the datagrams that {@link #poll} receives. */
     @FunctionalInterface
@@ -42,7 +45,7 @@ public interface HeartbeatChannel extends AutoCloseable {
      * throw nor delay heartbeats. The default returns null, and this host then answers no
      * <a href="{@docRoot}/manual/OBSERVING.html">observer</a>.
      */
-    default Consumer<ByteBuffer> returnPath() {
+    default @Nullable Consumer<ByteBuffer> returnPath() {
         return null;
     }
 

@@ -1,5 +1,7 @@
 package dev.liveset.quorum;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The application's part in the two choices of the quorum: which side of a network partition survives, and which host
  * is master. Pass an instance to {@code LivesetHost.Builder.quorum}. The rest of the quorum, which agrees on the liveset
@@ -12,6 +14,7 @@ package dev.liveset.quorum;
  * throws, the previous answers stay in effect and the operator is warned. The answers are recorded, so a recording
  * replays exactly.
  */
+@NullMarked
 public interface QuorumAdvisor {
     /**
      * Returns this host's extra weight; values outside 0 to 10,000 are treated as the nearer of these limits. After a

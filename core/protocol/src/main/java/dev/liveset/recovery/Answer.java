@@ -1,6 +1,7 @@
 package dev.liveset.recovery;
 
 import dev.liveset.VmId;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A host's report that it has finished with a {@link Permit}, the master's permission to run a VM. The VM is not
@@ -12,6 +13,7 @@ import dev.liveset.VmId;
  * @param kind why the permit ended
  * @param words a human-readable message from the hypervisor; may be empty
  */
+@NullMarked
 public record Answer(VmId vm, Permit permit, Kind kind, String words) {
     /** Creates a report that a {@link Permit} has ended, without a message from the hypervisor. */
     public Answer(VmId vm, Permit permit, Kind kind) {

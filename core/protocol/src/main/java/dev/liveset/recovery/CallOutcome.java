@@ -1,6 +1,9 @@
 package dev.liveset.recovery;
 
+import org.jspecify.annotations.NullMarked;
+
 /** The outcome of a call to the hypervisor. */
+@NullMarked
 public enum CallOutcome {
     /** The call succeeded. */
     DONE,

@@ -2,6 +2,7 @@ package dev.liveset.recovery;
 
 import dev.liveset.Internal;
 import dev.liveset.VmId;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A host's durable record that a VM may be running on it. The host writes the claim before it starts the VM, and drops
@@ -17,6 +18,7 @@ import dev.liveset.VmId;
  * @param problem what is wrong with the VM on this host
  * @param largerMib the VM's size in MiB according to the hypervisor, if that is more than its record says; otherwise 0
  */
+@NullMarked
 public record Claim(
         VmId vm,
         Permit permit,

@@ -1,9 +1,12 @@
 package dev.liveset.recovery;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The state of a VM that a host has claimed, meaning that the VM may be running there. The ordinal is the number stored
  * on disk.
  */
+@NullMarked
 public enum ClaimState {
     /** The host is about to start the VM. */
     CLAIMED,

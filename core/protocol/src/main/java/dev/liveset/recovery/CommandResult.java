@@ -1,5 +1,7 @@
 package dev.liveset.recovery;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The result of a command from an operator or from your application.
  *
@@ -7,6 +9,7 @@ package dev.liveset.recovery;
  * @param sentence a message that explains the outcome or says what to do. On success it is empty, unless it
  *     warns that the command has broken a target of the pool.
  */
+@NullMarked
 public record CommandResult(Status status, String sentence) {
     /** The outcome of a command. */
     public enum Status {

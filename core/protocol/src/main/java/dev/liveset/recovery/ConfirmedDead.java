@@ -1,5 +1,7 @@
 package dev.liveset.recovery;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * An administrator's confirmation that a host is powered off. The confirmation expires as soon as the host starts
  * again.
@@ -7,4 +9,5 @@ package dev.liveset.recovery;
  * @param host the host's index
  * @param incarnation the number of the host's most recent run, as known at the time of the confirmation
  */
+@NullMarked
 public record ConfirmedDead(int host, long incarnation) {}

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The interface through which Liveset starts, stops and lists the VMs on the <b>local</b> host. Your application
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
  * running on this host and has stopped the local copy. Other tools may safely stop, pause and move VMs; Liveset finds a
  * moved VM and leaves it where it is.
  */
+@NullMarked
 public interface Hypervisor {
     /** Returns the VMs that are running on this host, including those that are starting or being migrated to it. */
     Set<VmId> running() throws Exception;

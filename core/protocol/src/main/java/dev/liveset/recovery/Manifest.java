@@ -2,6 +2,7 @@ package dev.liveset.recovery;
 
 import dev.liveset.Internal;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The record that a host keeps in the statefile for the other hosts to read if the host fails. Most importantly, the
@@ -37,6 +38,7 @@ import java.util.List;
  * @param knowsAttributes whether the host's release reads and preserves {@link Attributes}
  * @param fitness whether the host is fit to take VMs
  */
+@NullMarked
 public record Manifest(
         int host,
         long incarnation,

@@ -1,6 +1,8 @@
 package dev.liveset.recovery;
 
 import dev.liveset.HostSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The master's permission for one host to run one VM; see <a href="{@docRoot}/manual/RECOVERY.html">RECOVERY</a>. A
@@ -13,6 +15,7 @@ import dev.liveset.HostSet;
  * @param host the index of the host that may run the VM
  * @param incarnation the number of the host's run for which the permit is valid; each new run has a higher number
  */
+@NullMarked
 public record Permit(long epoch, long sequence, int host, long incarnation) {
     /**
      * Combines a counter and the master's host index into an epoch, which identifies one master's term of office.
@@ -50,7 +53,7 @@ public record Permit(long epoch, long sequence, int host, long incarnation) {
 
     // Written out for speed, as in VmId.
     @Override
-    public final boolean equals(Object other) {
+    public final boolean equals(@Nullable Object other) {
         return other instanceof Permit permit
                 && epoch == permit.epoch
                 && sequence == permit.sequence

@@ -3,6 +3,7 @@ package dev.liveset.recovery;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import java.util.Set;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A command that changes the pool's VMs or settings, which are stored in the {@link PoolTable}. Any host accepts it and
@@ -11,6 +12,7 @@ import java.util.Set;
  *
  * <p>No subtype will ever be added, so a program can safely rely on an exhaustive list of the subtypes.
  */
+@NullMarked
 public sealed interface PoolCommand {
     /** The value that a command uses in place of a VM id when the command applies to a host or to the whole pool. */
     VmId NO_VM = new VmId(0, 0);

@@ -1,6 +1,7 @@
 package dev.liveset.recovery;
 
 import dev.liveset.HostSet;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The requests that are currently in effect to put hosts into maintenance, to reboot hosts, or to stop all VMs. They
@@ -15,6 +16,7 @@ import dev.liveset.HostSet;
  * @param poolOff whether the VMs were stopped by {@link PoolCommand#poolOff}
  * @param masterStamp a hash that identifies the run of the master that stored these requests, or 0 if unknown
  */
+@NullMarked
 public record PoolIntent(
         long maintenance, long rebooting, int rebootStamp, long recalled, boolean poolOff, int masterStamp) {
     /** The value for a pool with no request for maintenance, for a reboot or to stop all VMs. */

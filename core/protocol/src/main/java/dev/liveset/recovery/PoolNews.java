@@ -1,17 +1,20 @@
 package dev.liveset.recovery;
 
 import dev.liveset.VmId;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A notification about a host, a VM or the pool. Later versions may add new kinds, so handle the ones you know and show
  * the {@link #sentence} of any other. The sealed type {@code PoolEvent}, in contrast, never gets new kinds.
  */
+@NullMarked
 public interface PoolNews {
     /** Returns a human-readable message that says what happened and, where useful, what to do. */
     String sentence();
 
     /** Returns the VM that this notification is about, or null if it is not about a VM. */
-    default VmId vm() {
+    default @Nullable VmId vm() {
         return null;
     }
 

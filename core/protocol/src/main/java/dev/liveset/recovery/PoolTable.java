@@ -4,6 +4,8 @@ import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pool's database: its VMs, their assignments to hosts and the pool-wide settings. The master writes the table to
@@ -23,6 +25,7 @@ import java.util.stream.IntStream;
  * @param poolAttributes the pool's optional settings
  * @param hostAttributes each host's optional settings, by host index; the list ends with the last host that has any
  */
+@NullMarked
 public record PoolTable(
         long epoch,
         long sequence,
@@ -130,7 +133,7 @@ public record PoolTable(
     }
 
     /** Returns the record of the given VM, or null if the VM is not in the table. */
-    public VmRecord find(VmId vm) {
+    public @Nullable VmRecord find(VmId vm) {
         for (VmRecord candidate : vms) {
             if (candidate.vm().equals(vm)) {
                 return candidate;

@@ -2,6 +2,7 @@ package dev.liveset.recovery;
 
 import dev.liveset.Internal;
 import dev.liveset.VmId;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The actions that a {@link VmRecovery} can ask the host to perform. The host performs them in the order requested.
@@ -10,6 +11,7 @@ import dev.liveset.VmId;
  * queued behind the host's regular statefile I/O. At any time, a {@code VmRecovery} may have at most one
  * {@link #writeManifest}, one {@link #writeTable} and one read per region in progress.
  */
+@NullMarked
 public interface RecoveryActions {
     /**
      * Writes this host's {@link Manifest}, its record in the statefile of the VMs that it may be running. The result

@@ -3,6 +3,7 @@ package dev.liveset.recovery;
 import dev.liveset.HostSet;
 import dev.liveset.Internal;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The settings that VM recovery uses on one host. They do not change while the host's agent runs.
@@ -26,6 +27,7 @@ import java.util.List;
  *     keeps it up to date
  * @param monitoring how the host monitors itself and its VMs
  */
+@NullMarked
 public record RecoverySettings(
         int self,
         List<String> hostNames,

@@ -1,9 +1,12 @@
 package dev.liveset.recovery;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The result of reading a region, one of the areas that a host owns in the statefile; see {@link RegionKind}. A region
  * that yields no content must be treated as unknown, never as empty.
  */
+@NullMarked
 public enum RegionStatus {
     /** The region was read, and the newest valid copy was decoded. */
     VALID,

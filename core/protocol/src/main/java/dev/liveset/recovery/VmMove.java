@@ -2,6 +2,7 @@ package dev.liveset.recovery;
 
 import dev.liveset.HostConfig;
 import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A request to live-migrate a VM to another host.
@@ -11,4 +12,5 @@ import java.time.Duration;
  * @param to the destination host
  * @param within how long Liveset waits for the result before it treats the VM's location as unknown
  */
+@NullMarked
 public record VmMove(VmRecord vm, Permit permit, HostConfig to, Duration within) {}

@@ -2,12 +2,15 @@ package dev.liveset.recovery;
 
 import java.io.IOException;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown by {@link Hypervisor#start} when a start has definitely failed: the VM is not running and will not come up
  * later. Liveset then retries or assigns the VM to another host. After any other exception, Liveset assumes that the VM
  * may be running until a stop succeeds.
  */
+@NullMarked
 public final class VmNotStartedException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -22,7 +25,7 @@ public final class VmNotStartedException extends IOException {
         super(reason);
     }
 
-    public VmNotStartedException(String reason, Throwable cause) {
+    public VmNotStartedException(String reason, @Nullable Throwable cause) {
         super(reason, cause);
     }
 

@@ -2,6 +2,8 @@ package dev.liveset.recovery;
 
 import dev.liveset.VmId;
 import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A VM's entry in the {@link PoolTable}: its settings, whether it should be running, and where.
@@ -26,6 +28,7 @@ import java.util.Set;
  * @param hold a condition that suspends normal handling of the VM, such as the pool being switched off
  * @param attributes the optional settings, such as preferred hosts
  */
+@NullMarked
 public record VmRecord(
         VmId vm,
         String name,
@@ -37,8 +40,8 @@ public record VmRecord(
         int group,
         boolean hardGroup,
         boolean desiredRunning,
-        Permit assignment,
-        Permit move,
+        @Nullable Permit assignment,
+        @Nullable Permit move,
         boolean haltedStaysDown,
         Hold hold,
         Attributes attributes) {
@@ -55,8 +58,8 @@ public record VmRecord(
             int group,
             boolean hardGroup,
             boolean desiredRunning,
-            Permit assignment,
-            Permit move,
+            @Nullable Permit assignment,
+            @Nullable Permit move,
             boolean haltedStaysDown,
             Hold hold) {
         this(
@@ -88,8 +91,8 @@ public record VmRecord(
             int group,
             boolean hardGroup,
             boolean desiredRunning,
-            Permit assignment,
-            Permit move,
+            @Nullable Permit assignment,
+            @Nullable Permit move,
             boolean haltedStaysDown) {
         this(
                 vm,
@@ -123,8 +126,8 @@ public record VmRecord(
             int group,
             boolean hardGroup,
             boolean desiredRunning,
-            Permit assignment,
-            Permit move) {
+            @Nullable Permit assignment,
+            @Nullable Permit move) {
         this(
                 vm,
                 name,
@@ -252,11 +255,11 @@ public record VmRecord(
         return with(running, assignment, move, Hold.NONE);
     }
 
-    public VmRecord withAssignment(Permit permit) {
+    public VmRecord withAssignment(@Nullable Permit permit) {
         return with(desiredRunning, permit, move, hold);
     }
 
-    public VmRecord withMove(Permit permit) {
+    public VmRecord withMove(@Nullable Permit permit) {
         return with(desiredRunning, assignment, permit, hold);
     }
 

@@ -5,6 +5,8 @@ import dev.liveset.VmId;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The component that decides which host runs which VM, based on the liveset; see
@@ -14,6 +16,7 @@ import java.util.TreeSet;
  * <p>An implementation must not read a clock or do I/O; it requests all work through {@link RecoveryActions}. Only the
  * agent calls the implementation, and only during a <i>step</i>, which is the processing of one event.
  */
+@NullMarked
 public interface VmRecovery {
     /**
      * Decides what the host must do next, given the current view and earlier callbacks, and requests that work through
@@ -26,13 +29,13 @@ public interface VmRecovery {
      * Called when a host's {@link Manifest}, its record of the VMs that it may be running, has been read. The manifest
      * is null unless the status {@link RegionStatus#isValid is valid}.
      */
-    void onManifest(int host, long beganNanos, RegionStatus status, Manifest manifest);
+    void onManifest(int host, long beganNanos, RegionStatus status, @Nullable Manifest manifest);
 
     /**
      * Called when a host's copy of the {@link PoolTable}, the pool's VMs and settings, has been read. The table is null
      * unless the status {@link RegionStatus#isValid is valid}.
      */
-    void onTable(int host, long beganNanos, RegionStatus status, PoolTable table);
+    void onTable(int host, long beganNanos, RegionStatus status, @Nullable PoolTable table);
 
     /**
      * Called when a write of this host's {@link Manifest}, its record of the VMs that it may be running, has succeeded
@@ -44,7 +47,7 @@ public interface VmRecovery {
     void onTableWritten(long sequence, boolean ok);
 
     /** Called with the VMs that the hypervisor lists as running, or with null if the hypervisor could not list them. */
-    void onVmsListed(Set<VmId> running);
+    void onVmsListed(@Nullable Set<VmId> running);
 
     /**
      * Called with the state of each VM that the hypervisor knows. The default passes the VMs that are present on this

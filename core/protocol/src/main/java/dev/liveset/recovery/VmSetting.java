@@ -1,11 +1,13 @@
 package dev.liveset.recovery;
 
 import java.util.Set;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A VM setting that can be changed on its own with {@link PoolCommand#edit}. When a host forwards such a command to the
  * master, it sends the settings as a bit mask in which each setting's ordinal is its bit number.
  */
+@NullMarked
 public enum VmSetting {
     NAME,
     MEMORY,

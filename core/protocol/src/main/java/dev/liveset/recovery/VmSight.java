@@ -2,6 +2,7 @@ package dev.liveset.recovery;
 
 import dev.liveset.VmId;
 import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The state of one VM as the local hypervisor reports it.
@@ -14,6 +15,7 @@ import java.util.Objects;
  *     is subtracted from the host's, and a pool VM that is larger than its record says has its record corrected.
  * @param diskError the disk error that has paused the VM, if any; see {@link Hypervisor#resume}
  */
+@NullMarked
 public record VmSight(VmId vm, VmState state, String words, long memoryMib, DiskError diskError) {
     /** Why the hypervisor has paused a VM whose disk request failed. */
     public enum DiskError {

@@ -1,9 +1,12 @@
 package dev.liveset.recovery;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The state of a VM on a host, or the way it stopped there. Report a specific state only if the hypervisor is sure of
  * it; otherwise report {@link #GONE}.
  */
+@NullMarked
 public enum VmState {
     /** The VM is starting. The start may still fail. */
     STARTING,

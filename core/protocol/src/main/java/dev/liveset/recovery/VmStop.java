@@ -3,6 +3,8 @@ package dev.liveset.recovery;
 import dev.liveset.HostConfig;
 import dev.liveset.VmId;
 import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request to stop a VM.
@@ -13,7 +15,9 @@ import java.time.Duration;
  * @param next the host that will run the VM next, or null if it stays down or that is not decided yet
  * @param within how long Liveset waits for the result; after that it assumes that the VM may still be running
  */
-public record VmStop(VmId vm, Permit permit, Reason reason, HostConfig next, Duration within) {
+@NullMarked
+public record VmStop(
+        VmId vm, Permit permit, Reason reason, @Nullable HostConfig next, Duration within) {
     /** The reason for stopping a VM. */
     public enum Reason {
         /** An operator asked for the shutdown. Try a clean shutdown of the guest first. */

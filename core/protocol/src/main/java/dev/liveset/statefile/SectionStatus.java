@@ -1,9 +1,12 @@
 package dev.liveset.statefile;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The result of reading one section of the statefile: either the block that one host writes, or the global section that
  * holds pool-wide state. Only {@link #VALID} and {@link #NEVER_WRITTEN} give any information about the section's host.
  */
+@NullMarked
 public enum SectionStatus {
     /** The section passed all checks. */
     VALID,

@@ -2,6 +2,7 @@ package dev.liveset.statefile;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The shared disk or file that holds the statefile (VDI stands for virtual disk image). Reads and writes must bypass
@@ -10,6 +11,7 @@ import java.nio.ByteBuffer;
  * <p>A call may block forever if the disk hangs. Liveset makes one call at a time from a dedicated thread, and never
  * interrupts that thread.
  */
+@NullMarked
 public interface StatefileVdi extends AutoCloseable {
     /** Every implementation must accept offsets, lengths and buffer addresses that are multiples of this many bytes. */
     int ALIGNMENT_BYTES = 4096;

@@ -5,11 +5,13 @@ import dev.liveset.RuleBranch;
 import dev.liveset.RuleTally;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Named counters for the events in simulation runs. They show whether the runs reached the situations that they were
  * meant to test. Not thread-safe.
  */
+@NullMarked
 public final class Coverage {
     private final TreeMap<String, Long> counts = new TreeMap<>();
 

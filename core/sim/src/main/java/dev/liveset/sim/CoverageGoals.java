@@ -8,11 +8,13 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The situations that a long series of random simulations must reach: every branch of the protocol's rules, every error
  * code, and every fault pattern.
  */
+@NullMarked
 public final class CoverageGoals {
     /** The number of random simulations within which every coverage goal must be reached. */
     public static final long LONG_RUN = 20_000;

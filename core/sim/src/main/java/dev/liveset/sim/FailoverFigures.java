@@ -1,6 +1,7 @@
 package dev.liveset.sim;
 
 import dev.liveset.TimingProof;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The metrics from a {@link FailoverMeasurement}. Times are in nanoseconds from the moment when a host was powered off,
@@ -15,6 +16,7 @@ import dev.liveset.TimingProof;
  *     of the master
  * @param trouble a description of the first thing that went wrong; empty if nothing did
  */
+@NullMarked
 public record FailoverFigures(
         long failures, long ofMasters, long removal, long failover, long failoverOfMaster, String trouble) {
     /** The result before any failure has been measured. */

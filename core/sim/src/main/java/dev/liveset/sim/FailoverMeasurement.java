@@ -19,6 +19,7 @@ import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.time.Duration;
 import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Measures failover times in a simulated pool. It powers off one host after another at random moments, records how long
@@ -28,6 +29,7 @@ import java.util.Arrays;
  * packets take up to one tick of the agent's timer, and clock rates differ by as much as the timings allow. No other
  * faults are injected. The same seed gives the same result.
  */
+@NullMarked
 public final class FailoverMeasurement {
     private static final long SECOND = 1_000_000_000L;
     private static final long LOOK_NANOS = SECOND / 10;

@@ -5,12 +5,14 @@ import static dev.liveset.sim.SourceEdit.edit;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A deliberate bug that can be planted in every host of a simulated pool, to test that the simulator's checkers (its
  * automatic tests of invariants) detect the bug. Each bug is one or more edits to Liveset's source code, which the
  * simulator compiles at run time. See {@link Simulation#withBug}.
  */
+@NullMarked
 public enum PlantedBug {
     /** No bug is planted. */
     NONE(List.of()),

@@ -1,6 +1,8 @@
 package dev.liveset.sim;
 
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of one simulation run.
@@ -14,9 +16,10 @@ import java.util.List;
  * @param restNanos how long the pool took to settle after the last fault, in nanoseconds; -1 if it never did
  * @param story the event log, one line per entry; empty for {@link Simulation#run}, which keeps no log
  */
+@NullMarked
 public record RunReport(
-        Violation violation,
-        String claimsNothing,
+        @Nullable Violation violation,
+        @Nullable String claimsNothing,
         Coverage coverage,
         long steps,
         long events,

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A scripted simulation: a pool, a timeline of faults and expectations, and optionally a planted bug. One scenario
@@ -21,6 +22,7 @@ import java.util.function.UnaryOperator;
  * @param timeline the script of faults and expectations, one line per entry
  * @param beginSeconds the virtual time at which the scripted part of the timeline begins, in seconds
  */
+@NullMarked
 public record Scenario(
         String name,
         PoolConfig pool,

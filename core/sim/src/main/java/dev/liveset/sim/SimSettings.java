@@ -2,6 +2,7 @@ package dev.liveset.sim;
 
 import dev.liveset.sim.parts.Conditions;
 import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The background conditions of a simulation: the delays and error rates that apply even when no fault is being
@@ -28,6 +29,7 @@ import java.time.Duration;
  *     hypervisor calls can fail, the power fencers can fail too.
  */
 @SuppressWarnings("exports") // The record itself declares every method of the unexported supertype.
+@NullMarked
 public record SimSettings(
         int networks,
         double packetLoss,

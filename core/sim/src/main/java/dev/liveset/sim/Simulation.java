@@ -17,11 +17,13 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Runs a simulated pool, either with random faults that are determined entirely by a seed, or from a scripted timeline.
  * Immutable. Runs share no state, so several threads may run simulations at the same time.
  */
+@NullMarked
 public final class Simulation {
     private final PoolConfig pool;
     private final SimSettings settings;

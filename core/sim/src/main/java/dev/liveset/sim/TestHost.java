@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * One simulated machine of a {@link TestPool}. Let your hypervisor or scheduler call {@link #startVm}, {@link #stopVm}
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
  * when your {@link Hypervisor#move} returns. The machine's VMs survive a crash of the host's process, and end when the
  * machine is reset or loses power.
  */
+@NullMarked
 public final class TestHost {
     private final TestPool pool;
     private final SimHost machine;
@@ -60,10 +62,11 @@ public final class TestHost {
      * @throws IllegalStateException if the process is not {@linkplain #isRunning running}
      */
     public Member member() {
-        if (!isRunning()) {
+        Member member = application.member();
+        if (member == null) {
             throw new IllegalStateException("no process is running on " + name() + "; ask another host");
         }
-        return application.member();
+        return member;
     }
 
     /**

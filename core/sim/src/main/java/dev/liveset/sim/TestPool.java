@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The test kit: a simulated pool that runs <i>your</i> hypervisor, scheduler, listener and replaced modules in virtual
@@ -50,6 +51,7 @@ import java.util.function.Consumer;
  * not sleep, wait for a future or start threads; use {@link #await} and {@link #every} instead. The same test then gives
  * the same run every time. See <a href="{@docRoot}/manual/SIMULATING.html">SIMULATING</a>.
  */
+@NullMarked
 public final class TestPool implements AutoCloseable {
     static final long HOST_MEMORY_MIB = 65_536;
     private static final long VM_MEMORY_MIB = 1_024;

@@ -1,6 +1,7 @@
 package dev.liveset.sim;
 
 import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * An invariant or expectation that was violated in a simulation.
@@ -10,6 +11,7 @@ import java.util.Locale;
  * @param step the number of steps that the hosts' agents took before the violation
  * @param atNanos the virtual time of the violation, in nanoseconds
  */
+@NullMarked
 public record Violation(String checker, String sentence, long step, long atNanos) {
     @Override
     public String toString() {

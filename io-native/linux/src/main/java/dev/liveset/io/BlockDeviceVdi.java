@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Stores the statefile on a Linux block device. The device is always opened with O_DIRECT and O_DSYNC, so I/O bypasses
@@ -25,6 +26,7 @@ import java.util.function.LongSupplier;
  * <p>Only one thread may do I/O at a time. Another thread may call {@link #close()} while an
  * I/O hangs; the device and the internal buffer are then released when the hung I/O returns.
  */
+@NullMarked
 public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
     private static final int BOUNCE_BYTES = 64 * ALIGNMENT_BYTES;
     private static final long BLKGETSIZE64 = 0x80081272L;

@@ -4,11 +4,13 @@ import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A monotonic clock for {@code LivesetHost.Builder.clock} that keeps counting while the machine is suspended
  * (CLOCK_BOOTTIME). It returns the nanoseconds since boot and allocates nothing. Thread-safe.
  */
+@NullMarked
 public final class BootClock implements LongSupplier {
     private static final int CLOCK_BOOTTIME = 7;
     private static final int TIMESPEC_BYTES = 16;

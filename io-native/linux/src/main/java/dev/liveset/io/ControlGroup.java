@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A Linux control group (cgroup) and all groups below it. Use it to let a {@link KeeperWatchdog} kill VMs that are not
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  *
  * @param directory the group's directory, for example {@code /sys/fs/cgroup/machine.slice}
  */
+@NullMarked
 public record ControlGroup(Path directory) {
     private static final String KILL = "cgroup.kill";
     private static final String MEMBERS = "cgroup.procs";

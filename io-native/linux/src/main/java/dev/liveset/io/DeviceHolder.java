@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A process that has a device open.
@@ -16,6 +17,7 @@ import java.util.Set;
  * @param pid the process ID
  * @param command the process name, as the kernel reports it
  */
+@NullMarked
 public record DeviceHolder(long pid, String command) {
     /** Returns the processes that have the device open, as far as {@code /proc} shows them to this process. */
     static List<DeviceHolder> of(Path device) {

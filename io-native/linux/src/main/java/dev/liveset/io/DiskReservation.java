@@ -1,6 +1,7 @@
 package dev.liveset.io;
 
 import dev.liveset.HostId;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Optional I/O fencing for a VM's disk: lets the disk reject writes from individual hosts. The disk identifies each
@@ -14,6 +15,7 @@ import dev.liveset.HostId;
  * Reservations add to the protection of a watchdog; they do not make failover faster. Any call may block until the disk
  * responds. Calls report errors in their results instead of throwing.
  */
+@NullMarked
 public interface DiskReservation {
     /** Registers this host's key, which allows the host to write. */
     ReservationReport register(long key);

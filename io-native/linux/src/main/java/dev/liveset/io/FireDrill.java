@@ -14,6 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Tests whether a watchdog really resets this machine. The drill arms the watchdog, feeds it for longer than its
@@ -24,6 +25,7 @@ import java.util.function.LongSupplier;
  * <p>Run the drill only while no VM runs on this machine: the reset does not flush any data to disk. See
  * <a href="{@docRoot}/manual/WATCHDOG.html">WATCHDOG</a>.
  */
+@NullMarked
 public final class FireDrill {
     private static final long MILLI = 1_000_000L;
     private static final long SECOND = 1_000 * MILLI;

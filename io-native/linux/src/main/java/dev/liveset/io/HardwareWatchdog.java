@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The machine's hardware watchdog, accessed through a device such as {@code /dev/watchdog}. It can be armed only if it
@@ -21,6 +22,7 @@ import java.util.function.LongSupplier;
  * When an immediate reset is needed, this class first asks the kernel to reset the machine without flushing any data.
  * If that request fails, the timer still fires. See <a href="{@docRoot}/manual/WATCHDOG.html">WATCHDOG</a>.
  */
+@NullMarked
 public final class HardwareWatchdog implements Watchdog {
     private static final long SECOND = 1_000_000_000L;
     /** The value of {@link #current} while no entry of {@link #timeouts} is in effect. */

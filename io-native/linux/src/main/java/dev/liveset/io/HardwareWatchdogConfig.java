@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The settings of a {@link HardwareWatchdog}: which device to use, and the evidence that it works. Immutable.
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param pretimeout the time between the driver's warning alarm and the reset, if the driver supports such an alarm;
  *     zero for no alarm
  */
+@NullMarked
 public record HardwareWatchdogConfig(
         Path device, Optional<Path> drillRecord, Set<WatchdogDoubt> accepted, Duration pretimeout) {
     /**

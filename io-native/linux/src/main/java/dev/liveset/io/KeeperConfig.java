@@ -5,6 +5,7 @@ import dev.liveset.LivesetException.Code;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The settings of a {@link KeeperWatchdog}: which processes it kills when it fires.
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param evidence a file to which the keeper appends one line when it fires
  * @param vms control groups to kill as well, for VMs that a separate service runs
  */
+@NullMarked
 public record KeeperConfig(
         ProcessGroup group,
         boolean vmsOutsideGroup,

@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A software watchdog for hosts without a hardware watchdog. A small separate process, the <i>keeper</i>, kills the
@@ -25,6 +26,7 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Each feed carries an absolute deadline on the machine's monotonic clock, so a delayed message does not postpone
  * the kill.
  */
+@NullMarked
 public final class KeeperWatchdog implements Watchdog {
     private static final long SECOND = 1_000_000_000L;
     private static final long START_NANOS = 20 * SECOND;

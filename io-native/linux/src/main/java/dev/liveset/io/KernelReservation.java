@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Implements {@link DiskReservation} with SCSI and NVMe persistent reservations of type <i>write exclusive, registrants
@@ -15,6 +16,7 @@ import java.util.function.Consumer;
  * <p>This class works on whole disks. Multipath devices, partitions and logical volumes are reported as not supporting
  * reservations. The process needs CAP_SYS_ADMIN.
  */
+@NullMarked
 public final class KernelReservation implements DiskReservation {
     private static final long REGISTER = 0x4018_70c8L;
     private static final long RESERVE = 0x4010_70c9L;

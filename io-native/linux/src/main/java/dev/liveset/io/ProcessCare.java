@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Operating system settings that protect the host process from pauses: locked memory, real-time priority for the agent
@@ -15,6 +16,7 @@ import java.util.Optional;
  * fix. Safety does not depend on these settings. Without them, however, a heavily loaded host may pause for so long
  * that the other hosts declare it failed.
  */
+@NullMarked
 public final class ProcessCare {
     private static final int MCL_CURRENT = 1;
     private static final int MCL_FUTURE = 2;

@@ -2,6 +2,7 @@ package dev.liveset.io;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A Unix process group, which a {@link KeeperWatchdog} kills instead of resetting the machine. Child processes stay in
@@ -9,6 +10,7 @@ import dev.liveset.LivesetException.Code;
  *
  * @param id the process group ID, which is the process ID of the group's leader; greater than 1
  */
+@NullMarked
 public record ProcessGroup(int id) {
     public ProcessGroup {
         if (id <= 1) {

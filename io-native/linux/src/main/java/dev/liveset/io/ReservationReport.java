@@ -1,6 +1,7 @@
 package dev.liveset.io;
 
 import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The result of a {@link DiskReservation} call.
@@ -8,6 +9,7 @@ import java.util.Objects;
  * @param status the outcome
  * @param evidence a message for the operator that names the disk and gives its response
  */
+@NullMarked
 public record ReservationReport(Status status, String evidence) {
     /** The outcome of a reservation call. */
     public enum Status {

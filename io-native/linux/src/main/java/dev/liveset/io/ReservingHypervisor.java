@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Wraps a {@link Hypervisor} and adds I/O fencing with disk reservations. Before a VM starts on this host, the VM's
@@ -47,6 +48,7 @@ import java.util.function.Supplier;
  * migrates the VM, the destination gets write access at the first {@link #look} that sees the VM arriving. If the
  * migration completes before any {@code look} has seen it, the VM cannot write to its disks.
  */
+@NullMarked
 public final class ReservingHypervisor implements Hypervisor {
     private final Hypervisor hypervisor;
     private final List<HostConfig> hosts;

@@ -1,10 +1,13 @@
 package dev.liveset.io;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * A problem that may keep a watchdog device from resetting the machine in time. Some problems are only warnings. Others
  * prevent arming unless they are passed to {@link HardwareWatchdogConfig#accepting}. The rest always prevent arming.
  * The names are stable, because operators use them in their configuration.
  */
+@NullMarked
 public enum WatchdogDoubt {
     /** The device does not exist. */
     MISSING(Kind.FATAL),

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The result of checking whether a hardware watchdog is safe to arm. The checks cover the device, the processes that
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param refused the problems that prevent arming and that the operator has not chosen to ignore; empty if the watchdog
  *     may be armed
  */
+@NullMarked
 public record WatchdogProof(
         String identity, List<String> facts, List<WatchdogFinding> findings, List<WatchdogFinding> refused) {
     private static final String SOFTDOG = "Software Watchdog";

@@ -28,12 +28,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * An observer that sends signed UDP datagrams to the heartbeat addresses of a pool's hosts. It learns the addresses of
  * the other hosts from the members, and so follows changes of the pool. Each observer has one socket. All observers in
  * a JVM share one thread for the network, and up to four for callbacks.
  */
+@NullMarked
 public final class UdpPoolObserver implements PoolObserver {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration LONGEST_TIMEOUT = Duration.ofMinutes(1);

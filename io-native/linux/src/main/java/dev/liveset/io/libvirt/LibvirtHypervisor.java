@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A {@link Hypervisor} that runs VMs through this host's libvirtd. A VM's ID is the UUID of its libvirt domain. The
@@ -45,6 +46,7 @@ import java.util.stream.Collectors;
  * such a call waits. Domains that are not in the pool are listed but never changed. See
  * <a href="{@docRoot}/manual/LIBVIRT.html">LIBVIRT</a>.
  */
+@NullMarked
 public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
     private final LibvirtLinks libvirtd;
     private final DomainFile files;

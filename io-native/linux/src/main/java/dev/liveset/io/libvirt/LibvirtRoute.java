@@ -2,6 +2,8 @@ package dev.liveset.io.libvirt;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The addresses of another host for a live migration. This host's libvirtd makes the connection, so the certificates,
@@ -11,7 +13,8 @@ import dev.liveset.LivesetException.Code;
  * @param memory the URI to which the guest's memory is sent, for example {@code tcp://10.0.1.2}; null lets the
  *     destination choose
  */
-public record LibvirtRoute(String libvirtd, String memory) {
+@NullMarked
+public record LibvirtRoute(String libvirtd, @Nullable String memory) {
     public LibvirtRoute {
         if (libvirtd == null || !libvirtd.contains("://")) {
             throw new LivesetException(

@@ -20,11 +20,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Examines how this machine reaches the statefile and the disks of VMs, and changes nothing. A path may be a file, a
  * directory or a block device, and need not exist yet. A call can block for as long as that storage hangs.
  */
+@NullMarked
 public final class HostStorage {
     private static final long RBD_EXCLUSIVE_LOCK = 1 << 2;
 

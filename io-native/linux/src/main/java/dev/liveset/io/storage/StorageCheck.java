@@ -24,9 +24,11 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Tests whether storage can hold a statefile, and which timings it supports, by writing to it and reading back. */
+@NullMarked
 public final class StorageCheck {
     private static final long HANGS_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long BYTES = (long) CheckBlock.PLACES * CheckBlock.BYTES;

@@ -1,5 +1,7 @@
 package dev.liveset.io.storage;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * A weakness in the way that this host reaches shared storage.
  *
@@ -7,4 +9,5 @@ package dev.liveset.io.storage;
  * @param what the weakness, as a sentence
  * @param fix what to do; empty if nothing is known
  */
+@NullMarked
 public record StorageFinding(boolean isProblem, String what, String fix) {}
