@@ -5,19 +5,14 @@ import dev.liveset.daemon.admin.WatchdogCommand;
 import dev.liveset.daemon.admin.statefile.FormatCommand;
 import dev.liveset.daemon.admin.statefile.StatefileCommand;
 import dev.liveset.daemon.admin.storage.StorageCommand;
-import dev.liveset.daemon.cli.AlertCommand;
-import dev.liveset.daemon.cli.ConfirmDeadCommand;
 import dev.liveset.daemon.cli.DoctorCommand;
 import dev.liveset.daemon.cli.EventsCommand;
-import dev.liveset.daemon.cli.FateCommand;
-import dev.liveset.daemon.cli.HaCommand;
 import dev.liveset.daemon.cli.PoolSwitchCommand;
-import dev.liveset.daemon.cli.RebalanceCommand;
-import dev.liveset.daemon.cli.StatusCommand;
 import dev.liveset.daemon.cli.UpgradeCommand;
+import dev.liveset.daemon.cli.VerbCommand;
 import dev.liveset.daemon.cli.VmCommand;
-import dev.liveset.daemon.cli.WhyCommand;
 import dev.liveset.daemon.cli.XeCommand;
+import dev.liveset.daemon.control.Verb;
 import dev.liveset.daemon.fence.FenceAgentCommand;
 import dev.liveset.daemon.process.HostCommand;
 import dev.liveset.daemon.xhad.poolhost.PoolHostCommand;
@@ -30,6 +25,7 @@ import dev.liveset.tools.timings.TimingsCommand;
 import dev.liveset.tools.whatif.WhatIfCommand;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,7 +36,12 @@ import picocli.CommandLine.Model.UsageMessageSpec;
  * subcommand that was typed, because inspecting all of them takes longer than most commands run.
  */
 final class Commands {
-    private record Entry(String name, Class<?> type, String summary) {}
+    private record Entry(String name, Class<?> type, String summary) {
+        /** A command that the table of verbs describes. */
+        Entry(String name, String summary) {
+            this(name, VerbCommand.class, summary);
+        }
+    }
 
     private record Group(String heading, List<Entry> entries) {}
 
@@ -56,30 +57,21 @@ final class Commands {
                                     PoolSwitchCommand.class,
                                     "Create or join a pool, or switch all its VMs off or on."),
                             new Entry("doctor", DoctorCommand.class, "Check that every host is ready for a failover."),
-                            new Entry("alert", AlertCommand.class, "Test the delivery of alerts."),
+                            new Entry("alert", "Test the delivery of alerts."),
                             new Entry("install", InstallCommand.class, "Install Liveset without the Debian package."))),
             new Group(
                     "Operate a pool",
                     List.of(
-                            new Entry(
-                                    "status",
-                                    StatusCommand.class,
-                                    "Show the state of the pool, its problems and what to do."),
-                            new Entry("why", WhyCommand.class, "Show what happened to a host or a VM."),
+                            new Entry("status", "Show the state of the pool, its problems and what to do."),
+                            new Entry("why", "Show what happened to a host or a VM."),
                             new Entry("vm", VmCommand.class, "List, protect, start, stop and migrate VMs."),
                             new Entry(
                                     "host",
                                     HostCommand.class,
                                     "List, add and remove hosts, set maintenance, or run the daemon."),
-                            new Entry("ha", HaCommand.class, "Turn HA on or off, and change its settings."),
-                            new Entry(
-                                    "rebalance",
-                                    RebalanceCommand.class,
-                                    "Restore placement rules and even out memory use."),
-                            new Entry(
-                                    "confirm-dead",
-                                    ConfirmDeadCommand.class,
-                                    "Confirm that a host is off, so that its VMs can restart."),
+                            new Entry("ha", "Turn HA on or off, and change its settings."),
+                            new Entry("rebalance", "Restore placement rules and even out memory use."),
+                            new Entry("confirm-dead", "Confirm that a host is off, so that its VMs can restart."),
                             new Entry(
                                     "upgrade",
                                     UpgradeCommand.class,
@@ -115,7 +107,7 @@ final class Commands {
             new Group(
                     "For other programs",
                     List.of(
-                            new Entry("fate", FateCommand.class, "Show whether a host is proven to be fenced."),
+                            new Entry("fate", "Show whether a host is proven to be fenced."),
                             new Entry(
                                     "events", EventsCommand.class, "Print changes of hosts and of the master as JSON."),
                             new Entry(
@@ -142,7 +134,7 @@ final class Commands {
         CommandLine tool = root();
         for (Group group : GROUPS) {
             for (Entry entry : group.entries()) {
-                tool.addSubcommand(entry.type());
+                tool.addSubcommand(entry.name(), whole(entry.name(), entry.type()));
             }
         }
         return configured(tool);
@@ -160,14 +152,27 @@ final class Commands {
             return all();
         }
         CommandLine tool = new CommandLine(CommandSpec.create().name("liveset"), new Factory());
-        Object below = words.size() > 1 && LARGE.contains(type) ? subcommand(type, words.get(1)) : null;
+        Object below = words.size() > 1 && LARGE.contains(type) ? subcommand(type, words) : null;
         if (below == null) {
-            return configured(tool.addSubcommand(type));
+            return configured(tool.addSubcommand(words.get(0), whole(words.get(0), type)));
         }
         // Picocli calls a method on the object of the parent command. Only VmCommand has such methods.
         CommandSpec parent = CommandSpec.wrapWithoutInspection(below instanceof Method ? new VmCommand() : null);
         return configured(
                 tool.addSubcommand(words.get(0), new CommandLine(parent, new Factory()).addSubcommand(below)));
+    }
+
+    /** Returns a command with all its subcommands. */
+    private static CommandLine whole(String name, Class<?> type) {
+        Optional<Verb> single = Verb.of(List.of(name)).filter(verb -> type == VerbCommand.class);
+        if (single.isPresent()) {
+            return new CommandLine(VerbCommand.of(single.get()));
+        }
+        CommandLine group = new CommandLine(
+                type == VerbCommand.class ? CommandSpec.create().name(name).mixinStandardHelpOptions(true) : type,
+                new Factory());
+        VerbCommand.below(name).forEach(verb -> group.addSubcommand(VerbCommand.of(verb)));
+        return group;
     }
 
     private static Class<?> named(String name) {
@@ -181,8 +186,13 @@ final class Commands {
         return null;
     }
 
-    /** Returns the class or method of the subcommand with this name, or null. */
-    private static Object subcommand(Class<?> parent, String name) {
+    /** Returns the model, class or method of the subcommand that was typed, or null. */
+    private static Object subcommand(Class<?> parent, List<String> words) {
+        Optional<Verb> verb = Verb.of(words).filter(VerbCommand.below(words.get(0))::contains);
+        if (verb.isPresent()) {
+            return VerbCommand.of(verb.get());
+        }
+        String name = words.get(1);
         for (Class<?> type : parent.getAnnotation(Command.class).subcommands()) {
             if (type.getAnnotation(Command.class).name().equals(name)) {
                 return type;

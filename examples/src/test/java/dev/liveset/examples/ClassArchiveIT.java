@@ -54,7 +54,7 @@ class ClassArchiveIT {
         assertEquals("", run(UPDATED_JAVA + LIVESET + " install --class-archive --root ."));
         assertEquals("libjnidispatch.so\n", run("ls var/cache/liveset/jna-*"));
         run("_JAVA_OPTIONS=-Xlog:class+load:file=loaded " + LIVESET + " status --state-dir none || true");
-        assertTrue(Files.readString(root.resolve("loaded")).contains("cli.StatusCommand source: shared objects file"));
+        assertTrue(Files.readString(root.resolve("loaded")).contains("cli.VerbCommand source: shared objects file"));
 
         Files.setLastModifiedTime(root.resolve("usr/local/lib/liveset/liveset.jar"), FileTime.fromMillis(1_000_000));
         assertEquals(help, run(LIVESET + " --help"));

@@ -29,9 +29,9 @@ class OperatingIT {
     private static final Path PAGE = Path.of("..", "core", "docs", "OPERATING.md");
     private static final String HEADING = "## Three hosts on one machine";
 
-    /** These need a fourth machine, or restart all agents for minutes; see {@link PoolChangesIT}. */
+    /** These need another machine, or restart all agents for minutes; see {@link PoolChangesIT}. */
     private static final Pattern CHANGES_THE_POOL = Pattern.compile(
-            "(pool-join|pool-eject|liveset (host (add|remove|replace)|ha (timings|policy|disk)))( .*)?");
+            "(pool-join|pool-eject|host-reboot|liveset (host (add|remove|replace)|ha (timings|policy|disk)))( .*)?");
 
     /** Stands in for ssh: all hosts are on this machine, and differ in their state directories. */
     private static final String SSH = """
@@ -79,6 +79,8 @@ class OperatingIT {
         }
         await("liveset vm list --state-dir alpha", text -> text.matches("(?s).*web +running +beta.*"));
         makeMistakes();
+        manageSeveralVms();
+        followTheManualOfXe();
 
         shutDownAndRestartThePool();
 
@@ -126,6 +128,54 @@ class OperatingIT {
                 "No VM was imported. list, line "
                         + Files.readAllLines(directory.resolve("pool/list")).size());
         refused("why new", "no host or VM 'new'");
+    }
+
+    /** Runs a command on alpha, in this JVM, and returns what it prints. */
+    private String says(int code, String words, String part) {
+        CommandRun tool = new CommandRun();
+        int exit = tool.run((words + " --state-dir " + directory.resolve("pool/alpha")).split(" ", -1));
+        String said = tool.out.toString() + tool.err;
+        assertTrue(exit == code && said.contains(part), () -> words + ": " + exit + " " + said);
+        return said.strip();
+    }
+
+    private void manageSeveralVms() {
+        says(2, "vm add a", "Usage: vm add NAME MEMORY");
+        says(2, "vm add a lots", "not an amount of memory");
+        says(2, "vm move web", "Usage: liveset vm migrate VM... HOST");
+        says(2, "vm move web h9", "this pool has alpha, beta, gamma");
+        says(2, "vm stop web nobody", "There is no VM 'nobody'");
+        says(2, "ha maybe", "ha on|off");
+        says(2, "ha tolerate many", "from 0 to 63");
+        says(2, "confirm-dead beta soon", "not the number of an incarnation");
+        says(0, "vm add a 64MB order=3", "a was added");
+        says(1, "vm restart a", "To start it: liveset vm start a");
+        says(
+                0,
+                "vm start a web gamma",
+                "assigned to beta. If it is running there, migrate it: liveset vm migrate web gamma");
+        says(0, "vm set a web hosts=gamma", "The settings of web were changed. It stays on beta until");
+        says(1, "vm migrate web alpha", "liveset vm set web hosts=gamma,alpha");
+        says(0, "vm set a web hosts=all", "The settings of a were changed.");
+        says(0, "vm restart web --wait", "web is running on beta.");
+        says(0, "vm show a web --json", "\"order\":\"3\"");
+        says(1, "vm remove a", "liveset vm stop a");
+        says(0, "vm stop a --wait", "a is stopped.");
+        says(0, "vm remove a", "a was removed");
+        says(0, "rebalance --apply", "The pool is balanced");
+    }
+
+    private void followTheManualOfXe() {
+        String pool = says(0, "xe pool-list --minimal", "");
+        String beta = says(0, "xe host-list name-label=beta --minimal", "-");
+        String web = says(0, "xe vm-list resident-on=" + beta + " is-control-domain=false --minimal", "-");
+        says(0, "xe pool-param-set uuid=" + pool + " ha-reboot-vm-on-internal-shutdown=false", "halted-stay-down=yes");
+        says(2, "xe pool-param-set other-config:default_ha_timeout=5", "from 10 to 3600 s");
+        says(2, "xe vm-param-set uuid=" + web + " VCPUs-max=1", "cannot be set");
+        says(0, "xe vm-param-get uuid=" + web + " param-name=ha-restart-priority", "restart");
+        says(0, "xe host-disable uuid=" + beta, "Its own VMs keep running.");
+        says(0, "xe diagnostic-vm-status uuid=" + web, "beta");
+        says(0, "xe host-enable uuid=" + beta, "beta takes VMs again.");
     }
 
     private void refused(String words, String why) throws Exception {
@@ -232,7 +282,7 @@ class OperatingIT {
         List<String> all = new ArrayList<>(List.of(words.replace(" > vms.txt", "")
                 .replace("vms.txt", list.toString())
                 .split(" ", -1)));
-        if (words.matches("vm (start|stop|migrate) .*")) {
+        if (words.matches("vm (start|stop|restart|migrate) .*")) {
             all.add("--wait");
         }
         all.add("--state-dir");

@@ -5,6 +5,7 @@ import dev.liveset.VmId;
 import dev.liveset.agent.HostReport;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.failover.Rebalancing;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.runtime.PoolListener;
 import dev.liveset.runtime.ToldVerdict;
@@ -46,6 +47,10 @@ public final class PaperViews {
 
     public static Problem ofHost(Problem.Code code) {
         return problem(code, "").about(SimPools.fast(2).host(1));
+    }
+
+    public static Rebalancing rebalancing(PoolView view) {
+        return new Placements(view.picture(), view.planned()).rebalancing();
     }
 
     public static Problem problem(Problem.Code code, String message) {

@@ -2,6 +2,7 @@ package dev.liveset.member;
 
 import dev.liveset.HostConfig;
 import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Manifest;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** A host in a {@link PoolView}. Immutable. Compare hosts of different views by their {@link #id}. */
@@ -150,6 +152,17 @@ public final class HostView {
 
     private static Optional<Duration> age(int millis) {
         return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
+    }
+
+    /** Returns false for a host of release 0.1.0, which can be taken out of the pool only on its own machine. */
+    public boolean supportsMaintenance() {
+        return !lacks(Capabilities::followsIntent);
+    }
+
+    /** False if the host's manifest is not known. */
+    boolean lacks(Predicate<Capabilities> capability) {
+        Manifest manifest = picture.manifest(index);
+        return manifest != null && manifest.incarnation() > 0 && !capability.test(Capabilities.of(manifest));
     }
 
     int index() {

@@ -68,6 +68,7 @@ public final class Member implements AutoCloseable {
     private final ProcedureRunner procedures;
     private final JournalKeeper keeper;
     private final RecordedCommands commands;
+    private final RegionReader disk;
     private final Views views;
 
     private Member(
@@ -80,6 +81,7 @@ public final class Member implements AutoCloseable {
         editor = new PoolEditor(supervisor, settings, world);
         procedures = new ProcedureRunner(supervisor, world, settings.hasVms());
         keeper = new JournalKeeper(settings, world, supervisor, views);
+        disk = new RegionReader(settings, world);
         commands = new RecordedCommands(
                 new PendingCommands(supervisor, this::host, world), keeper, supervisor, world, "the application");
     }
@@ -88,6 +90,7 @@ public final class Member implements AutoCloseable {
         settings = same.settings;
         world = same.world;
         tasks = same.tasks;
+        disk = same.disk;
         supervisor = same.supervisor;
         views = same.views;
         editor = same.editor;
@@ -260,8 +263,13 @@ public final class Member implements AutoCloseable {
         return new Fate(host, incarnation, Fate.Kind.UNKNOWN, "The host that was asked has not joined the pool yet.");
     }
 
+    /** Returns the operations on VMs, hosts and settings, which take the ids of the {@link #view}. */
+    public PoolOperations operations() {
+        return new PoolOperations(this, commands, disk, world);
+    }
+
     /**
-     * Returns the commands for VMs and for the whole pool. The result stays valid across changes of the pool, and a
+     * Returns the single commands behind {@link #operations}. The result stays valid across changes of the pool, and a
      * command that meets such a change waits for it.
      */
     public PoolOrders orders() {
@@ -408,7 +416,7 @@ public final class Member implements AutoCloseable {
         return host.equals(id()) ? Drain.SELF : placeOf(host);
     }
 
-    private int placeOf(UUID host) {
+    int placeOf(UUID host) {
         int place = PoolEditor.placeOf(config(), HostId.of(host));
         if (place < 0) {
             throw new LivesetException(LivesetException.Code.INVALID_CONFIG, "The pool has no host " + host + ".");

@@ -3,6 +3,7 @@ package dev.liveset.member;
 import dev.liveset.HostSet;
 import dev.liveset.Words;
 import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.RackTolerance;
 import dev.liveset.recovery.PoolTable;
 import java.time.Instant;
 import java.util.Comparator;
@@ -168,6 +169,25 @@ public final class PoolView {
     /** Returns the problems of the pool and those that only the observer knows, most severe first. */
     public List<Problem> problems() {
         return problems.get();
+    }
+
+    /** Returns whether the pool survives the loss of any one rack. It is empty if that is unknown, or without racks. */
+    public Optional<Boolean> toleratesRackLoss() {
+        return racks().map(RackTolerance::survives);
+    }
+
+    /** Returns {@link #toleratesRackLoss} as a sentence, with the rack and the VMs that break it. */
+    public Optional<String> explainRackLoss() {
+        return racks().map(racks -> new Placements(picture(), planned()).sentence(racks));
+    }
+
+    private Optional<RackTolerance> racks() {
+        boolean isKnown =
+                knowsVmStates() && hosts.stream().anyMatch(host -> !host.rack().isEmpty());
+        return isKnown
+                ? Optional.of(new Placements(picture(), planned()).racks())
+                        .filter(found -> !found.racks().isEmpty())
+                : Optional.empty();
     }
 
     private List<Problem> findProblems() {

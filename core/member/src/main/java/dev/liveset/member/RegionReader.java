@@ -23,6 +23,7 @@ final class RegionReader {
     private static final int IOS_PER_LIMIT = 10;
     private static final int TABLES = -1;
     private static final int MANIFESTS = -2;
+    private static final int ROOM = -3;
 
     private interface Read {
         Object from(StatefileStore store) throws IOException;
@@ -31,7 +32,7 @@ final class RegionReader {
     private final MemberSettings settings;
     private final MemberWorld world;
     private final Tasks tasks;
-    /** By the index of the manifest's host, {@link #TABLES} or {@link #MANIFESTS}. */
+    /** By the index of the manifest's host, or one of the negative constants. */
     private final Map<Integer, CompletableFuture<Object>> underWay = new HashMap<>();
 
     RegionReader(MemberSettings settings, MemberWorld world) {
@@ -42,10 +43,21 @@ final class RegionReader {
 
     /** Completes with the intent of the newest table, or with null if the disk does not answer in time. */
     CompletableFuture<PoolIntent> intent(PoolConfig pool, int self) {
-        return read(pool, self, TABLES, store -> newestIntent(store, pool)).thenApply(PoolIntent.class::cast);
+        return table(pool, self).thenApply(table -> table == null ? null : table.intent());
     }
 
-    private static PoolIntent newestIntent(StatefileStore store, PoolConfig pool) throws IOException {
+    /** Completes with the newest table, or with null if the disk does not answer in time. */
+    CompletableFuture<PoolTable> table(PoolConfig pool, int self) {
+        return read(pool, self, TABLES, store -> newestTable(store, pool)).thenApply(PoolTable.class::cast);
+    }
+
+    /** Completes with the number of VMs that the statefile can hold, which has no limit if it does not answer. */
+    CompletableFuture<Integer> maxVms(PoolConfig pool, int self) {
+        return read(pool, self, ROOM, StatefileStore::maxVms)
+                .thenApply(room -> room instanceof Integer vms && vms > 0 ? vms : Integer.MAX_VALUE);
+    }
+
+    private static PoolTable newestTable(StatefileStore store, PoolConfig pool) throws IOException {
         PoolTable newest = PoolTable.EMPTY;
         boolean isRead = false;
         for (int host = 0; host < pool.hostCount(); host++) {
@@ -55,7 +67,7 @@ final class RegionReader {
                 newest = table;
             }
         }
-        return isRead ? newest.intent() : null;
+        return isRead ? newest : null;
     }
 
     /** Completes with null if the manifest cannot be read in time. */

@@ -185,6 +185,10 @@ public final class VmView {
         return host;
     }
 
+    PoolPicture picture() {
+        return pool.picture();
+    }
+
     VmRecord record() {
         return record;
     }

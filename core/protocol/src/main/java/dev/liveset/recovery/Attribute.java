@@ -15,29 +15,31 @@ import java.util.stream.Stream;
  */
 public enum Attribute {
     /** The hosts on which a VM starts if one of them can take it. */
-    PREFER("prefer", Scope.VM, Type.HOSTS),
+    PREFER("prefer", Scope.VM, Type.HOSTS, "The hosts on which the VM starts if one has room."),
     /** Whether the pool moves a running VM to a preferred host once that is possible. */
-    FAILBACK("failback", Scope.VM, Type.FLAG),
+    FAILBACK("failback", Scope.VM, Type.FLAG, "Whether it migrates back to a preferred host."),
     /** The number of a group of VMs that share a host if possible. */
-    TOGETHER("together", Scope.VM, Type.NUMBER),
+    TOGETHER("together", Scope.VM, Type.NUMBER, "VMs with the same number share a host if possible."),
     /** Whether the VM's anti-affinity group is kept in different racks, not only on different hosts. */
-    APART_RACKS("apart-racks", Scope.VM, Type.FLAG),
+    APART_RACKS("apart-racks", Scope.VM, Type.FLAG, "Whether its group is kept in different racks."),
     /** The name of the rack or room whose hosts can fail together. */
-    RACK("rack", Scope.HOST, Type.NAME),
+    RACK("rack", Scope.HOST, Type.NAME, "The rack or room whose hosts can fail together."),
     /** Whether the host takes no new VMs. */
-    CORDONED("cordoned", Scope.HOST, Type.FLAG),
+    CORDONED("cordoned", Scope.HOST, Type.FLAG, "Whether the host takes no new VMs."),
     /** Whether a VM that cannot leave the host by live migration may be stopped and started elsewhere. */
-    COLD_MOVES("cold-moves", Scope.HOST, Type.FLAG),
+    COLD_MOVES("cold-moves", Scope.HOST, Type.FLAG, "Whether its VMs may leave by a stop and a start."),
     /** Whether the pool must be able to survive the loss of any one rack. */
-    TOLERATE_RACK("tolerate-rack", Scope.POOL, Type.FLAG),
+    TOLERATE_RACK("tolerate-rack", Scope.POOL, Type.FLAG, "Whether the pool should survive the loss of a rack."),
     /** How long the guest may take to shut down before its power is cut. */
-    SHUTDOWN_TIMEOUT("shutdown-timeout", Scope.VM, Type.TIME),
+    SHUTDOWN_TIMEOUT("shutdown-timeout", Scope.VM, Type.TIME, "How long the guest may take to shut down."),
     /** The hosts that lack something for a start of the VM. Each keeps its own entry; see {@link Hypervisor#inspect}. */
-    CANNOT_START_ON("cannot-start-on", Scope.VM, Type.HOSTS),
+    CANNOT_START_ON("cannot-start-on", Scope.VM, Type.HOSTS, ""),
     /** Whether the pool lets go of the VM once it runs. It is then not restarted, and may be removed while it runs. */
-    UNMANAGED("unmanaged", Scope.VM, Type.FLAG),
+    UNMANAGED("unmanaged", Scope.VM, Type.FLAG, ""),
     /** Whether the pool refuses to start, edit or move a VM if that would break its targets for failures. */
-    ADMISSION_CONTROL("admission-control", Scope.POOL, Type.FLAG);
+    ADMISSION_CONTROL("admission-control", Scope.POOL, Type.FLAG, "Whether to refuse what breaks the target."),
+    /** Whether every VM stays down after its guest has halted, whatever its own setting says. */
+    HALTED_STAY_DOWN("halted-stay-down", Scope.POOL, Type.FLAG, "Whether every VM stays down if its guest halts.");
 
     /** What an attribute belongs to. */
     public enum Scope {
@@ -66,8 +68,10 @@ public enum Attribute {
     private final String key;
     private final Scope scope;
     private final Type type;
+    private final String help;
 
-    Attribute(String key, Scope scope, Type type) {
+    Attribute(String key, Scope scope, Type type, String help) {
+        this.help = help;
         this.key = key;
         this.scope = scope;
         this.type = type;
@@ -82,6 +86,21 @@ public enum Attribute {
         return scope;
     }
 
+    /** Returns false for a note that the pool keeps for itself, which is neither set by hand nor exported. */
+    public boolean isSetting() {
+        return !help.isEmpty();
+    }
+
+    /** Returns one sentence that explains the setting. */
+    public String help() {
+        return help;
+    }
+
+    /** Returns how a value is written, such as {@code yes|no}. */
+    public String form() {
+        return type.form;
+    }
+
     /** Returns the attribute with the given key, if this release knows it. */
     public static Optional<Attribute> named(String key) {
         return Stream.of(values()).filter(known -> known.key.equals(key)).findFirst();
@@ -90,7 +109,7 @@ public enum Attribute {
     /** Returns the keys of all attributes of a VM, a host or the pool. */
     public static List<String> keys(Scope scope) {
         return Stream.of(values())
-                .filter(known -> known.scope == scope)
+                .filter(known -> known.scope == scope && known.isSetting())
                 .map(Attribute::key)
                 .toList();
     }

@@ -62,7 +62,8 @@ public record Attributes(String text) {
         Attributes parsed = NONE;
         for (String pair : pairs) {
             String[] parts = pair.split("=", 2);
-            Optional<Attribute> attribute = Attribute.named(parts[0]).filter(known -> known.scope() == scope);
+            Optional<Attribute> attribute =
+                    Attribute.named(parts[0]).filter(known -> known.scope() == scope && known.isSetting());
             if (attribute.isEmpty() || parts.length < 2) {
                 throw new LivesetException(
                         LivesetException.Code.INVALID_CONFIG,
@@ -79,7 +80,7 @@ public record Attributes(String text) {
     /** Returns the attributes that this release knows, as the pairs that {@link #parse} reads. */
     public List<String> format(IntFunction<String> hostNames) {
         return Stream.of(Attribute.values())
-                .filter(this::isSet)
+                .filter(attribute -> attribute.isSetting() && isSet(attribute))
                 .map(attribute -> attribute.key() + "=" + attribute.format(get(attribute), hostNames))
                 .toList();
     }

@@ -2,6 +2,7 @@ package dev.liveset.recovery;
 
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
+import dev.liveset.Internal;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.NearestWord;
@@ -10,8 +11,10 @@ import dev.liveset.VmId;
 import dev.liveset.recovery.VmRecord.Protection;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -25,6 +28,15 @@ import java.util.stream.Stream;
  * {@code pool} holds the {@link Attributes} of that host or of the pool.
  */
 public final class VmList {
+    /**
+     * The first line of a list.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final String HEADING =
+            "# id memory=MiB protection order delay=ms hosts group apart stays-down to-run name\n";
+
     private static final List<String> KEYS = List.of(
             "memory", "protection", "order", "delay", "hosts", "group", "apart", "stays-down", "to-run", "name");
     private static final List<String> PROTECTIONS = List.of("none", "best-effort", "restart");
@@ -41,13 +53,12 @@ public final class VmList {
 
     /** Returns all VMs in the table as text, one line each. */
     public static String write(PoolTable table, PoolConfig pool) {
-        StringBuilder text = new StringBuilder(
-                "# id memory=MiB protection order delay=ms hosts group apart stays-down to-run name\n");
+        StringBuilder text = new StringBuilder(HEADING);
         for (int host = 0; host < pool.hostCount(); host++) {
             if (!pool.host(host).isVacant() && !table.hostAttributes(host).isEmpty()) {
                 text.append("host ")
                         .append(word(pool.host(host), pool))
-                        .append(pairs(table.hostAttributes(host), pool))
+                        .append(text(values(table.hostAttributes(host), pool)))
                         .append('\n');
             }
         }
@@ -56,53 +67,89 @@ public final class VmList {
         }
         // Last, because the master checks the pool's targets against the VMs that it has.
         if (!table.poolAttributes().isEmpty()) {
-            text.append("pool").append(pairs(table.poolAttributes(), pool)).append('\n');
+            text.append("pool")
+                    .append(text(values(table.poolAttributes(), pool)))
+                    .append('\n');
         }
         return text.toString();
     }
 
-    private static String pairs(Attributes attributes, PoolConfig pool) {
-        return attributes.format(host -> word(pool.host(host), pool)).stream()
-                .map(pair -> " " + pair)
+    /**
+     * Returns the line of one VM.
+     *
+     * @hidden
+     */
+    @Internal
+    public static String write(VmRecord record, PoolConfig pool) {
+        Map<String, String> values = values(record, pool);
+        values.put("name", escaped(record.name()));
+        return record.vm() + text(values);
+    }
+
+    private static String text(Map<String, String> values) {
+        return values.entrySet().stream()
+                .map(pair -> " " + pair.getKey() + "=" + pair.getValue())
                 .collect(Collectors.joining());
     }
 
-    @SuppressWarnings("EnumOrdinal") // The keywords are in the order of the constants.
-    private static String write(VmRecord record, PoolConfig pool) {
-        VmSpec vm = VmSpec.of(record, pool);
-        StringBuilder line = new StringBuilder(vm.vm().toString());
-        line.append(" memory=").append(vm.memoryMib());
-        line.append(" protection=").append(PROTECTIONS.get(vm.protection().ordinal()));
-        line.append(" order=").append(vm.order());
-        line.append(" delay=").append(vm.startDelay().toMillis());
-        if (!vm.allowedHosts().isEmpty()) {
-            line.append(" hosts=")
-                    .append(pool.hosts().stream()
-                            .filter(host -> vm.allowedHosts().contains(host.id()))
-                            .map(host -> word(host, pool))
-                            .collect(Collectors.joining(",")));
-        }
-        if (vm.group() != 0) {
-            line.append(" group=")
-                    .append(vm.group())
-                    .append(" apart=")
-                    .append(vm.hardGroup() ? "always" : "if-possible");
-        }
-        line.append(pairs(record.attributes().withoutHosts(~pool.countedHosts()), pool));
-        line.append(vm.haltedStaysDown() ? " stays-down=yes" : "").append(record.desiredRunning() ? " to-run=yes" : "");
-        return line.append(" name=").append(escaped(vm.name())).toString();
+    /**
+     * Returns the settings among these attributes.
+     *
+     * @hidden
+     */
+    @Internal
+    public static Map<String, String> values(Attributes attributes, PoolConfig pool) {
+        return pairs(attributes.withoutHosts(~pool.countedHosts()).format(host -> word(pool.host(host), pool)));
     }
 
+    /**
+     * Returns the values on a VM's line.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("EnumOrdinal") // The keywords are in the order of the constants.
+    public static Map<String, String> values(VmRecord vm, PoolConfig pool) {
+        Map<String, String> values = new LinkedHashMap<>();
+        values.put("memory", Long.toString(vm.memoryMib()));
+        values.put("protection", PROTECTIONS.get(vm.protection().ordinal()));
+        values.put("order", Integer.toString(vm.order()));
+        values.put("delay", Integer.toString(vm.startDelayMillis()));
+        if (vm.allowedHosts() != -1L) {
+            values.put(
+                    "hosts",
+                    pool.idsOf(vm.allowedHosts() & pool.countedHosts()).stream()
+                            .map(host -> word(pool.host(pool.indexOf(host)), pool))
+                            .collect(Collectors.joining(",")));
+        }
+        if (vm.group() != 0 || vm.hardGroup()) {
+            values.put("group", Integer.toString(vm.group()));
+            values.put("apart", vm.hardGroup() ? "always" : "if-possible");
+        }
+        values.putAll(values(vm.attributes(), pool));
+        values.putAll(vm.haltedStaysDown() ? Map.of("stays-down", "yes") : Map.of());
+        values.putAll(vm.desiredRunning() ? Map.of("to-run", "yes") : Map.of());
+        values.put("name", vm.name());
+        return values;
+    }
+
+    /** A space is escaped where it would be trimmed, or where a further setting would seem to follow. */
     private static String escaped(String name) {
         return name.replace("\\", "\\\\")
                 .replace("\n", "\\n")
                 .replace("\r", "\\r")
-                .replace("\t", "\\t");
+                .replace("\t", "\\t")
+                .replaceAll(" (?=$|[a-z][a-z-]*=)", "\\\\s");
     }
 
-    /** Returns the host's name, or its id if the name is ambiguous or could not be parsed back. */
-    private static String word(HostConfig host, PoolConfig pool) {
-        boolean isClear = host.name().matches("[^\\s,]+")
+    /**
+     * Returns the host's name, or its id if the name is ambiguous or could not be parsed back.
+     *
+     * @hidden
+     */
+    @Internal
+    public static String word(HostConfig host, PoolConfig pool) {
+        boolean isClear = host.name().matches("(?!(all|none)$)[^\\s,]+")
                 && pool.hosts().stream()
                                 .filter(other -> other.name().equals(host.name()))
                                 .count()
@@ -138,7 +185,7 @@ public final class VmList {
      * @throws LivesetException if the line is invalid; the message says what is wrong
      */
     public static Optional<PoolCommand> readSettings(String line, PoolConfig pool) {
-        if (!isSettings(line.strip())) {
+        if (!isSettings(line.strip()) || line.matches("pool (ha|tolerate|policy|timings)=\\S*")) {
             return Optional.empty();
         }
         List<String> words = List.of(line.strip().split("\\s+", -1));
@@ -169,15 +216,45 @@ public final class VmList {
         }
         String name = unescaped(line.substring(nameAt + " name=".length()));
         List<String> words = List.of(line.substring(0, nameAt).split("\\s+", -1));
-        VmSpec.Builder vm = VmSpec.builder(VmId.parse(words.get(0)), name);
+        Map<String, String> values = pairs(words.subList(1, words.size()));
+        values.put("name", name);
+        return parse(VmId.parse(words.get(0)), values, pool);
+    }
+
+    /**
+     * Splits words of the form {@code key=value}.
+     *
+     * @hidden
+     */
+    @Internal
+    public static Map<String, String> pairs(List<String> words) {
+        Map<String, String> values = new LinkedHashMap<>();
+        for (String word : words) {
+            String[] pair = word.split("=", 2);
+            if (pair.length < 2 && !word.isEmpty()) {
+                throw invalid("'" + word + "' has no value; write " + word + "=VALUE.");
+            } else if (pair.length == 2 && values.put(pair[0], pair[1]) != null) {
+                throw invalid("'" + pair[0] + "' is set twice. Remove one of them.");
+            }
+        }
+        return values;
+    }
+
+    /**
+     * Parses the values on a VM's line.
+     *
+     * @hidden
+     */
+    @Internal
+    public static Entry parse(VmId id, Map<String, String> values, PoolConfig pool) {
+        VmSpec.Builder vm = VmSpec.builder(id, values.get("name"));
         int group = 0;
         boolean apart = false;
         boolean toRun = false;
-        for (String word : words.subList(1, words.size())) {
-            int equals = word.indexOf('=');
-            String key = equals < 0 ? word : word.substring(0, equals);
-            String value = word.substring(equals + 1);
+        for (String key : values.keySet()) {
+            String value = values.get(key);
             switch (key) {
+                case "name" -> {}
                 case "memory" -> vm.memoryMib(number(key, value));
                 case "protection" -> vm.protection(protection(value));
                 case "order" -> vm.order(number(key, value));
@@ -204,13 +281,26 @@ public final class VmList {
         List<String> keys = Stream.concat(KEYS.stream(), Attribute.keys(Attribute.Scope.VM).stream())
                 .toList();
         return Attribute.named(key)
-                .filter(known -> known.scope() == Attribute.Scope.VM)
+                .filter(known -> keys.contains(key))
                 .orElseThrow(() -> invalid("'" + key + "' is unknown; " + NearestWord.hint(key, keys) + "."));
     }
 
-    /** Returns the index of the host with the given name or id. */
-    static int indexOf(String host, PoolConfig pool) {
-        return pool.indexOf(hosts(host, pool).iterator().next());
+    /**
+     * Returns the index of the host with the given name or id.
+     *
+     * @hidden
+     */
+    @Internal
+    public static int indexOf(String name, PoolConfig pool) {
+        for (int index = 0; index < pool.hostCount(); index++) {
+            HostConfig host = pool.host(index);
+            if (!host.isVacant()
+                    && (host.name().equals(name) || host.id().value().equalsIgnoreCase(name.replace("-", "")))) {
+                return index;
+            }
+        }
+        throw invalid("There is no host '" + name + "'; this pool has " + String.join(", ", pool.names(pool.allHosts()))
+                + ".");
     }
 
     private static String unescaped(String name) {
@@ -237,27 +327,20 @@ public final class VmList {
     }
 
     private static Protection protection(String value) {
-        int place = PROTECTIONS.indexOf(value);
+        int place = PROTECTIONS.indexOf(value.toLowerCase(Locale.ROOT));
         if (place < 0) {
             throw invalid("'" + value + "' is no protection; " + NearestWord.hint(value, PROTECTIONS) + ".");
         }
         return Protection.values()[place];
     }
 
+    /** The list is empty if all of a VM's hosts were removed from the pool. */
     private static Set<HostId> hosts(String names, PoolConfig pool) {
-        if (names.isEmpty()) {
-            throw invalid("It names no host, as happens when all of a VM's hosts were removed; name at least one.");
-        }
-        Set<HostId> hosts = new LinkedHashSet<>();
-        for (String name : names.split(",", -1)) {
-            hosts.add(pool.hosts().stream()
-                    .filter(host ->
-                            host.name().equals(name) || host.id().value().equalsIgnoreCase(name))
-                    .map(HostConfig::id)
-                    .findFirst()
-                    .orElseThrow(() -> invalid("There is no host '" + name + "' in this pool; remove it there.")));
-        }
-        return hosts;
+        return names.isEmpty()
+                ? VmSpec.NO_HOST
+                : Stream.of(names.split(",", -1))
+                        .map(name -> pool.idOf(indexOf(name.strip(), pool)))
+                        .collect(Collectors.toSet());
     }
 
     private static LivesetException invalid(String sentence) {

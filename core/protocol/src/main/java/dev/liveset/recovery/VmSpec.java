@@ -111,7 +111,7 @@ public record VmSpec(
         }
         Attributes stored = record.attributes().withoutHosts(~pool.countedHosts());
         Map<Attribute, String> attributes = Stream.of(Attribute.values())
-                .filter(stored::isSet)
+                .filter(attribute -> attribute.isSetting() && stored.isSet(attribute))
                 .collect(Collectors.toMap(
                         attribute -> attribute,
                         attribute -> attribute.format(

@@ -117,6 +117,28 @@ class ExternalToolsTest {
     }
 
     @Test
+    void shouldLeaveAHaltedVmDownIfThePoolSaysSo() {
+        runs();
+        Attributes pool = Attributes.NONE.with(Attribute.HALTED_STAY_DOWN, true);
+        fixture.follow(
+                0,
+                new PoolTable(
+                        EPOCH,
+                        2,
+                        true,
+                        1,
+                        List.of(),
+                        List.of(record(PERMIT, null)),
+                        false,
+                        PoolIntent.NONE,
+                        pool,
+                        List.of()));
+        sees(VmState.HALTED);
+        assertEquals(1, fixture.starts.size());
+        assertEquals(List.of(new Answer(VM, PERMIT, Answer.Kind.HALTED)), fixture.own.answers());
+    }
+
+    @Test
     void shouldStartACrashedVmAgainEvenWhenAHaltedOneStaysDown() {
         follow(1, record(PERMIT, null).withHaltedStaysDown(true));
         fixture.running = Set.of(VM);

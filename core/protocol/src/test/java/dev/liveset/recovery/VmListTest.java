@@ -70,7 +70,8 @@ class VmListTest {
         assertEquals(0, cleared.allowedHosts());
         assertEquals(VmSpec.NO_HOST, VmSpec.of(cleared, smaller).allowedHosts());
         String text = VmList.write(new PoolTable(1, 1, true, 1, List.of(), List.of(cleared)), smaller);
-        assertThrows(LivesetException.class, () -> VmList.read(text.lines().toList(), smaller));
+        assertEquals(
+                cleared, VmList.read(text.lines().toList(), smaller).get(0).vm().record(smaller));
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.liveset.PoolState;
 import dev.liveset.VmId;
 import dev.liveset.agent.HostReport;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.daemon.control.Request;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.PaperViews;
@@ -21,14 +22,16 @@ import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmList;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSetting;
 import dev.liveset.runtime.ToldVerdict;
 import dev.liveset.sim.SimPools;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -40,7 +43,7 @@ final class FakePool implements PageSource {
     final List<PageJson.Item> news = new ArrayList<>();
     final List<PageJson.Item> failovers = new CopyOnWriteArrayList<>();
     final List<Problem> otherProblems = new ArrayList<>();
-    final List<PoolCommand> commands = new CopyOnWriteArrayList<>();
+    final List<String> commands = new CopyOnWriteArrayList<>();
     private final long all;
     private volatile long liveset;
     private volatile PoolTable table;
@@ -174,16 +177,24 @@ final class FakePool implements PageSource {
     @Override
     public CompletableFuture<CommandResult> order(Map<String, String> fields) {
         try {
-            PoolCommand command = PageCommand.parse(fields, table, config);
-            commands.add(command);
-            if (command instanceof PoolCommand.EnableHa ha) {
-                write(ha.enabled(), table.hostFailuresToTolerate(), table.vms());
-            } else if (command instanceof PoolCommand.SetHostFailuresToTolerate tolerate) {
-                write(table.haEnabled(), tolerate.target(), table.vms());
-            } else if (command instanceof PoolCommand.DefineVm define) {
-                List<VmRecord> records = new ArrayList<>(table.vms());
-                records.replaceAll(vm -> vm.vm().equals(define.vm().vm()) ? define.vm() : vm);
-                vms(records);
+            List<String> words = PageCommand.parse(fields);
+            Request request = Request.of(words);
+            String last = words.get(words.size() - 1);
+            commands.add(String.join(" ", words));
+            switch (request.verb()) {
+                case HA_ON, HA_OFF -> write(last.equals("on"), table.hostFailuresToTolerate(), table.vms());
+                case HA_SETTING -> write(table.haEnabled(), Integer.parseInt(last), table.vms());
+                case VM_SET -> {
+                    VmRecord values = VmList.readLine(words.get(2) + " memory=1 " + last + " name=x", config)
+                            .vm()
+                            .record(config);
+                    vms(table.vms().stream()
+                            .map(vm -> vm.vm().equals(values.vm())
+                                    ? vm.withSettings(values, Set.of(VmSetting.PROTECTION))
+                                    : vm)
+                            .toList());
+                }
+                default -> {}
             }
             return CompletableFuture.completedFuture(CommandResult.OK);
         } catch (LivesetException e) {

@@ -116,9 +116,9 @@ class PageServerTest {
     void shouldSayWhyAnOrderIsNone() throws IOException {
         String right = "Authorization: Bearer " + token + "\r\n";
         String vm = "00000000-0000-0007-0000-000000000001";
-        assertTrue(order(right, "ha=maybe").contains("HA must be on or off, not 'maybe'."));
-        assertTrue(order(right, "tolerate=-1").contains("must be from 0 to 63"));
-        assertTrue(order(right, "vm=" + vm + "&protection=gold").contains("restart, best-effort or unprotected"));
+        assertTrue(order(right, "ha=maybe").contains("ha off, ha on"));
+        assertTrue(order(right, "vm=" + vm + "&action=remove").contains("nothing to change"));
+        assertTrue(order(right, "vm=" + vm + "&protection=gold").contains("none, best-effort, restart"));
         assertTrue(order(right, "vm=7&protection=restart").contains("is not a UUID"));
         assertTrue(order(right, "").contains("nothing to change"));
         answers(400, order(right, "=x"));

@@ -8,7 +8,6 @@ import dev.liveset.HostSet;
 import dev.liveset.examples.Browser;
 import dev.liveset.member.PaperViews;
 import dev.liveset.member.Problem;
-import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -239,10 +238,10 @@ class PoolInBrowserTest {
             awaitAccepted("Maintenance on h2");
             assertEquals(
                     List.of(
-                            new PoolCommand.MoveVm(db.vm(), 2),
-                            new PoolCommand.ShutdownVm(db.vm()),
-                            new PoolCommand.StartVm(mail.vm(), -1),
-                            PoolCommand.maintenance(1)),
+                            "vm migrate " + db.vm() + " h3",
+                            "vm stop " + db.vm(),
+                            "vm start " + mail.vm(),
+                            "host drain h2"),
                     pool.commands);
         }
     }
@@ -282,7 +281,7 @@ class PoolInBrowserTest {
 
             click("[type=submit]");
             browser.await(STATE, "document.getElementById('said').innerText.endsWith('Done.')");
-            assertEquals(List.of(new PoolCommand.SetHostFailuresToTolerate(2)), pool.commands);
+            assertEquals(List.of("ha tolerate 2"), pool.commands);
         }
     }
 

@@ -11,8 +11,6 @@ import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.daemon.commands.Confirmations;
-import dev.liveset.daemon.commands.VmSettings;
 import dev.liveset.daemon.support.TimeText;
 import dev.liveset.failover.Rebalancing;
 import dev.liveset.fencing.Evidence;
@@ -30,12 +28,15 @@ import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmList;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSetting;
 import dev.liveset.runtime.ToldVerdict;
 import dev.liveset.sim.SimPools;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What a person reads of a pool of three hosts with 1 GiB each. */
@@ -304,19 +305,6 @@ class StatusFormatterTest {
     }
 
     @Test
-    void shouldSayWhereAnOrderLeavesAVmThatRuns() {
-        vm(WEB, "web", 64, 2);
-        PoolTable table = status().table();
-        String started = Confirmations.of(List.of("vm", "start", "web", "h1"), table, null, POOL);
-        assertTrue(
-                started.endsWith("assigned to h3. If it is running there, migrate it: liveset vm migrate web h1"),
-                started);
-        VmRecord tied = new VmSettings(name -> 0).apply(table.find(WEB), "hosts=h1");
-        String set = Confirmations.of(List.of("vm", "set", "web", "hosts=h1"), table, tied, POOL);
-        assertTrue(set.startsWith("The settings of web were changed. It stays on h3 until"), set);
-    }
-
-    @Test
     void shouldFitATerminalWhenAThousandVmsAreDown() {
         for (int vm = 1; vm <= 1_000; vm++) {
             vm(new VmId(1, vm), "vm" + vm, 2_048, -1);
@@ -404,12 +392,14 @@ class StatusFormatterTest {
         host(0, true, runs(WEB, 0), runs(DB, 0));
         host(1, true, runs(MAIL, 1));
         assertEquals(List.of(), view().problems());
-        VmSettings settings = new VmSettings(name -> 2);
-        vms.set(0, settings.apply(vms.get(0), "group=1"));
-        vms.set(1, settings.apply(settings.apply(vms.get(1), "group=1"), "together=2"));
-        vms.set(2, settings.apply(settings.apply(vms.get(2), "prefer=h3"), "together=2"));
+        List<String> rules = List.of("group=1", "group=1 together=2", "prefer=h3 together=2");
+        for (int vm = 0; vm < rules.size(); vm++) {
+            VmRecord values = VmList.readLine(WEB + " memory=1 " + rules.get(vm) + " name=x", POOL)
+                    .vm()
+                    .record(POOL);
+            vms.set(vm, vms.get(vm).withSettings(values, Set.of(VmSetting.GROUP, VmSetting.ATTRIBUTES)));
+        }
 
-        Placements placements = new Placements(picture());
         assertEquals(
                 List.of(
                         "mail runs on h2, but prefers h3.",
@@ -418,7 +408,7 @@ class StatusFormatterTest {
                 view().problems().stream().map(Problem::message).toList());
         assertEquals(
                 List.of(new Rebalancing.Move(2, 1, 2), new Rebalancing.Move(1, 0, 2)),
-                placements.rebalancing().moves());
+                PaperViews.rebalancing(view()).moves());
     }
 
     @Test

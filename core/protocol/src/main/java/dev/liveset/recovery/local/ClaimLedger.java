@@ -411,7 +411,9 @@ public final class ClaimLedger {
         }
         if (claim.presence.isMissing()) {
             boolean ended = claim.presence.ending() == VmState.HALTED || claim.presence.ending() == VmState.STOPPED;
-            if (claim.presence.ending() == VmState.SAVED || ended && record.haltedStaysDown()) {
+            boolean staysDown =
+                    record.haltedStaysDown() || table.table().poolAttributes().isSet(Attribute.HALTED_STAY_DOWN);
+            if (claim.presence.ending() == VmState.SAVED || ended && staysDown) {
                 return usable ? letStayDown(claim, record, actions) : null;
             }
             if (claim.presence.isUnchecked() || claim.listing.isArriving()) {

@@ -189,7 +189,9 @@ final class TableEditor {
         if (vm.memoryMib() < 1 || vm.startDelayMillis() < 0) {
             return "VM " + vm.name() + " needs at least 1 MiB of memory and a start delay of 0 or more.";
         }
-        if ((vm.allowedHosts() & HostSet.firstHosts(settings.hostCount()) & ~view.vacant) == 0) {
+        // A VM whose hosts were all removed has an empty list, which an edit or an import must be able to keep.
+        if (vm.allowedHosts() != HostSet.EMPTY
+                && (vm.allowedHosts() & HostSet.firstHosts(settings.hostCount()) & ~view.vacant) == 0) {
             return "VM " + vm.name() + " is allowed on no host of the pool; allow at least one.";
         }
         if (known == null && table.size() >= PoolTable.SUPPORTED_VMS) {
@@ -198,7 +200,7 @@ final class TableEditor {
         }
         if (known == null && table.size() >= view.room(settings)) {
             return "The statefile was formatted for " + view.room(settings)
-                    + " VMs and all are taken; remove one, or move the pool to a disk for more.";
+                    + " VMs and all are taken; remove one, or move the pool to a larger statefile.";
         }
         String refusal = attributeCheck.refusal(
                 Attribute.Scope.VM,

@@ -55,10 +55,10 @@ public final class RemoteShell {
     int throughPool(RunningHost from, String name, List<String> words, String... typed)
             throws IOException, InterruptedException {
         List<String> request = new ArrayList<>(words);
-        if (name != null && !words.contains("host=" + name)) {
+        if (name != null) {
             request.add("host=" + name);
         }
-        Reply reply = from.exchange(false, request);
+        Reply reply = from.exchange(request);
         if (name == null || !mayForward(from) || !reply.text().contains(Redirect.MARKER)) {
             return from.print(reply);
         }

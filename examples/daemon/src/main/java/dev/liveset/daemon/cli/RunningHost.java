@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -27,6 +29,7 @@ public final class RunningHost {
     private static final Path CONFIG = Path.of("/etc/liveset.conf");
     private static final Path STATE_DIRECTORY = Path.of(StatePaths.DEFAULT_DIRECTORY);
     private static final int QUIET_SECONDS = 3;
+    private static final int REPEAT_SECONDS = 30;
 
     @Spec(Target.MIXEE)
     private CommandSpec command;
@@ -48,6 +51,12 @@ public final class RunningHost {
 
     private boolean exact;
 
+    /** Adds these options to a command that is built without annotations. */
+    void mixInto(CommandSpec built) {
+        built.addMixin("host", CommandSpec.forAnnotatedObject(this));
+        command = built;
+    }
+
     /** Turns off line wrapping on a terminal, for an answer that a program will read in again. */
     RunningHost exactly() {
         exact = true;
@@ -65,41 +74,45 @@ public final class RunningHost {
     }
 
     int ask(List<String> words) {
-        return ask(false, words);
-    }
-
-    /** @param wait whether to answer only when the command is carried out */
-    int ask(boolean wait, List<String> words) {
-        return print(exchange(wait, words));
-    }
-
-    /** @param verbose whether the reply should include protocol detail */
-    int explain(boolean verbose, String... words) {
-        List<String> request = new ArrayList<>(List.of(words));
-        if (verbose) {
-            request.add(0, "--verbose");
-        }
-        return ask(request);
+        return print(exchange(words));
     }
 
     /** Sends the request and returns the reply without printing it. */
-    Reply exchange(boolean wait, List<String> words) {
-        List<String> request = new ArrayList<>(words);
-        if (wait) {
-            request.add(0, "--wait");
+    Reply exchange(List<String> words) {
+        return withProgress(
+                json ? Stream.concat(Stream.of("--json"), words.stream()).toList() : words);
+    }
+
+    /** Sends the request, and reports on standard error what the pool is doing while it takes long. */
+    Reply withProgress(List<String> request) {
+        AtomicBoolean waiting = new AtomicBoolean(true);
+        reportLater(waiting, QUIET_SECONDS, null);
+        try {
+            return ControlClient.ask(directory(), request);
+        } finally {
+            waiting.set(false);
         }
-        if (json) {
-            request.add(0, "--json");
-        }
-        CompletableFuture<Void> answered = new CompletableFuture<>();
+    }
+
+    private void reportLater(AtomicBoolean waiting, int seconds, String before) {
         CompletableFuture.delayedExecutor(QUIET_SECONDS, TimeUnit.SECONDS).execute(() -> {
-            if (!answered.isDone()) {
-                System.err.println("Waiting for the pool ...");
+            String now = waiting.get() ? activity() : "";
+            if (waiting.get()) {
+                if (!now.equals(before) || seconds % REPEAT_SECONDS == 0) {
+                    System.err.println("Waiting for the pool ..." + now);
+                }
+                reportLater(waiting, seconds + QUIET_SECONDS, now);
             }
         });
-        Reply reply = ControlClient.ask(directory(), request);
-        answered.complete(null);
-        return reply;
+    }
+
+    /** A daemon of an older release cannot tell, and the socket is closed for a moment when the pool changes. */
+    private String activity() {
+        try {
+            return " " + answer("progress");
+        } catch (LivesetException e) {
+            return "";
+        }
     }
 
     /** Prints a success message of the client, and returns the exit code. */

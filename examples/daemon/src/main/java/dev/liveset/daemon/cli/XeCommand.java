@@ -1,13 +1,17 @@
 package dev.liveset.daemon.cli;
 
+import dev.liveset.daemon.control.Flag;
+import dev.liveset.daemon.control.Verb;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code liveset xe}: accepts commands in the syntax of XenServer's {@code xe}. */
 @Command(
@@ -35,19 +39,21 @@ public final class XeCommand implements Callable<Integer> {
     @Option(names = "--wait", description = "Wait until the VM has started, stopped or migrated.")
     private boolean wait;
 
+    /** xe reads an option such as --minimal as a parameter. */
+    @Spec
+    void passOptions(CommandSpec spec) {
+        spec.parser().unmatchedOptionsArePositionalParams(true);
+    }
+
     /** Whether this is a supported {@code xe} command. */
     public static boolean knows(String word) {
-        return XeTranslator.COMMANDS.contains(word);
+        return word.contains("-") && XeTranslator.commands().contains(word);
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<String> order = XeTranslator.translate(words);
-        List<String> typed = new ArrayList<>(List.of("xe"));
-        typed.addAll(words);
-        String name = XeTranslator.hostOf(order);
-        return name == null
-                ? host.ask(wait, order)
-                : remote.throughPool(host, name, order, typed.toArray(String[]::new));
+        boolean waits = wait && !Verb.of(order).orElseThrow().has(Flag.REACH);
+        return VerbCommand.send(order, waits ? Map.of(Flag.WAIT, Flag.WAIT.word()) : Map.of(), host, remote);
     }
 }

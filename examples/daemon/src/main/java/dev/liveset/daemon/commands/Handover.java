@@ -29,12 +29,7 @@ public final class Handover {
     /** How long the successor has between its two requests. Then this host asks for the master lock again. */
     private static final long GRACE_SECONDS = 30;
 
-    private final PoolConfig pool;
     private volatile long readyUntilNanos;
-
-    Handover(PoolConfig pool) {
-        this.pool = pool;
-    }
 
     /** Returns a digest that identifies the configuration. */
     public static String digest(PoolConfig pool) {
@@ -57,7 +52,7 @@ public final class Handover {
             return Replies.to(
                     member.handOver().thenRun(() -> Runtime.getRuntime().halt(0)), any -> Reply.done(""));
         }
-        if (words.size() != 3 || !words.get(2).equals(digest(pool))) {
+        if (words.size() != 3 || !words.get(2).equals(digest(member.config()))) {
             return Reply.refused("The running daemon has a different configuration, so a new process cannot take over"
                     + " from it. Put the host into maintenance before you restart it with the new"
                     + " configuration: liveset host maintenance");

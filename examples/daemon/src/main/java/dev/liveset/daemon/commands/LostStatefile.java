@@ -3,7 +3,6 @@ package dev.liveset.daemon.commands;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
-import dev.liveset.agent.PoolStatus;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
@@ -19,29 +18,30 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Implements {@code liveset ha disk} for a pool that has lost its statefile (EDITIONS.md, "Replacing a lost
  * statefile").
  */
 final class LostStatefile {
-    private static final long POLL_MILLIS = 50;
-    /** Allows a few seconds, because a host checks only once a second whether its statefile still exists. */
-    private static final int LOOKS = 60;
+    private static final long LOOK_SECONDS = 3;
 
     private LostStatefile() {}
 
-    /** Whether this host is in the pool but has lost the statefile. An agent must be running. */
+    /**
+     * Whether this host is in the pool but has lost the statefile. This can take a few seconds: a host checks only once a
+     * second whether the file still exists, and has no access for a moment after each step of a change.
+     */
     static boolean isLost(Member member, Path statefile) throws InterruptedException {
-        for (int look = 0; look < LOOKS && !lacksAccess(member) && isMissing(statefile); look++) {
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        }
-        return lacksAccess(member);
-    }
-
-    private static boolean lacksAccess(Member member) {
-        PoolStatus status = member.host().status();
-        return status != null && status.online() && !status.statefileAccess();
+        BooleanSupplier lacksAccess = () -> member.view()
+                .thenApply(view -> view.isOnline() && !view.hasStatefileAccess())
+                .join();
+        long cycleSeconds =
+                TimeUnit.NANOSECONDS.toSeconds(member.config().timings().statefileIntervalNanos());
+        ControlHandler.await(
+                LOOK_SECONDS + 2 * cycleSeconds, () -> !lacksAccess.getAsBoolean() && !isMissing(statefile));
+        return lacksAccess.getAsBoolean();
     }
 
     private static boolean isMissing(Path statefile) {

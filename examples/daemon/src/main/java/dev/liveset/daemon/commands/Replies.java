@@ -2,9 +2,7 @@ package dev.liveset.daemon.commands;
 
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.control.Reply;
-import dev.liveset.daemon.status.NewsText;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.recovery.CommandResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -18,10 +16,14 @@ final class Replies {
         try {
             return done.apply(call.join());
         } catch (CompletionException e) {
-            if (e.getCause() instanceof LivesetException refusal) {
-                return Reply.refused(PlainText.of(NewsText.of(CommandResult.refused(refusal.getMessage()))));
-            }
-            throw e;
+            return refusal(e);
         }
+    }
+
+    static Reply refusal(CompletionException failure) {
+        if (failure.getCause() instanceof LivesetException refusal) {
+            return Reply.refused(PlainText.of(refusal.getMessage()));
+        }
+        throw failure;
     }
 }

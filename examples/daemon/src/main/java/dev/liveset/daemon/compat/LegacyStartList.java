@@ -5,6 +5,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
+import dev.liveset.member.Member;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
@@ -77,7 +78,8 @@ public final class LegacyStartList {
      * Starts the listed VMs group by group, each on its previous host if there is room. Returns null, or the reason why
      * some VMs remain on the list.
      */
-    public synchronized String order(LivesetHost host) throws InterruptedException {
+    public synchronized String order(Member member) throws InterruptedException {
+        LivesetHost host = member.host();
         try {
             String trouble = orderOnce(host);
             for (int tried = 1;

@@ -33,7 +33,7 @@ public final class ControlSocket implements AutoCloseable {
     /** Only a list of VMs may be longer than other requests. */
     private static final String LIST_REQUEST = "vm\timport-list\t";
 
-    private static final int MAX_LIST_BYTES = 16 << 20;
+    private static final int MAX_LIST_BYTES = 32 << 20;
     /** The limit is high because a command with {@code --wait} keeps its connection for minutes, even after Ctrl-C. */
     private static final int MAX_CONNECTIONS = 256;
     /** The longest path that Linux takes for a socket. */

@@ -1,6 +1,7 @@
 package dev.liveset.daemon.control;
 
 import dev.liveset.daemon.support.JsonText;
+import dev.liveset.recovery.CommandResult;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -9,8 +10,17 @@ import java.util.Map;
  *
  * @param code the client's exit code: 0 for success, 1 for a refusal or failure, 2 for an invalid request
  * @param text plain text, or JSON if requested; without a final line break
+ * @param status how a command has ended; a client sees it only in JSON
  */
-public record Reply(int code, String text) {
+public record Reply(int code, String text, CommandResult.Status status) {
+    public Reply(int code, String text) {
+        this(code, text, code == 0 ? CommandResult.Status.DONE : CommandResult.Status.REFUSED);
+    }
+
+    public CommandResult result() {
+        return new CommandResult(status, text);
+    }
+
     public static Reply done(String text) {
         return new Reply(0, text);
     }
@@ -22,7 +32,7 @@ public record Reply(int code, String text) {
     /** Converts a plain-text reply to the JSON that all commands return. */
     public Reply inJson() {
         Map<String, Object> all = new LinkedHashMap<>();
-        all.put("status", code == 0 ? "DONE" : "REFUSED");
+        all.put("status", status.name());
         all.put("sentence", text);
         if (code == 2) {
             all.put("error", text);

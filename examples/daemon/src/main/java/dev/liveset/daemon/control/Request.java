@@ -1,33 +1,63 @@
 package dev.liveset.daemon.control;
 
+import dev.liveset.LivesetException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * A request received on the control socket.
+ * A request to a running host.
  *
- * @param json whether the reply should be JSON
- * @param waits whether to reply only after the command has completed
- * @param verbose whether the reply should include protocol detail
+ * @param options the words with dashes that precede the command
  * @param words the command and its arguments
  */
-public record Request(boolean json, boolean waits, boolean verbose, List<String> words) {
+public record Request(List<String> options, List<String> words) {
     public static Request of(List<String> all) {
-        boolean json = all.get(0).equals("--json");
-        List<String> rest = json ? all.subList(1, all.size()) : all;
-        boolean waits = !rest.isEmpty() && rest.get(0).equals("--wait");
-        rest = waits ? rest.subList(1, rest.size()) : rest;
-        boolean verbose = !rest.isEmpty() && rest.get(0).equals("--verbose");
-        return new Request(json, waits, verbose, verbose ? rest.subList(1, rest.size()) : rest);
+        List<String> options =
+                all.stream().takeWhile(word -> word.startsWith("--")).toList();
+        return new Request(options, all.subList(options.size(), all.size()));
     }
 
-    /** The name of the command, such as "vm start". */
-    public String verb() {
-        boolean isOneWord = words.size() < 2 || words.get(0).startsWith("why");
-        return String.join(" ", words.subList(0, Math.min(words.size(), isOneWord ? 1 : 2)));
+    /** Throws {@link LivesetException} if there is no such command. */
+    public Verb verb() {
+        String typed = String.join(" ", words.subList(0, Math.min(2, words.size())));
+        return Verb.of(words)
+                .orElseThrow(() -> invalid(
+                        typed.isBlank()
+                                ? "The request is empty."
+                                : "There is no command '" + typed + "'; 'help' lists the commands."));
+    }
+
+    /** Returns the words after the command, without flags. Throws {@link LivesetException} if they do not fit it. */
+    public List<String> arguments() {
+        Verb verb = verb();
+        List<String> arguments = new ArrayList<>(words.subList(verb.words().size(), words.size()));
+        Stream.of(Flag.EVACUATE, Flag.FOR_REBOOT)
+                .filter(verb::has)
+                .map(Flag::word)
+                .forEach(arguments::remove);
+        if (!verb.takes(arguments.size())) {
+            throw invalid("Usage: " + verb.usage());
+        } else if (has(Flag.WAIT) && !verb.has(Flag.WAIT)) {
+            throw invalid("--wait works only with vm start, vm stop, vm restart and vm migrate.");
+        }
+        return arguments;
+    }
+
+    private static LivesetException invalid(String sentence) {
+        return new LivesetException(LivesetException.Code.INVALID_CONFIG, sentence);
+    }
+
+    public boolean json() {
+        return options.contains("--json");
+    }
+
+    public boolean has(Flag flag) {
+        return (flag.word().startsWith("--") ? options : words).contains(flag.word());
     }
 
     /** Converts a plain-text reply to JSON if the request asked for JSON. */
     public Reply formatted(Reply reply) {
-        return json ? reply.inJson() : reply;
+        return json() ? reply.inJson() : reply;
     }
 }

@@ -5,6 +5,7 @@ import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
+import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;
 import dev.liveset.daemon.support.JsonText;
@@ -59,11 +60,6 @@ public final class FateRequests {
         });
     }
 
-    public static boolean takes(Request request) {
-        return !request.words().isEmpty()
-                && List.of("fate", "events").contains(request.words().get(0));
-    }
-
     /** Runs on the connection's own thread, so it may wait for an event. */
     public Reply answer(Request request) {
         List<String> arguments = request.words().subList(1, request.words().size());
@@ -71,7 +67,7 @@ public final class FateRequests {
             return Reply.done(
                     request.words().get(0).equals("fate")
                             ? fates(arguments, request.json())
-                            : events(arguments, request.waits()));
+                            : events(arguments, request.has(Flag.WAIT)));
         } catch (LivesetException e) {
             String reason = request.json() ? e.getMessage() : PlainText.of(e.getMessage());
             return request.formatted(new Reply(e.code() == Code.INVALID_CONFIG ? 2 : 1, reason));

@@ -2,9 +2,8 @@ package dev.liveset.daemon.page;
 
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.Command;
 import dev.liveset.agent.PoolEvent;
-import dev.liveset.agent.PoolStatus;
+import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.status.HostFailure;
 import dev.liveset.daemon.status.NewsText;
 import dev.liveset.daemon.status.StatusTimestamps;
@@ -17,6 +16,7 @@ import dev.liveset.runtime.PoolListener;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Supplies the page and the metrics from the agent that runs in this process. */
@@ -27,20 +27,25 @@ public final class HostPage implements PageSource {
     /** A view that took long to render is kept this many times as long. */
     private static final int IDLE_FACTOR = 5;
 
-    private static final String NOT_THERE = "This host is offline. For the reason, run this on it: liveset status";
-
     private final Member member;
     private final PoolConfig pool;
     private final String statefile;
     private final Supplier<LivesetHost> host;
     private final StatusTimestamps timestamps;
     private final RecentEvents news;
+    private final Function<List<String>, Reply> commands;
     private PageJson last;
     private long dueNanos;
 
     /** @param statefile its location, as an operator would write it */
     public HostPage(
-            Member member, PoolConfig pool, String statefile, Supplier<LivesetHost> host, StatusTimestamps timestamps) {
+            Member member,
+            PoolConfig pool,
+            String statefile,
+            Supplier<LivesetHost> host,
+            StatusTimestamps timestamps,
+            Function<List<String>, Reply> commands) {
+        this.commands = commands;
         this.member = member;
         this.pool = pool;
         this.statefile = statefile;
@@ -100,13 +105,10 @@ public final class HostPage implements PageSource {
 
     @Override
     public CompletableFuture<CommandResult> order(Map<String, String> fields) {
-        LivesetHost current = host.get();
-        PoolStatus status = current == null ? null : current.status();
-        if (status == null) {
-            return CompletableFuture.completedFuture(CommandResult.refused(NOT_THERE));
-        }
         try {
-            return current.submit(new Command.ForPool(PageCommand.parse(fields, status.table(), pool)));
+            List<String> words = PageCommand.parse(fields);
+            return CompletableFuture.supplyAsync(
+                    () -> commands.apply(words).result(), task -> new Thread(task, "page-command").start());
         } catch (LivesetException e) {
             return CompletableFuture.completedFuture(CommandResult.refused(e.getMessage()));
         }

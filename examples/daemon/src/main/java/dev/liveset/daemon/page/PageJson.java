@@ -156,7 +156,7 @@ final class PageJson {
         return List.of(
                 vm.id(),
                 vm.name(),
-                PageCommand.word(vm.protection()),
+                StatusFormatter.word(vm.protection()).replace(' ', '-'),
                 vm.assignedHost().map(HostView::id).map(slots::indexOf).orElse(-1),
                 !vm.shouldRun() ? "down" : hasHost ? "runs" : "waits",
                 vm.memoryMib(),

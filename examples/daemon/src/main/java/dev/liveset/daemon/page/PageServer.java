@@ -199,7 +199,7 @@ public final class PageServer implements AutoCloseable {
                     "The master did not answer. Check whether the change took effect before you try again.");
         }
         return result.status() == CommandResult.Status.DONE
-                ? new Answer(200, TEXT, "Done.\n")
+                ? new Answer(200, TEXT, ("Done. " + result.sentence()).strip() + "\n")
                 : new Answer(409, TEXT, NewsText.of(result) + "\n");
     }
 

@@ -7,16 +7,7 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.ShellWords;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.daemon.cli.HostAddCommand;
-import dev.liveset.daemon.cli.HostCordonCommand;
-import dev.liveset.daemon.cli.HostListCommand;
-import dev.liveset.daemon.cli.HostMaintenanceCommand;
-import dev.liveset.daemon.cli.HostOffCommand;
-import dev.liveset.daemon.cli.HostOnCommand;
-import dev.liveset.daemon.cli.HostRemoveCommand;
-import dev.liveset.daemon.cli.HostReplaceCommand;
 import dev.liveset.daemon.cli.HostRestartCommand;
-import dev.liveset.daemon.cli.HostSetCommand;
 import dev.liveset.daemon.cli.HostStopCommand;
 import dev.liveset.daemon.cli.InterimProcess;
 import dev.liveset.daemon.config.HostFile;
@@ -113,20 +104,7 @@ import picocli.CommandLine.TypeConversionException;
                     + " with this machine's name, 'state-dir' is " + StatePaths.DEFAULT_DIRECTORY
                     + ", and a failed start is retried."
         },
-        subcommands = {
-            HostListCommand.class,
-            HostSetCommand.class,
-            HostCordonCommand.class,
-            HostCordonCommand.Uncordon.class,
-            HostAddCommand.class,
-            HostRemoveCommand.class,
-            HostReplaceCommand.class,
-            HostMaintenanceCommand.class,
-            HostOnCommand.class,
-            HostOffCommand.class,
-            HostRestartCommand.class,
-            HostStopCommand.class
-        })
+        subcommands = {HostRestartCommand.class, HostStopCommand.class})
 public final class HostCommand implements Callable<Integer> {
     @Mixin
     private LogOptions log = new LogOptions();

@@ -5,10 +5,8 @@ import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.daemon.commands.ConfigChanges;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
-import dev.liveset.daemon.fate.FateRequests;
 import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.daemon.output.OutputQueue;
 import dev.liveset.member.Member;
@@ -34,7 +32,6 @@ final class HostProcess implements MemberHooks {
     private final OutputQueue outbox;
     private final Function<PoolConfig, HostOutput> outputs;
     private final CompletableFuture<Member> member = new CompletableFuture<>();
-    private final ConfigChanges changes;
 
     private volatile boolean hasWarnedOfKey;
     private Preparation preparation;
@@ -63,7 +60,6 @@ final class HostProcess implements MemberHooks {
         this.faults = faults;
         this.outbox = outbox;
         this.outputs = outputs;
-        changes = new ConfigChanges(member::join, () -> host, given, keys);
     }
 
     static Member.Builder inPool(Member.Builder builder, PoolFile file, PoolKeys keys) {
@@ -134,7 +130,7 @@ final class HostProcess implements MemberHooks {
             if (previous == null) {
                 run.begin(() -> host);
             }
-            run.open(changes, FateRequests.of(member::join));
+            run.open();
         });
     }
 

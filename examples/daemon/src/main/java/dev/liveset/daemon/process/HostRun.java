@@ -7,24 +7,25 @@ import dev.liveset.PoolConfig;
 import dev.liveset.agent.Command;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
-import dev.liveset.daemon.commands.CommandParser;
 import dev.liveset.daemon.commands.ConfigChanges;
 import dev.liveset.daemon.commands.ControlHandler;
-import dev.liveset.daemon.commands.Handover;
-import dev.liveset.daemon.commands.StdinHandler;
+import dev.liveset.daemon.commands.VmVerbs;
 import dev.liveset.daemon.compat.LegacyStartList;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.ControlSocket;
+import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;
-import dev.liveset.daemon.fate.FateRequests;
+import dev.liveset.daemon.control.Verb;
 import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.daemon.output.OutputQueue;
 import dev.liveset.daemon.page.HostPage;
 import dev.liveset.daemon.page.PageServer;
 import dev.liveset.daemon.status.AlertProgram;
 import dev.liveset.daemon.status.AlertWatch;
+import dev.liveset.daemon.status.History;
+import dev.liveset.daemon.status.HistoryLookup;
 import dev.liveset.daemon.status.HistoryWatch;
 import dev.liveset.daemon.status.StatefileReader;
 import dev.liveset.daemon.status.StatusTimestamps;
@@ -38,6 +39,7 @@ import dev.liveset.io.FireDrill;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.ProcessGroup;
 import dev.liveset.member.Member;
+import dev.liveset.member.PoolPicture;
 import dev.liveset.member.Problem;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.replay.HostRecorder;
@@ -54,7 +56,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The daemon's side of a host under one version of the pool's configuration: its control socket, page and output, and
@@ -132,10 +136,10 @@ final class HostRun {
     private final Hypervisor hypervisor;
 
     private final OutputQueue outbox;
-    private final CommandParser parser;
     private final StatusTimestamps timestamps;
     private final Member member;
     private final LegacyStartList pendingStarts;
+    private final ConfigChanges changes;
     private final ControlHandler handler;
     private final int self;
     private final boolean isSuccessor;
@@ -193,17 +197,18 @@ final class HostRun {
         hypervisor = previous == null
                 ? options.vms().hypervisor(name, this::shellDisks, options.hardware() != null)
                 : previous.hypervisor;
-        parser = new CommandParser(file.pool(), options.vms().ids(file.pool()), options.vms()::definedMemoryMib);
         timestamps = new StatusTimestamps(output);
         // Alerts that are waiting for a retry must survive a change of the pool.
         alertProgram = previous == null
                 ? new AlertProgram(options.reporting().alertProgram(), output::warning)
                 : previous.alertProgram;
         disk = new StatefileReader(file, self, options.keys());
-        pageSource = new HostPage(member, file.pool(), disk.location(), () -> host, timestamps);
+        pageSource = new HostPage(member, file.pool(), disk.location(), () -> host, timestamps, terse("the page"));
         pendingStarts = new LegacyStartList(file.pool(), options.stateDirectory());
-        handler = new ControlHandler(
-                file.pool(), self, () -> host, () -> joinFailure, disk, timestamps, parser, member, pendingStarts);
+        changes = previous == null ? new ConfigChanges(given, options.keys()) : previous.changes;
+        VmVerbs vms =
+                new VmVerbs(given, options.vms().ids(file.pool()), options.vms()::definedMemoryMib, pendingStarts);
+        handler = new ControlHandler(() -> joinFailure, this::isAgentOnline, vms, changes, pendingStarts, this::answer);
     }
 
     /** The directory for the state that a successor needs. Null in the lab, where a machine ends with its process. */
@@ -227,7 +232,14 @@ final class HostRun {
     void begin(Supplier<LivesetHost> current) {
         output.began(ProcessHandle.current().pid());
         stdin = new StdinHandler(
-                member, options.file().pool(), current, parser, faults::apply, outbox, output, pageSource);
+                member,
+                options.file().pool(),
+                current,
+                terse("standard input"),
+                faults::apply,
+                outbox,
+                output,
+                pageSource);
         // The input ends when the lab is killed. The host and its VMs must then end too.
         stdin.follow(() -> {
             if (options.inLab()) {
@@ -237,12 +249,11 @@ final class HostRun {
     }
 
     /** Opens the control socket and the page. */
-    void open(ConfigChanges changes, FateRequests fates) throws IOException {
+    void open() throws IOException {
         Signals.onTermination(this::onSignal);
         if (!options.inLab()) {
-            open.add(
-                    ControlSocket.open(options.stateDirectory(), words -> answer(Request.of(words), changes, fates))
-                            ::close);
+            open.add(ControlSocket.open(
+                    options.stateDirectory(), words -> handler.answer(member.as("the command line"), words))::close);
             AlertWatch alerts = new AlertWatch(member, alertProgram, output::warning);
             alerts.start();
             open.add(alerts::close);
@@ -282,21 +293,35 @@ final class HostRun {
         }
     }
 
-    private Reply answer(Request request, ConfigChanges changes, FateRequests fates) {
-        if (FateRequests.takes(request)) {
-            return fates.answer(request);
+    private boolean isAgentOnline() {
+        LivesetHost agent = member.live().isEmpty() ? null : member.host();
+        return agent != null
+                && agent.status() != null
+                && agent.status().online()
+                && !agent.ended().isDone();
+    }
+
+    private Function<List<String>, Reply> terse(String origin) {
+        return words -> handler.answer(
+                member.as(origin),
+                Stream.concat(Stream.of(Flag.TERSE.word()), words.stream()).toList());
+    }
+
+    private Reply answer(Verb verb, Request request) {
+        PoolConfig pool = options.file().pool();
+        if (verb == Verb.ALERT_TEST) {
+            return request.formatted(alertProgram.test(pool.host(self).name()));
+        } else if (verb == Verb.HOST_TIMES) {
+            return Reply.done(member.host().times().text());
+        } else if (verb == Verb.WHY) {
+            PoolPicture picture = new PoolPicture(pool, host.status(), disk.manifests());
+            History story = new HistoryLookup(host, picture, member.view().join(), timestamps)
+                    .about(request.arguments().get(0));
+            return Reply.done(
+                    request.json() ? story.json() : story.text(request.has(Flag.ALL), request.has(Flag.VERBOSE)));
         }
-        if (request.verb().equals("alert test")) {
-            return request.formatted(
-                    alertProgram.test(options.file().pool().host(self).name()));
-        }
-        if (request.verb().equals("host " + Handover.AWAIT)) {
-            awaitFirstStart(options.file().pool().longestWatchdogNanos());
-            return Reply.done("");
-        }
-        return ConfigChanges.takes(request)
-                ? request.formatted(changes.answer(request.words()))
-                : handler.answer(request);
+        awaitFirstStart(pool.longestWatchdogNanos());
+        return Reply.done("");
     }
 
     private void awaitFirstStart(long limitNanos) {
@@ -345,7 +370,7 @@ final class HostRun {
         watchdog.joined();
         output.joined();
         if (pendingStarts.waiting() > 0) {
-            startAgain(host);
+            startAgain();
         }
     }
 
@@ -392,15 +417,15 @@ final class HostRun {
     }
 
     /** Starts the VMs that wait for this host's return. On a new thread, because the pool may have no master yet. */
-    private void startAgain(LivesetHost joined) {
-        Thread thread = new Thread(() -> submitStarts(joined), "start-again");
+    private void startAgain() {
+        Thread thread = new Thread(this::submitStarts, "start-again");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void submitStarts(LivesetHost joined) {
+    private void submitStarts() {
         try {
-            String trouble = pendingStarts.order(joined);
+            String trouble = pendingStarts.order(member);
             if (trouble != null) {
                 output.warning("Some VMs that were shut down with this host could not be started. " + trouble
                         + " To try again: liveset pool on");

@@ -21,8 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Hands a libvirt domain over to the pool, or back. Every step can be repeated, so an interrupted run can be too. */
@@ -211,13 +209,12 @@ public final class VmAdoption {
 
     /** Gives the other hosts a moment to check the VM. Only those that fail the check say anything. */
     private Optional<String> failingHosts(VmId vm) throws InterruptedException {
-        Pattern report = Pattern.compile("(?m)^" + vm + " .*? " + Attribute.CANNOT_START_ON.key() + "=(\\S+).* name=");
         long limitNanos = ask("host", "names").text().lines().count() > 1 ? REPORTS_NANOS : 0;
         Backoff backoff = new Backoff();
         for (long begun = System.nanoTime(); System.nanoTime() - begun < limitNanos; backoff.pause()) {
-            Matcher found = report.matcher(ask("vm", "export").text());
-            if (found.find()) {
-                return Optional.of(found.group(1));
+            Reply found = ask("vm", "get", vm.toString(), Attribute.CANNOT_START_ON.key());
+            if (found.code() == 0 && !found.text().isEmpty()) {
+                return Optional.of(found.text());
             }
         }
         return Optional.empty();

@@ -3,6 +3,7 @@ package dev.liveset.daemon.status;
 import dev.liveset.LivesetException;
 import dev.liveset.NearestWord;
 import dev.liveset.PoolConfig;
+import dev.liveset.VmId;
 import dev.liveset.daemon.support.Names;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.PoolPicture;
@@ -34,7 +35,9 @@ public final class HistoryLookup {
 
     /** Throws {@link LivesetException} when no host or VM has this name or id. */
     public History about(String name) {
-        VmRecord vm = Names.findVm(name, picture.table());
+        VmRecord vm = Names.findVm(name, view)
+                .map(named -> picture.table().find(VmId.of(named.id())))
+                .orElse(null);
         for (int host : picture.hosts()) {
             if (Names.isNamed(pool.host(host), name)) {
                 return of(host, vm == null ? "" : "\nFor the VM of the same name: liveset why " + vm.vm());

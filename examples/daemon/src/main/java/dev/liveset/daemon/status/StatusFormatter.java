@@ -1,9 +1,6 @@
 package dev.liveset.daemon.status;
 
 import dev.liveset.HostId;
-import dev.liveset.PoolConfig;
-import dev.liveset.PoolSteps;
-import dev.liveset.TimingPresets;
 import dev.liveset.daemon.support.JsonText;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
@@ -16,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -110,22 +106,20 @@ public final class StatusFormatter {
         return view.failuresTolerated().isPresent() ? view.failuresTolerated().getAsInt() : null;
     }
 
-    /** In JSON, a null value means that the setting comes from the host's file. */
-    public static String settings(PoolConfig pool, boolean json) {
-        String disk = pool.edition().statefile().disk();
-        Optional<String> preset = TimingPresets.NAMES.stream()
-                .filter(name -> PoolSteps.isSame(TimingPresets.named(name), pool.timings()))
-                .findFirst();
-        String policy = pool.policy().name().toLowerCase(Locale.ROOT);
-        if (!json) {
-            return "Timings: " + preset.orElse("as in the configuration file") + ". Policy: " + policy + ". Statefile: "
-                    + (disk.isEmpty() ? "as in the configuration file" : PlainText.of(disk)) + ".";
+    /** How many host failures the pool can tolerate, and whether it survives the loss of a rack. */
+    public String max(boolean json) {
+        if (json) {
+            Map<String, Object> all = new LinkedHashMap<>();
+            all.put("ha_plan_exists_for", tolerated());
+            view.toleratesRackLoss().ifPresent(survives -> all.put("tolerates_rack", survives));
+            return JsonText.of(all);
+        } else if (tolerated() != null) {
+            return "The pool can tolerate " + TextTable.count(tolerated(), "host failure") + " now.\n"
+                    + PlainText.of(view.explainRackLoss().orElse(""));
         }
-        Map<String, Object> all = new LinkedHashMap<>();
-        all.put("timings", preset.orElse(null));
-        all.put("policy", policy);
-        all.put("disk", disk.isEmpty() ? null : disk);
-        return JsonText.of(all);
+        return view.knowsVmStates()
+                ? "The pool cannot tolerate any host failure: some VMs do not fit even now. To list them: liveset status"
+                : "Unknown: the statefile is not responding.";
     }
 
     public String hosts() {
@@ -232,7 +226,7 @@ public final class StatusFormatter {
         return JsonText.of(view.vms().stream().map(StatusFormatter::vmMap).toList());
     }
 
-    private static Map<String, Object> vmMap(VmView vm) {
+    public static Map<String, Object> vmMap(VmView vm) {
         String state = switch (vm.state()) {
             case RUNNING, PAUSED, CRASHED -> "runs";
             case STARTING -> "starts";

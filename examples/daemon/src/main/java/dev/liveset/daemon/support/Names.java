@@ -4,10 +4,11 @@ import dev.liveset.HostConfig;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
-import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.VmRecord;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.VmView;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -20,25 +21,23 @@ public final class Names {
         return host.name().equals(name) || host.id().value().equalsIgnoreCase(name.replace("-", ""));
     }
 
-    /** Returns the VM with this id or name, or null. Throws {@link LivesetException} if several VMs have the name. */
-    public static VmRecord findVm(String name, PoolTable table) {
-        for (VmRecord vm : table.vms()) {
-            if (vm.vm().toString().equalsIgnoreCase(name)) {
-                return vm;
-            }
-        }
-        List<VmRecord> named =
-                table.vms().stream().filter(vm -> vm.name().equals(name)).toList();
-        if (named.size() > 1) {
+    /** Returns the VM with this id or name. Throws {@link LivesetException} if several VMs have the name. */
+    public static Optional<VmView> findVm(String name, PoolView pool) {
+        Optional<VmView> byId = pool.vms().stream()
+                .filter(vm -> vm.id().toString().equalsIgnoreCase(name))
+                .findFirst();
+        List<VmView> named =
+                pool.vms().stream().filter(vm -> vm.name().equals(name)).toList();
+        if (byId.isEmpty() && named.size() > 1) {
             List<String> ids = named.stream()
-                    .map(vm -> vm.vm() + " (" + vm.memoryMib() + " MiB)")
+                    .map(vm -> vm.id() + " (" + vm.memoryMib() + " MiB)")
                     .toList();
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
                     named.size() + " VMs are named '" + name + "': " + TextTable.few(ids)
                             + ". Use the id instead, or rename one: liveset vm set ID name=NAME");
         }
-        return named.isEmpty() ? null : named.get(0);
+        return byId.or(() -> named.stream().findFirst());
     }
 
     /** Derives the id of a VM from its name, so that every host gives the same name the same id. */

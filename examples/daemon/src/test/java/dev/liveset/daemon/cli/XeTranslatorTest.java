@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class XeTranslatorTest {
@@ -24,25 +25,32 @@ class XeTranslatorTest {
 
     @Test
     void shouldTakeWhatUsersOfXeType() {
-        means("pool-ha-enable heartbeat-sr-uuids=" + UUID, "ha", "on");
+        means("pool-ha-enable heartbeat-sr-uuids=" + UUID, "pool", "enable");
+        means("pool-ha-enable ha-config:timeout=120", "pool", "enable", "ha-config:timeout=120");
         means("pool-ha-disable", "ha", "off");
-        means("pool-ha-compute-max-host-failures-to-tolerate", "pool", "get", "ha-plan-exists-for");
-        means("pool-param-set uuid=" + UUID + " ha-host-failures-to-tolerate=1", "ha", "tolerate", "1");
+        means("pool-ha-compute-max-host-failures-to-tolerate", "pool", "max");
+        means("pool-param-set ha-allow-overcommit=true uuid=" + UUID, "pool", "put", "ha-allow-overcommit=true");
         means("pool-param-get uuid=" + UUID + " param-name=ha-enabled", "pool", "get", "ha-enabled");
-        means("vm-param-set uuid=" + UUID + " ha-restart-priority=restart", "vm", "set", UUID, "protection=restart");
-        means("vm-param-set uuid=web ha-restart-priority= order=2", "vm", "set", "web", "protection=none", "order=2");
-        means("vm-param-set uuid=web start-delay=30", "vm", "set", "web", "delay=30 s");
+        means(
+                "vm-param-set uuid=web ha-restart-priority= order=2",
+                "vm",
+                "put",
+                "web",
+                "ha-restart-priority=",
+                "order=2");
+        means("vm-list is-control-domain=false --minimal", "vm", "find", "minimal=true");
+        means("vm-reboot vm=web", "vm", "restart", "web");
         means("vm-start vm=web on=alpha", "vm", "start", "web", "alpha");
         means("vm-start uuid=" + UUID, "vm", "start", UUID);
         means("vm-shutdown web", "vm", "stop", "web");
         means("vm-migrate vm=web host=beta live=true", "vm", "migrate", "web", "beta");
         means("host-declare-dead uuid=" + UUID, "confirm-dead", UUID);
-        means("host-evacuate host=alpha", "host", "off", "evacuate", "host=alpha");
-        means("host-evacuate host-uuid=" + UUID + " batch-size=2", "host", "off", "evacuate", "host=" + UUID);
-        means("host-disable hostname=beta", "host", "off", "host=beta");
-        means("host-enable", "host", "on");
+        means("host-evacuate host=alpha", "host", "maintenance", "alpha");
+        means("host-evacuate host-uuid=" + UUID + " batch-size=2", "host", "maintenance", UUID);
+        means("host-disable hostname=beta", "host", "disable", "beta");
+        means("host-enable", "host", "enable");
         means("vm-start name-label=web", "vm", "start", "web");
-        means("vm-param-set uuid=web name-label=www", "vm", "set", "web", "name=www");
+        means("vm-param-set uuid=web name-label=www", "vm", "put", "web", "name-label=www");
         means("pool-eject host-uuid=" + UUID, "host", "remove", UUID);
     }
 
@@ -53,9 +61,7 @@ class XeTranslatorTest {
         refuses("vm-start vm=web paused=true", "does not support 'paused=true'");
         refuses("vm-migrate vm=web host=beta remote-master=far", "'remote-master=far'");
         refuses("vm-migrate vm=web host=beta live=false", "'live=false'");
-        refuses("vm-list power-state=running", "filter the output of --json");
-        refuses("pool-ha-enable ha-config:timeout=120", "'ha-config:timeout=120'");
-        refuses("host-disable auto-enable=true", "'auto-enable' is not supported");
+        refuses("host-disable auto-enable=true", "'auto-enable=true'");
         refuses("vm-shutdown web db", "one command for each");
         refuses("vm-shutdown vm=web vm=db", "given twice");
         means("vm-start vm=web paused=false force=False", "vm", "start", "web");
@@ -64,8 +70,7 @@ class XeTranslatorTest {
     @Test
     void shouldSayWhatItCannotDo() {
         refuses("vm-strat vm=web", "write vm-start");
-        refuses("vm-param-set uuid=web memory-static-max=1", "cannot be set here");
-        refuses("pool-param-set name-label=x", "Only ha-host-failures-to-tolerate");
+        refuses("host-reboot host=beta", "systemctl reboot");
         refuses("host-evacuate address=10.0.0.2", "host=NAME");
         refuses("vm-start", "not found: vm=");
         refuses("vm-migrate vm=web", "not found: host=");

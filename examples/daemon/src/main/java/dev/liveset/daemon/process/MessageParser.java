@@ -1,4 +1,4 @@
-package dev.liveset.daemon.commands;
+package dev.liveset.daemon.process;
 
 import dev.liveset.VmId;
 import dev.liveset.agent.Command;

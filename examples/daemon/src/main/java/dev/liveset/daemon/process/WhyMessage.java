@@ -1,4 +1,4 @@
-package dev.liveset.daemon.commands;
+package dev.liveset.daemon.process;
 
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;

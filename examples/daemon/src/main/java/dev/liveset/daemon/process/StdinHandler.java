@@ -1,10 +1,12 @@
-package dev.liveset.daemon.commands;
+package dev.liveset.daemon.process;
 
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.Command;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.daemon.control.Reply;
+import dev.liveset.daemon.control.Verb;
 import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.daemon.output.Message;
 import dev.liveset.daemon.output.OutputQueue;
@@ -14,7 +16,6 @@ import dev.liveset.daemon.page.PageSource;
 import dev.liveset.daemon.support.Names;
 import dev.liveset.member.Member;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.LivesetHost;
@@ -30,14 +31,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Reads commands from standard input and answers them. A line with tabs is a {@link Message} from a program; any other
  * line is a typed command.
  */
-public final class StdinHandler {
+final class StdinHandler {
     private static final long ANSWER_MILLIS = 1_000;
     private static final String NOT_YET = "The host does not run yet.";
 
@@ -47,7 +50,7 @@ public final class StdinHandler {
     private final Predicate<Message> faults;
     private final OutputQueue outbox;
     private final HostOutput output;
-    private final CommandParser parser;
+    private final Function<List<String>, Reply> commands;
     private final PageSource view;
     private volatile CompletableFuture<Void> lastAnswer = CompletableFuture.completedFuture(null);
 
@@ -56,11 +59,11 @@ public final class StdinHandler {
      * @param faults applies a message from the lab that injects a fault; returns false for any other message
      * @param view what a lab's page shows
      */
-    public StdinHandler(
+    StdinHandler(
             Member member,
             PoolConfig pool,
             Supplier<LivesetHost> host,
-            CommandParser parser,
+            Function<List<String>, Reply> commands,
             Predicate<Message> faults,
             OutputQueue outbox,
             HostOutput output,
@@ -71,12 +74,12 @@ public final class StdinHandler {
         this.faults = faults;
         this.outbox = outbox;
         this.output = output;
-        this.parser = parser;
+        this.commands = commands;
         this.view = view;
     }
 
     /** Reads on a thread of its own. */
-    public void follow(Runnable atTheEnd) {
+    void follow(Runnable atTheEnd) {
         Thread reader = new Thread(
                 () -> {
                     read();
@@ -88,7 +91,7 @@ public final class StdinHandler {
     }
 
     /** Waits briefly until the last typed command is answered, because the process ends after a command to leave. */
-    public void settle() throws InterruptedException {
+    void settle() throws InterruptedException {
         try {
             lastAnswer.get(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
@@ -116,32 +119,29 @@ public final class StdinHandler {
         PoolStatus status = current == null ? null : current.status();
         try {
             if (request[0].equals("help")) {
-                CommandParser.HELP.forEach(text -> output.answer(line, text));
+                Stream.of(Verb.values())
+                        .filter(verb -> !verb.help().isEmpty())
+                        .forEach(verb -> output.answer(
+                                line, verb.usage() + ": " + verb.help().get(0)));
+                output.answer(
+                        line, "leave [with-vms]: Leaves the pool and exits; with-vms restarts its VMs elsewhere.");
             } else if (status == null) {
                 output.answer(line, NOT_YET);
             } else if (request[0].equals("status")) {
                 status(line, status);
             } else if (request[0].equals("why") && request.length == 2) {
-                why(line, current, request[1], status.table());
+                why(line, current, request[1]);
+            } else if (line.matches("leave(\\s+with-vms)?")) {
+                lastAnswer = current.submit(new Command.Leave(false, request.length == 2))
+                        .thenAccept(result -> output.answer(line, text(result)));
             } else {
-                Command command = parser.parse(request, status.table());
-                CompletableFuture<CommandResult> given = command instanceof Command.ForPool forPool
-                        ? member.submit(forPool.command())
-                        : current.submit(command);
-                lastAnswer = given.thenAccept(result -> output.answer(line, text(result)));
-                if (changesNames(command)) {
-                    lastAnswer.join(); // The next line may name this VM, and is parsed against the table.
-                }
+                Reply reply = commands.apply(List.of(request));
+                output.answer(line, text(reply.result()));
+                reply.text().lines().filter(more -> reply.code() == 0).forEach(more -> output.answer(line, more));
             }
         } catch (LivesetException e) {
             output.answer(line, "refused: " + e.getMessage());
         }
-    }
-
-    private static boolean changesNames(Command command) {
-        return command instanceof Command.ForPool forPool
-                && (forPool.command() instanceof PoolCommand.DefineVm
-                        || forPool.command() instanceof PoolCommand.RemoveVm);
     }
 
     private void status(String request, PoolStatus status) {
@@ -160,11 +160,17 @@ public final class StdinHandler {
     }
 
     /** Answers with all verdicts, the newest first. */
-    private void why(String request, LivesetHost current, String name, PoolTable table) {
-        VmRecord named = Names.findVm(name, table);
-        VmId vm = named == null ? null : named.vm();
+    private void why(String request, LivesetHost current, String name) {
+        VmId vm = Names.findVm(name, member.view().join())
+                .map(named -> VmId.of(named.id()))
+                .orElse(null);
         if (vm == null) {
-            why(request, current, parser.host(name));
+            pool.hosts().stream()
+                    .filter(one -> Names.isNamed(one, name))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            one -> why(request, current, pool.indexOf(one.id())),
+                            () -> output.answer(request, "refused: There is no host or VM '" + name + "'."));
             return;
         }
         List<ToldOfVm> story = current.why(vm);

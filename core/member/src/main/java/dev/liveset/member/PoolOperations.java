@@ -1,0 +1,258 @@
+package dev.liveset.member;
+
+import dev.liveset.HostId;
+import dev.liveset.LivesetException;
+import dev.liveset.VmId;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.PoolOrders;
+import dev.liveset.runtime.VmOrder;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The operations on a pool's VMs, hosts and settings, by the ids of the {@link PoolView}. They work on any member. Those
+ * that take a host out of the pool or into it, such as {@link Member#enterMaintenance}, are methods of the member.
+ *
+ * <p>Thread-safe, and no method blocks. A future completes with {@code DONE} once the change is durable and this member
+ * has read it; its sentence may then hold a warning. An unknown host or an invalid value throws a {@link
+ * LivesetException} at once, and so does a member that has not joined yet. An operation of several steps ends if this
+ * member does; call it again to continue.
+ */
+@NullMarked
+public final class PoolOperations {
+    private final Member member;
+    private final PoolOrders.Route route;
+    private final RegionReader disk;
+    private final VmProcedures procedures;
+    private final PoolOrders orders;
+
+    PoolOperations(Member member, PoolOrders.Route route, RegionReader disk, MemberWorld world) {
+        this.member = member;
+        this.route = route;
+        this.disk = disk;
+        procedures = new VmProcedures(member, world);
+        orders = through(member::submit);
+    }
+
+    private PoolOrders through(Function<PoolCommand, CompletableFuture<CommandResult>> submit) {
+        return PoolOrders.via(new PoolOrders.Route() {
+            @Override
+            public LivesetHost host() {
+                return route.host();
+            }
+
+            @Override
+            public CompletableFuture<CommandResult> submit(PoolCommand command) {
+                return submit.apply(command);
+            }
+
+            @Override
+            public CompletableFuture<CommandResult> await(
+                    BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+                return route.await(wait, limit);
+            }
+        });
+    }
+
+    /**
+     * Adds a protected VM to the pool without starting it. Adding it again with the same settings changes nothing.
+     *
+     * @param settings further {@link Setting}s by key, such as {@code Map.of("order", "1")}
+     */
+    public CompletableFuture<CommandResult> add(UUID vm, String name, long memoryMib, Map<String, String> settings) {
+        VmRecord record = record(vm, name, memoryMib, settings);
+        return member.submit(PoolCommand.add(record.withAttributes(Attributes.NONE.merge(record.attributes()))));
+    }
+
+    /** Changes these {@link Setting}s of a VM together. Concurrent changes to its other settings are preserved. */
+    public CompletableFuture<CommandResult> setVm(UUID vm, Map<String, String> settings) {
+        VmRecord known = procedures.table().find(VmId.of(vm));
+        VmRecord values = record(vm, known == null ? vm.toString() : known.name(), 1, settings);
+        return procedures.edit(
+                values,
+                settings.keySet().stream()
+                        .map(key -> Setting.named(Attribute.Scope.VM, key).field())
+                        .collect(Collectors.toSet()));
+    }
+
+    /** A VM may keep a name that it already shares, but not take that of another. */
+    private VmRecord record(UUID vm, String name, long memoryMib, Map<String, String> settings) {
+        Map<String, String> all = new LinkedHashMap<>(settings);
+        all.putIfAbsent("name", name);
+        all.putIfAbsent("memory", memoryMib + " MiB");
+        VmRecord record = SettingValues.vm(vm, all, member.config());
+        List<VmId> named = procedures.table().vms().stream()
+                .filter(other -> other.name().equals(record.name()))
+                .map(VmRecord::vm)
+                .toList();
+        if (!named.isEmpty() && !named.contains(record.vm())) {
+            throw SettingValues.invalid(
+                    "Another VM is already named '" + record.name() + "'. Choose a different name.");
+        }
+        return record;
+    }
+
+    /** Removes a stopped VM from the pool. */
+    public CompletableFuture<CommandResult> remove(UUID vm) {
+        return orders.remove(VmId.of(vm));
+    }
+
+    /** Removes a VM from the pool without stopping it. After an {@code UNKNOWN} result, repeat the call or start the VM. */
+    public CompletableFuture<CommandResult> release(UUID vm) {
+        return orders.release(VmId.of(vm));
+    }
+
+    /** Starts a VM on any host that has room. */
+    public VmOrder start(UUID vm) {
+        return through(start -> procedures.start(VmId.of(vm), start)).start(VmId.of(vm));
+    }
+
+    /** Starts a VM on the preferred host if that has room, and otherwise on another. */
+    public VmOrder start(UUID vm, UUID preferredHost) {
+        return through(start -> procedures.start(VmId.of(vm), start)).start(VmId.of(vm), idOf(preferredHost));
+    }
+
+    /** Shuts a VM down. It stays down until it is started again. */
+    public VmOrder stop(UUID vm) {
+        return orders.stop(VmId.of(vm));
+    }
+
+    /**
+     * Shuts a running VM down and starts it again, on the same host if that takes it. This is refused if no host would.
+     * If this member fails before the order is {@linkplain VmOrder#written written}, the VM may stay stopped.
+     */
+    public VmOrder restart(UUID vm) {
+        return through(start -> procedures.restart(VmId.of(vm))).start(VmId.of(vm));
+    }
+
+    /** Migrates a running VM, live if the hypervisor supports that. */
+    public VmOrder migrate(UUID vm, UUID host) {
+        return orders.move(VmId.of(vm), idOf(host));
+    }
+
+    /** Changes these {@link Setting}s of a host, even one that is down. */
+    public CompletableFuture<CommandResult> setHost(UUID host, Map<String, String> settings) {
+        return member.submit(PoolCommand.editHost(
+                member.placeOf(host), SettingValues.attributes(Attribute.Scope.HOST, settings, member.config())));
+    }
+
+    /** Keeps new VMs off a host. Its own VMs keep running there. */
+    public CompletableFuture<CommandResult> cordon(UUID host) {
+        return setHost(host, Map.of(Attribute.CORDONED.key(), "yes"));
+    }
+
+    /** Lets a cordoned host take VMs again. */
+    public CompletableFuture<CommandResult> uncordon(UUID host) {
+        return setHost(host, Map.of(Attribute.CORDONED.key(), "no"));
+    }
+
+    /** Migrates a host's VMs away, one at a time, and leaves the host in the pool. Refused if one has no other place. */
+    public CompletableFuture<CommandResult> evacuate(UUID host) {
+        return procedures.evacuate(member.placeOf(host));
+    }
+
+    /** Like {@link Member#enterMaintenance(UUID)}, but completes as soon as the request is durable. */
+    public CompletableFuture<CommandResult> beginMaintenance(UUID host) {
+        return orders.maintenance(idOf(host));
+    }
+
+    /** Lets a host in maintenance or quarantine join again. On that host itself, call {@link Member#rejoin}. */
+    public CompletableFuture<CommandResult> endMaintenance(UUID host) {
+        return orders.hostOn(idOf(host));
+    }
+
+    /** Confirms that a host is powered off. <b>If it is in fact running, its VMs will run twice.</b> */
+    public CompletableFuture<CommandResult> confirmOff(UUID host) {
+        return confirmOff(host, PoolCommand.ConfirmHostDead.NOT_SAID);
+    }
+
+    /** Like {@link #confirmOff(UUID)} for one incarnation. Both also work while this member waits to form the pool. */
+    public CompletableFuture<CommandResult> confirmOff(UUID host, long incarnation) {
+        return procedures.submitToAnyAgent(new PoolCommand.ConfirmHostDead(member.placeOf(host), incarnation));
+    }
+
+    /** Changes a {@link Setting} of the pool, as in {@code setPool("tolerate", "2")}. New timings take minutes. */
+    public CompletableFuture<CommandResult> setPool(String key, String value) {
+        return SettingValues.forPool(key, value, member).get();
+    }
+
+    /**
+     * Stops all VMs in the reverse of their start order, and completes when they are down. They start again after {@link
+     * #poolOn}, or when the whole pool has rebooted.
+     */
+    public CompletableFuture<CommandResult> poolOff() {
+        return VmProcedures.then(orders.poolOff(), procedures::awaitAllStopped);
+    }
+
+    /** Returns whether the pool is off according to the statefile, which can be ahead of this member's view. */
+    public CompletableFuture<Boolean> isPoolOff() {
+        return newestTable().thenApply(table -> table.intent().poolOff());
+    }
+
+    /** Starts the VMs that {@link #poolOff} has stopped, in their start order. */
+    public CompletableFuture<CommandResult> poolOn() {
+        return orders.poolOn();
+    }
+
+    /** Plans a rebalancing, and changes nothing. The future fails while the pool is handling a fault. */
+    public CompletableFuture<RebalancePlan> planRebalance() {
+        return member.view()
+                .thenApply(view -> new RebalancePlan(VmProcedures.settled(view, "The pool cannot be rebalanced now")));
+    }
+
+    /** Carries out a plan, one migration at a time, and stops at the first that fails. */
+    public CompletableFuture<CommandResult> rebalance(RebalancePlan plan) {
+        return procedures.migrate(plan.moves());
+    }
+
+    /** Returns all settings of the pool, its hosts and its VMs as text, and whether each VM should run. */
+    public CompletableFuture<String> export() {
+        return newestTable().thenApply(table -> PoolExport.write(table, member.config()));
+    }
+
+    /**
+     * Applies the lines of an {@link #export}, and starts the VMs that should run. No VM is stopped or removed. The
+     * result's sentence says what has changed. If any line is invalid, nothing changes, and the future fails with a
+     * {@link LivesetException} that has one line for each error.
+     */
+    public CompletableFuture<CommandResult> restore(List<String> lines) {
+        List<String> copy = List.copyOf(lines);
+        return disk.maxVms(member.config(), member.placeOf(member.id()))
+                .thenCompose(room ->
+                        newestTable().thenCompose(table -> new PoolImport(member, route, table).run(copy, room)))
+                .thenCompose(result -> newestTable()
+                        .thenCompose(written -> procedures.await(table -> table.sequence() >= written.sequence()))
+                        .thenApply(any -> result));
+    }
+
+    /** An export must not lack what another host has just changed, and must work without the statefile too. */
+    private CompletableFuture<PoolTable> newestTable() {
+        return disk.table(member.config(), member.placeOf(member.id())).thenApply(stored -> {
+            if (stored == null && member.status().isEmpty()) {
+                throw new LivesetException(
+                        LivesetException.Code.CANNOT_ACCESS_STATEFILE,
+                        "This host is not in the pool and cannot read the statefile. Use another host.");
+            }
+            PoolTable known = procedures.table();
+            return stored == null || stored.sequence() < known.sequence() ? known : stored;
+        });
+    }
+
+    private HostId idOf(UUID host) {
+        return member.config().idOf(member.placeOf(host));
+    }
+}

@@ -1,0 +1,49 @@
+package dev.liveset.member;
+
+import dev.liveset.failover.Rebalancing;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+
+/** The migrations that restore the VMs' placement rules and even out the hosts' memory use. Immutable. */
+@NullMarked
+public final class RebalancePlan {
+    /** One migration, by the ids of the VM and of its present and next host. */
+    public record Move(UUID vm, UUID from, UUID to) {}
+
+    private final Rebalancing result;
+    private final List<Move> moves;
+    private final List<String> stillBroken;
+
+    RebalancePlan(PoolPicture picture) {
+        Placements placements = new Placements(picture, picture.planned());
+        result = placements.rebalancing();
+        stillBroken = placements.stillBroken(result);
+        moves = result.moves().stream()
+                .map(move -> new Move(
+                        picture.table().vms().get(move.vm()).vm().uuid(),
+                        picture.pool().idOf(move.from()).uuid(),
+                        picture.pool().idOf(move.to()).uuid()))
+                .toList();
+    }
+
+    /** Returns the migrations in the order in which they must be made. */
+    public List<Move> moves() {
+        return moves;
+    }
+
+    /** Returns whether it is proven that fewer migrations would not do. */
+    public boolean isFewest() {
+        return result.isFewest();
+    }
+
+    /** Returns whether a further plan may find more migrations after these. */
+    public boolean isPartial() {
+        return result.isPartial();
+    }
+
+    /** Returns a sentence for each placement rule that stays broken. */
+    public List<String> stillBroken() {
+        return stillBroken;
+    }
+}

@@ -1,0 +1,273 @@
+package dev.liveset.member;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.liveset.LivesetException;
+import dev.liveset.PoolConfig;
+import dev.liveset.VmId;
+import dev.liveset.Words;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.Protection;
+import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.Capabilities;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.CommandResult.Status;
+import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSetting;
+import dev.liveset.runtime.LivesetHost;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** The {@link PoolOperations} that take several commands, or wait between them. */
+final class VmProcedures {
+    private static final Duration MOVE_LIMIT = Duration.ofMinutes(30);
+    /** How long to wait without any further VM shutting down before giving up. */
+    private static final long STOP_NANOS = Duration.ofMinutes(10).toNanos();
+    /** Outlasts a failover of the master. */
+    private static final long RETRY_NANOS = Duration.ofMinutes(5).toNanos();
+
+    private static final long READ_NANOS = Duration.ofSeconds(15).toNanos();
+    private static final long POLL_NANOS = Duration.ofMillis(200).toNanos();
+
+    private final Member member;
+    private final MemberWorld world;
+    private final Tasks tasks;
+
+    VmProcedures(Member member, MemberWorld world) {
+        this.member = member;
+        this.world = world;
+        tasks = new Tasks(world);
+    }
+
+    /** Takes the next step only if the first is done. */
+    static CompletableFuture<CommandResult> then(
+            CompletableFuture<CommandResult> first, Supplier<CompletableFuture<CommandResult>> next) {
+        return first.thenCompose(result -> result.status() == Status.DONE ? next.get() : completedFuture(result));
+    }
+
+    /** The table as this member has last read it; empty while it is out of the pool. */
+    PoolTable table() {
+        return member.status().map(PoolStatus::table).orElse(PoolTable.EMPTY);
+    }
+
+    CompletableFuture<Boolean> await(Predicate<PoolTable> wanted) {
+        return tasks.until(() -> wanted.test(table()), READ_NANOS);
+    }
+
+    static PoolPicture settled(PoolView view, String refusal) {
+        if (!isSettled(view)) {
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_LOCALHOST_STATE,
+                    refusal + ". " + view.whyStale().orElse("It is handling a failure; try again in a moment."));
+        }
+        return view.picture();
+    }
+
+    private static boolean isSettled(PoolView view) {
+        return !view.isStale() && view.picture().hasDisk() && view.picture().isSettled();
+    }
+
+    /** A master of release 0.1.0 accepts only a complete record. */
+    CompletableFuture<CommandResult> edit(VmRecord values, Set<VmSetting> fields) {
+        return member.view().thenCompose(view -> {
+            VmRecord known = table().find(values.vm());
+            boolean needsAll = known != null
+                    && values.attributes().isEmpty()
+                    && view.master()
+                            .filter(master -> master.lacks(Capabilities::editsSettings))
+                            .isPresent();
+            return member.submit(
+                    needsAll
+                            ? new PoolCommand.DefineVm(known.withSettings(values, fields))
+                            : PoolCommand.edit(values, fields));
+        });
+    }
+
+    /** Calls off an interrupted release first, or the pool would let go of the VM as soon as it runs. */
+    CompletableFuture<CommandResult> start(VmId vm, PoolCommand start) {
+        VmRecord known = table().find(vm);
+        if (known == null || !known.attributes().isSet(Attribute.UNMANAGED)) {
+            return member.submit(start);
+        }
+        VmRecord managed = known.withAttributes(Attributes.NONE.with(Attribute.UNMANAGED, false));
+        return then(member.submit(PoolCommand.edit(managed, Set.of(VmSetting.ATTRIBUTES))), () -> member.submit(start));
+    }
+
+    /** The start follows the stop at once, so the master remembers it for as long as the guest takes to shut down. */
+    CompletableFuture<CommandResult> restart(VmId vm) {
+        return member.view().thenCompose(view -> {
+            if (!isSettled(view)) {
+                return completedFuture(CommandResult.POOL_BUSY);
+            }
+            PoolPicture picture = view.picture();
+            VmRecord record = picture.table().find(vm);
+            String refusal = record == null ? "The pool has no VM " + vm + "." : whyNoRestart(view, picture.vm(record));
+            if (refusal != null) {
+                return completedFuture(CommandResult.refused(refusal));
+            }
+            PoolCommand start = new PoolCommand.StartVm(vm, picture.vm(record).host());
+            return member.orders().stop(vm).written().thenCompose(stop -> switch (stop.status()) {
+                case REFUSED, NOT_MASTER -> completedFuture(stop);
+                // The stop may have been stored, and the start changes nothing if it was not.
+                case UNKNOWN -> startAgain(record, start, world.nanoTime()).thenApply(any -> stop);
+                // A table from before the stop would show the VM as running already.
+                case DONE ->
+                    startAgain(record, start, world.nanoTime())
+                            .thenCompose(result -> await(table -> !record.equals(table.find(vm)))
+                                    .thenApply(any -> result));
+            });
+        });
+    }
+
+    private static String whyNoRestart(PoolView view, PoolPicture.Vm vm) {
+        PoolPicture picture = view.picture();
+        VmRecord record = vm.record();
+        if (vm.state() != PoolPicture.VmState.RUNS || !record.isToRunNow()) {
+            return "VM " + record.name() + " is not running under the pool's control, so it cannot be restarted. "
+                    + (record.desiredRunning() ? "Wait until it runs." : "Start it instead.");
+        }
+        Set<Problem.Code> belowTarget = Set.of(Problem.Code.OVERCOMMITTED, Problem.Code.RACK_NOT_TOLERATED);
+        if (picture.table().poolAttributes().isSet(Attribute.ADMISSION_CONTROL)
+                && view.problems().stream().map(Problem::code).anyMatch(belowTarget::contains)) {
+            return "VM " + record.name()
+                    + " was not restarted: the pool is below its failure target, so admission control could refuse to start it again. Lower the target first.";
+        }
+        PlannerPool planned = view.planned();
+        int place = picture.table().vms().indexOf(record);
+        PlannerPool stopped = planned.toBuilder()
+                .set(place, planned.vm(place).on(PlannerVm.NO_HOST).with(Protection.PROTECTED))
+                .build();
+        return new SearchingPlanner().plan(stopped, new BitSet()).hostOf(place) >= 0
+                ? null
+                : "VM " + record.name() + " was not restarted, because no host could start it again. "
+                        + (picture.isCordoned(vm.host())
+                                ? "Uncordon " + picture.name(vm.host()) + " first."
+                                : "Check its memory, its allowed hosts and its group.");
+    }
+
+    private CompletableFuture<CommandResult> startAgain(VmRecord vm, PoolCommand start, long begunNanos) {
+        return member.submit(start).thenCompose(result -> {
+            boolean isFinal = result.status() == Status.REFUSED && !result.equals(CommandResult.POOL_BUSY);
+            if (result.status() == Status.DONE) {
+                return completedFuture(result);
+            } else if (isFinal || member.status().isEmpty() || world.nanoTime() - begunNanos > RETRY_NANOS) {
+                return completedFuture(new CommandResult(
+                        result.status(),
+                        "VM " + vm.name() + " was shut down, and needs to be started. " + result.sentence()));
+            }
+            return tasks.after(10 * POLL_NANOS).thenCompose(any -> startAgain(vm, start, begunNanos));
+        });
+    }
+
+    CompletableFuture<CommandResult> evacuate(int host) {
+        return member.view().thenCompose(view -> {
+            if (!isSettled(view)) {
+                return completedFuture(CommandResult.POOL_BUSY);
+            }
+            PoolConfig pool = view.picture().pool();
+            List<RebalancePlan.Move> moves = new ArrayList<>();
+            List<String> stuck = new ArrayList<>();
+            view.picture().placesWithout(host).forEach((vm, to) -> {
+                if (to < 0) {
+                    stuck.add(vm.name());
+                } else {
+                    moves.add(new RebalancePlan.Move(
+                            vm.vm().uuid(),
+                            pool.idOf(host).uuid(),
+                            pool.idOf(to).uuid()));
+                }
+            });
+            return stuck.isEmpty()
+                    ? migrate(moves)
+                    : completedFuture(CommandResult.refused("No other host can take " + Words.few(stuck) + "."));
+        });
+    }
+
+    CompletableFuture<CommandResult> migrate(List<RebalancePlan.Move> moves) {
+        CompletableFuture<CommandResult> all = completedFuture(CommandResult.OK);
+        for (int done = 0; done < moves.size(); done++) {
+            RebalancePlan.Move move = moves.get(done);
+            String sofar = " " + done + " of " + moves.size() + " migrations were completed.";
+            all = then(
+                    all,
+                    () -> member.operations()
+                            .migrate(move.vm(), move.to())
+                            .done(MOVE_LIMIT)
+                            .thenApply(result -> result.status() == Status.DONE
+                                    ? result
+                                    : new CommandResult(result.status(), result.sentence() + sofar)));
+        }
+        return all;
+    }
+
+    CompletableFuture<CommandResult> awaitAllStopped() {
+        return await(table -> table.intent().poolOff())
+                .thenCompose(any -> awaitAllStopped(List.of(), world.nanoTime()));
+    }
+
+    private CompletableFuture<CommandResult> awaitAllStopped(List<String> before, long progressNanos) {
+        return member.view().thenCompose(view -> {
+            if (member.status().isEmpty() || world.nanoTime() - progressNanos > STOP_NANOS) {
+                return completedFuture(CommandResult.refused("Some VMs have not stopped"
+                        + (before.isEmpty() ? "" : ": " + Words.few(before)) + ". The pool is still stopping them."));
+            }
+            PoolPicture picture = view.picture();
+            boolean isCurrent = !view.isStale() && picture.hasDisk();
+            if (isCurrent && !picture.intent().poolOff()) {
+                return completedFuture(
+                        CommandResult.refused("Another command has turned the pool on again in the meantime."));
+            }
+            List<String> up = isCurrent ? stillUp(picture) : before;
+            return isCurrent && up.isEmpty()
+                    ? completedFuture(CommandResult.OK)
+                    : tasks.after(POLL_NANOS)
+                            .thenCompose(any ->
+                                    awaitAllStopped(up, up.size() == before.size() ? progressNanos : world.nanoTime()));
+        });
+    }
+
+    private static List<String> stillUp(PoolPicture picture) {
+        return picture.vms().stream()
+                .filter(vm -> vm.record().hold() == VmRecord.Hold.OFF_PENDING
+                        || !vm.record().shouldRun() && vm.state() == PoolPicture.VmState.STOPS
+                        || vm.record().hold() == VmRecord.Hold.OFF && vm.state() != PoolPicture.VmState.OFF)
+                .map(vm -> vm.record().name())
+                .toList();
+    }
+
+    /** A member that cannot form the pool starts one agent after another, and has none between two of them. */
+    CompletableFuture<CommandResult> submitToAnyAgent(PoolCommand command) {
+        return member.state() == MemberState.ONLINE
+                ? member.submit(command)
+                : submitToNextAgent(command, world.nanoTime());
+    }
+
+    private CompletableFuture<CommandResult> submitToNextAgent(PoolCommand command, long begunNanos) {
+        LivesetHost agent = member.host();
+        Supplier<CompletableFuture<CommandResult>> again =
+                () -> tasks.atLeast(POLL_NANOS / 10).thenCompose(any -> submitToNextAgent(command, begunNanos));
+        if (world.nanoTime() - begunNanos > READ_NANOS) {
+            return completedFuture(CommandResult.refused("This host cannot start, so it cannot accept the command. "
+                    + member.problem().orElse("")));
+        } else if (agent.status() == null || agent.ended().isDone()) {
+            return again.get();
+        }
+        return member.submit(command)
+                .thenCompose(result ->
+                        result.status() != Status.DONE && agent.ended().isDone()
+                                ? again.get()
+                                : completedFuture(result));
+    }
+}

@@ -1,0 +1,169 @@
+package dev.liveset.daemon.commands;
+
+import dev.liveset.ShellWords;
+import dev.liveset.VmId;
+import dev.liveset.daemon.compat.OlderHosts;
+import dev.liveset.daemon.control.Flag;
+import dev.liveset.daemon.control.Redirect;
+import dev.liveset.daemon.control.Reply;
+import dev.liveset.daemon.support.TextTable;
+import dev.liveset.member.HostView;
+import dev.liveset.member.VmView;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Answers the {@code host} commands. Those for maintenance also work on a host that is out of the pool. */
+final class HostVerbs {
+    private static final long HOST_ON_SECONDS = 60;
+
+    private HostVerbs() {}
+
+    /** Returns this host's name, or refuses a command for another host that cannot go through the pool. */
+    static String requireHere(Call call) {
+        String name = call.nameOf(call.member.id());
+        if (!call.target().equals(call.member.id())) {
+            throw Call.invalid("This is host " + name + (call.isIn() ? "" : ", which is offline")
+                    + ". Run the command on " + call.nameOf(call.target()) + Redirect.MARKER);
+        }
+        return name;
+    }
+
+    static Reply on(Call call) {
+        UUID host = call.target();
+        String joins = call.nameOf(host) + " is rejoining the pool; 'liveset status' shows when it is online.";
+        if (host.equals(call.member.id()) || !call.isIn()) {
+            requireHere(call);
+            String late = joins + " Keep it running until then, or it stays in maintenance.";
+            return call.done(call.member
+                    .rejoin()
+                    .thenApply(done -> joins)
+                    .completeOnTimeout(late, HOST_ON_SECONDS, TimeUnit.SECONDS)
+                    .join());
+        }
+        String redirect = OlderHosts.redirect(call.view(), host);
+        return call.reply(
+                List.of(call.worded(call.pool().endMaintenance(host).join(), joins + redirect, redirect.strip())));
+    }
+
+    /**
+     * Returns when the host has left, or why it stays.
+     *
+     * @param isOut whether this host is known to be out; a new process may be taking over one that is in the pool
+     */
+    static Reply off(Call call, boolean evacuates, boolean isOut) {
+        UUID host = call.target();
+        boolean forReboot = call.request.has(Flag.FOR_REBOOT);
+        boolean wasIn = call.isIn();
+        String name = wasIn ? call.nameOf(host) : requireHere(call);
+        if (!forReboot && !evacuates && !running(call).isEmpty()) {
+            return call.refused("VMs are running on " + name + ": " + TextTable.few(running(call))
+                    + ". To migrate them all and take the host out: "
+                    + ShellWords.command("host", "maintenance", name));
+        }
+        String redirect = wasIn ? OlderHosts.redirect(call.view(), host) : "";
+        if (wasIn && host.equals(call.member.id())) {
+            OlderHosts.moveVmsAway(call.view(), call.pool());
+        }
+        try {
+            Set<VmId> down = (forReboot ? call.member.leaveForReboot(host) : call.member.enterMaintenance(host)).join();
+            return isOut && !wasIn
+                    ? call.done(name + " is already offline, and will not rejoin.")
+                    : left(call, name, down);
+        } catch (CompletionException e) {
+            return call.refused(
+                    Replies.refusal(e).text() + (redirect.isEmpty() ? " For details: liveset status" : redirect));
+        }
+    }
+
+    private static List<String> running(Call call) {
+        return call.isIn()
+                ? call.view().host(call.target()).stream()
+                        .flatMap(host -> host.vms().stream())
+                        .map(VmView::name)
+                        .toList()
+                : List.of();
+    }
+
+    private static Reply left(Call call, String name, Set<VmId> down) {
+        List<String> names = down.stream()
+                .map(vm -> call.view().vm(vm.uuid()).map(VmView::name).orElse(vm.toString()))
+                .sorted()
+                .toList();
+        String notRunning =
+                down.isEmpty() ? "" : " These VMs are not running on another host yet: " + TextTable.few(names) + ".";
+        String back = " To bring it back: " + ShellWords.command("host", "on", name);
+        if (call.request.has(Flag.FOR_REBOOT)) {
+            return call.done(name + " has left the pool, and rejoins when it starts again." + notRunning);
+        }
+        return down.isEmpty()
+                ? call.done(name + " is in maintenance and can be powered off." + back)
+                : call.refused(name + " has left the pool." + notRunning + back);
+    }
+
+    static Reply set(Call call) {
+        String done = "The settings of " + call.first() + " were changed.";
+        return call.confirm(call.pool().setHost(call.host(call.first()), call.pairs(1)), done);
+    }
+
+    static Reply cordon(Call call) {
+        return call.confirm(
+                call.pool().cordon(call.target()),
+                call.nameOf(call.target()) + " takes no new VMs. Its own VMs keep running.");
+    }
+
+    static Reply uncordon(Call call) {
+        return call.confirm(call.pool().uncordon(call.target()), call.nameOf(call.target()) + " takes VMs again.");
+    }
+
+    /** As with xe, a host that has VMs keeps them, and an empty one may be switched off. */
+    static Reply disable(Call call, boolean isOut) {
+        return running(call).isEmpty() ? off(call, false, isOut) : cordon(call);
+    }
+
+    /** Waits for the host, because the next line of a script usually gives it VMs. */
+    static Reply enable(Call call) throws InterruptedException {
+        Reply on = on(call);
+        UUID host = call.target();
+        if (on.code() != 0) {
+            return on;
+        }
+        ControlHandler.await(
+                HOST_ON_SECONDS,
+                () -> call.member.status().isPresent()
+                        && call.member
+                                .view()
+                                .join()
+                                .host(host)
+                                .filter(back -> back.state() == HostView.State.ONLINE)
+                                .isPresent());
+        return call.member.view().join().host(host).filter(HostView::isCordoned).isPresent() ? uncordon(call) : on;
+    }
+
+    static Reply confirmDead(Call call) {
+        UUID host = call.host(call.first());
+        String effect = call.first() + " is confirmed dead. "
+                + (call.isIn()
+                        ? "Its VMs can now restart on other hosts."
+                        : call.nameOf(call.member.id())
+                                + " will form the pool without it, after waiting for the other hosts.");
+        if (call.arguments.size() == 1) {
+            return call.confirm(call.pool().confirmOff(host), effect);
+        } else if (!call.last().matches("[1-9][0-9]{0,17}")) {
+            throw Call.invalid("'" + call.last() + "' is not the number of an incarnation. To see it: liveset fate");
+        }
+        return call.confirm(
+                call.pool().confirmOff(host, Long.parseLong(call.last())),
+                "Incarnation " + call.last() + " of " + effect);
+    }
+
+    static Reply mayRestart(Call call) {
+        String risks = call.member.restartRisks(call.target()).join().stream()
+                .map(risk -> risk.sentence() + (risk.isLackOfRoom() ? " --anyway skips this check." : ""))
+                .collect(Collectors.joining("\n"));
+        return risks.isEmpty() ? call.done(call.nameOf(call.target()) + " may be restarted.") : call.refused(risks);
+    }
+}

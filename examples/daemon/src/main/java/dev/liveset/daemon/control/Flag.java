@@ -1,0 +1,42 @@
+package dev.liveset.daemon.control;
+
+import java.util.Locale;
+
+/** The options that a {@link Verb} can have. */
+public enum Flag {
+    WAIT("--wait", "Wait until the VMs have started, stopped or migrated."),
+    VERBOSE("--verbose", "Also show the protocol's decisions and their evidence."),
+    ALL("--all", "Show the full history, not only the latest entries."),
+    APPLY(
+            "--apply",
+            "Carry out the migrations, one at a time. Without live migration, each VM is stopped and started."),
+    ID("id=", "The host's id, which can be any UUID; a random one by default."),
+    EVACUATE("evacuate", "First migrate its VMs to other hosts, live if the hypervisor supports it."),
+    FOR_REBOOT(
+            "reboot", "Leave for a reboot, and rejoin afterwards. VMs that cannot migrate restart when there is room."),
+    /** Asks for warnings and refusals only, because the sender confirms a command in its own way. */
+    TERSE("--terse", ""),
+    /** Marks a command that may have to run on the machine of the host that it names. */
+    REACH("host=", "");
+
+    private final String word;
+    private final String help;
+
+    Flag(String word, String help) {
+        this.word = word;
+        this.help = help;
+    }
+
+    public String option() {
+        return "--" + name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** The flag in a request. A word with dashes precedes the command, and one that ends in = has a value. */
+    public String word() {
+        return word;
+    }
+
+    public String help() {
+        return help;
+    }
+}
