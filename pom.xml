@@ -24,6 +24,7 @@
         <module>core/member</module>
         <module>core/etcd</module>
         <module>core/sim</module>
+        <module>core/micrometer</module>
         <module>core</module>
         <module>core/bom</module>
         <module>io-native/linux</module>
@@ -58,6 +59,7 @@
         <jna.version>5.19.1</jna.version>
         <jspecify.version>1.0.0</jspecify.version>
         <jackson.version>2.22.4</jackson.version>
+        <micrometer.version>1.15.12</micrometer.version>
         <picocli.version>4.7.7</picocli.version>
         <fastexcel.version>0.20.2</fastexcel.version>
         <fastcsv.version>4.1.0</fastcsv.version>
@@ -481,6 +483,11 @@
                                 <version>${commonmark.version}</version>
                             </dependency>
                             <!-- What the modules require. -->
+                            <dependency>
+                                <groupId>io.micrometer</groupId>
+                                <artifactId>micrometer-core</artifactId>
+                                <version>${micrometer.version}</version>
+                            </dependency>
                             <dependency>
                                 <groupId>org.jspecify</groupId>
                                 <artifactId>jspecify</artifactId>

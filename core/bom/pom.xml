@@ -51,6 +51,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.liveset</groupId>
+                <artifactId>liveset-micrometer</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
                 <artifactId>liveset-sim</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -44,12 +44,20 @@
             <artifactId>spring-boot-starter-web</artifactId>
         </dependency>
         <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-actuator</artifactId>
+        </dependency>
+        <dependency>
             <groupId>dev.liveset</groupId>
             <artifactId>liveset-member</artifactId>
         </dependency>
         <dependency>
             <groupId>dev.liveset</groupId>
             <artifactId>liveset-linux</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.liveset</groupId>
+            <artifactId>liveset-micrometer</artifactId>
         </dependency>
         <dependency>
             <groupId>org.junit.jupiter</groupId>

@@ -5,6 +5,7 @@ import dev.liveset.io.KeeperConfig;
 import dev.liveset.io.KeeperWatchdog;
 import dev.liveset.io.ProcessGroup;
 import dev.liveset.member.Member;
+import dev.liveset.micrometer.LivesetMetrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -39,5 +40,11 @@ public class VmService {
                 .watchdog(() -> KeeperWatchdog.start(keeper, directory.resolve("keeper")))
                 .vms(new ProcessHypervisor(settings.id()), settings.memoryMib())
                 .start();
+    }
+
+    /** Spring Boot binds it to its registry; see {@code /actuator/metrics}. */
+    @Bean
+    LivesetMetrics livesetMetrics(Member member) {
+        return new LivesetMetrics(member);
     }
 }

@@ -80,6 +80,10 @@ class VmServiceIT {
         await(
                 "the crashed host is reported as fenced",
                 () -> first.send("GET", "/hosts/" + second.id + "/fate").body().contains("FENCED"));
+        String health = first.send("GET", "/actuator/health/pool").body();
+        assertTrue(health.contains("\"UP\"") && health.contains("HOST_FAILED"), health);
+        String restarts = "/actuator/metrics/liveset.events?tag=type:vm_restarted";
+        await("the restart is counted", () -> first.send("GET", restarts).body().contains("\"value\":1.0"));
     }
 
     private void await(String what, Callable<Boolean> condition) throws Exception {

@@ -1,0 +1,32 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <parent>
+        <groupId>dev.liveset</groupId>
+        <artifactId>liveset</artifactId>
+        <version>0.3.0-SNAPSHOT</version>
+        <relativePath>../../pom.xml</relativePath>
+    </parent>
+
+    <artifactId>liveset-micrometer</artifactId>
+    <name>Liveset Micrometer</name>
+    <description>Publishes a member's metrics through Micrometer.</description>
+
+    <dependencies>
+        <dependency>
+            <groupId>dev.liveset</groupId>
+            <artifactId>liveset-member</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.micrometer</groupId>
+            <artifactId>micrometer-core</artifactId>
+            <version>${micrometer.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>dev.liveset</groupId>
+            <artifactId>liveset-sim</artifactId>
+            <scope>test</scope>
+        </dependency>
+    </dependencies>
+</project>

@@ -1,0 +1,2 @@
+/** The Micrometer binder, {@link dev.liveset.micrometer.LivesetMetrics}. */
+package dev.liveset.micrometer;
