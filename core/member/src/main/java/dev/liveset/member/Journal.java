@@ -42,14 +42,17 @@ public final class Journal {
         return store.log().history();
     }
 
-    /** Returns the part of the {@link #history()} that is about one VM, or about one host and none of its VMs. */
+    /**
+     * Returns the part of the {@link #history()} that is about one VM or host. A host's part has the commands for the whole
+     * pool that were given there, and nothing about its VMs.
+     */
     public List<JournalEvent> history(UUID hostOrVm) {
         PoolConfig pool = supervisor.pool();
         int index = pool == null ? -1 : PoolEditor.placeOf(pool, HostId.of(hostOrVm));
         // Release 0.2.0 stored only a host's name.
         return history().stream()
                 .filter(event -> event.vm()
-                        .or(event::host)
+                        .or(event::host).or(() -> event.recordedBy().filter(any -> event instanceof JournalEvent.CommandEvent))
                         .map(hostOrVm::equals)
                         .orElse(index >= 0
                                 && event.hostName().equals(pool.host(index).name())))

@@ -64,8 +64,8 @@ final class JournalKeeper {
         store = new JournalStore(world, settings.directory());
         journal = new Journal(store, world, supervisor);
         link = new JournalLink(store, world, this::online);
-        looking = new Chore(world, this::lookPauseNanos, this::look);
-        scanning = new Chore(world, () -> SCAN_NANOS, this::scan);
+        looking = new Chore(world, () -> unlessEnded(lookPauseNanos()), this::look);
+        scanning = new Chore(world, () -> unlessEnded(SCAN_NANOS), this::scan);
     }
 
     /** Returns the journal, which is kept from the first call on. */
@@ -154,7 +154,10 @@ final class JournalKeeper {
         }
     }
 
-    private long lookPauseNanos() {
+    /** A pause that begins after the end would keep the member's timer thread alive. */
+private long unlessEnded(long pauseNanos) { return supervisor.ended().isDone() ? 0 : pauseNanos; }
+
+private long lookPauseNanos() {
         PoolConfig pool = supervisor.pool();
         return Math.max(SHORTEST_LOOK_NANOS, pool == null ? 0 : LOOK_NANOS_PER_HOST * pool.hostCount());
     }

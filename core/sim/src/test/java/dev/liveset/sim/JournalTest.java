@@ -1,5 +1,7 @@
 package dev.liveset.sim;
 
+import java.util.Map;
+import java.util.TreeMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -192,6 +194,37 @@ class JournalTest {
     }
 
     @Test
+void shouldKeepAProblemOpenWhileTheStatefileIsLost() {
+ pool.startVm("db", "h1");
+ pool.await(master().member().orders().tolerateRack(true));
+ pass(20);
+ pool.journal().addListener(heard::add);
+
+ pool.play("fail-all-storage for 30");
+ pass(60);
+
+ assertEquals(List.of(JournalEvent.Type.PROBLEM_RAISED, JournalEvent.Type.PROBLEM_ENDED), problems(Problem.Code.POOL_LOST_STATEFILE));
+ assertEquals(List.of(JournalEvent.Type.PROBLEM_RAISED), problems(Problem.Code.NO_RACKS));
+ assertEquals(List.of(), states(heard));
+}
+
+@Test
+void shouldAgreeAfterRandomFaults() {
+ for (int seed = 1; seed <= Integer.getInteger("liveset.journal.seeds", 2); seed++) {
+  Map<String, List<JournalEvent>> copies = new TreeMap<>();
+  TestPool.randomSchedule(3, seed, faulty -> {
+    assertEquals(List.of(), faulty.journal().failovers());
+    faulty.startVm("db", "h1");
+    faulty.startVm("web", "h2");
+    faulty.every(Duration.ofSeconds(1), () -> faulty.hosts().forEach(host -> copies.compute(host.name(), (any, old) ->
+        host.isRunning() && !host.member().live().isEmpty() ? host.member().journal().history() : null)));
+  });
+
+  assertEquals(1, Set.copyOf(copies.values()).size(), "seed " + seed + ": " + copies);
+ }
+}
+
+@Test
     void shouldSurviveAChangeOfThePoolAndAPowerCut() {
         List<Problem> own = new ArrayList<>(List.of(Problem.of("fan", "", "A fan has stopped.", "Replace it.")));
         pool.eachHost((host, member) -> member.problems(() -> host.name().equals("h2") ? own : List.of()));
