@@ -27,21 +27,22 @@ import org.commonmark.renderer.text.TextContentRenderer;
  * profile runs this file with the root of the source tree and the output directory as arguments.
  */
 final class BuildJavadoc {
-    private static final Map<String, String> MODULE_FOLDERS = Map.of(
-            "dev.liveset.observer", "core/observer",
-            "dev.liveset.planner", "core/planner",
-            "dev.liveset.protocol", "core/protocol",
-            "dev.liveset.host", "core/host",
-            "dev.liveset.member", "core/member",
-            "dev.liveset.etcd", "core/etcd",
-            "dev.liveset.sim", "core/sim",
-            "dev.liveset.core", "core",
-            "dev.liveset.linux", "io-native/linux",
-            "dev.liveset.io", "io-native");
+    private static final Map<String, String> MODULE_FOLDERS = Map.ofEntries(
+            Map.entry("dev.liveset.observer", "core/observer"),
+            Map.entry("dev.liveset.planner", "core/planner"),
+            Map.entry("dev.liveset.protocol", "core/protocol"),
+            Map.entry("dev.liveset.host", "core/host"),
+            Map.entry("dev.liveset.member", "core/member"),
+            Map.entry("dev.liveset.etcd", "core/etcd"),
+            Map.entry("dev.liveset.micrometer", "core/micrometer"),
+            Map.entry("dev.liveset.sim", "core/sim"),
+            Map.entry("dev.liveset.core", "core"),
+            Map.entry("dev.liveset.linux", "io-native/linux"),
+            Map.entry("dev.liveset.io", "io-native"));
 
     /** The jars on the class path that the modules require. The rest of it belongs to the build tools. */
     private static final Pattern REQUIRED_JAR =
-            Pattern.compile("(jspecify|slf4j-api|chronicle-bytes|chronicle-core|jna|jackson-core)-\\d.*");
+            Pattern.compile("(jspecify|slf4j-api|chronicle-bytes|chronicle-core|jna|jackson-core|micrometer-core)-\\d.*");
 
     private static final Pattern PAGE_LINK = Pattern.compile("(\\w+)\\.md(#.*)?");
     private static final List<Extension> TABLES = List.of(TablesExtension.create());
