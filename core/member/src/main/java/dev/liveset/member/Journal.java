@@ -52,7 +52,8 @@ public final class Journal {
         // Release 0.2.0 stored only a host's name.
         return history().stream()
                 .filter(event -> event.vm()
-                        .or(event::host).or(() -> event.recordedBy().filter(any -> event instanceof JournalEvent.CommandEvent))
+                        .or(event::host)
+                        .or(() -> event.recordedBy().filter(any -> event instanceof JournalEvent.CommandEvent))
                         .map(hostOrVm::equals)
                         .orElse(index >= 0
                                 && event.hostName().equals(pool.host(index).name())))

@@ -155,9 +155,11 @@ final class JournalKeeper {
     }
 
     /** A pause that begins after the end would keep the member's timer thread alive. */
-private long unlessEnded(long pauseNanos) { return supervisor.ended().isDone() ? 0 : pauseNanos; }
+    private long unlessEnded(long pauseNanos) {
+        return supervisor.ended().isDone() ? 0 : pauseNanos;
+    }
 
-private long lookPauseNanos() {
+    private long lookPauseNanos() {
         PoolConfig pool = supervisor.pool();
         return Math.max(SHORTEST_LOOK_NANOS, pool == null ? 0 : LOOK_NANOS_PER_HOST * pool.hostCount());
     }

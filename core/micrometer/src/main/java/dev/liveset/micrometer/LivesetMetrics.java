@@ -1,28 +1,28 @@
 package dev.liveset.micrometer;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.EnumMap;
 import dev.liveset.HostSet;
+import dev.liveset.agent.PoolStatus;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.JournalListener;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import dev.liveset.member.Member;
-import org.jspecify.annotations.NullMarked;
-import java.util.Objects;
 import dev.liveset.member.PoolPicture;
-import dev.liveset.agent.PoolStatus;
-import java.util.function.Predicate;
 import dev.liveset.member.Problem;
-import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Publishes the state of a {@link Member} and counts its journal's events. Reading a meter never waits for the statefile,
@@ -49,24 +49,49 @@ public final class LivesetMetrics implements MeterBinder, AutoCloseable {
     @Override
     public void bindTo(MeterRegistry registry) {
         List.of(
-                        gauge("online", "Whether this host is online in the pool.", () -> member.live().isEmpty() ? 0 : 1),
-                        gauge("hosts", "Configured hosts of the pool.", () -> member.hosts().size()),
+                        gauge(
+                                "online",
+                                "Whether this host is online in the pool.",
+                                () -> member.live().isEmpty() ? 0 : 1),
+                        gauge(
+                                "hosts",
+                                "Configured hosts of the pool.",
+                                () -> member.hosts().size()),
                         known("hosts.online", "Hosts that are online.", status -> HostSet.size(status.liveset())),
                         flag("armed", "Whether this host's watchdog is armed.", PoolStatus::armed),
                         flag("master", "Whether this host is master.", status -> status.master() == status.host()),
                         flag("has.master", "Whether the pool has a master.", status -> status.master() >= 0),
                         flag("statefile.access", "Whether this host has the statefile.", PoolStatus::statefileAccess),
-                        flag("survival.rule.2", "Whether the pool is surviving without the statefile.", PoolStatus::sr2),
-                        flag("ha.enabled", "Whether HA is on.", status -> status.table().haEnabled()),
-                        known("claims", "VMs that may run on this host.", status -> status.claims().size()),
-                        known("failures.to.tolerate", "Host failures that the pool should tolerate.", status -> status.table().hostFailuresToTolerate()),
-                        known("failures.tolerated", "Host failures that the pool can tolerate now; only the master knows it.", status -> status.planExistsFor() < 0 ? Double.NaN : status.planExistsFor()))
+                        flag(
+                                "survival.rule.2",
+                                "Whether the pool is surviving without the statefile.",
+                                PoolStatus::sr2),
+                        flag(
+                                "ha.enabled",
+                                "Whether HA is on.",
+                                status -> status.table().haEnabled()),
+                        known(
+                                "claims",
+                                "VMs that may run on this host.",
+                                status -> status.claims().size()),
+                        known(
+                                "failures.to.tolerate",
+                                "Host failures that the pool should tolerate.",
+                                status -> status.table().hostFailuresToTolerate()),
+                        known(
+                                "failures.tolerated",
+                                "Host failures that the pool can tolerate now; only the master knows it.",
+                                status -> status.planExistsFor() < 0 ? Double.NaN : status.planExistsFor()))
                 .forEach(gauge -> gauge.register(registry));
         for (String state : List.of("runs", "waits", "down")) {
-            known("vms", "VMs by state: runs (running), waits (down) or down (stopped).", status -> vms(status, state)).tag("state", state).register(registry);
+            known("vms", "VMs by state: runs (running), waits (down) or down (stopped).", status -> vms(status, state))
+                    .tag("state", state)
+                    .register(registry);
         }
         for (Problem.Severity severity : Problem.Severity.values()) {
-            gauge("problems", "Problems that were raised and have not ended.", () -> problems(severity)).tag("severity", label(severity)).register(registry);
+            gauge("problems", "Problems that were raised and have not ended.", () -> problems(severity))
+                    .tag("severity", label(severity))
+                    .register(registry);
         }
         countEvents(registry);
     }
@@ -74,7 +99,13 @@ public final class LivesetMetrics implements MeterBinder, AutoCloseable {
     private void countEvents(MeterRegistry registry) {
         Map<JournalEvent.Type, Counter> counters = new EnumMap<>(JournalEvent.Type.class);
         for (JournalEvent.Type type : JournalEvent.Type.values()) {
-            counters.put(type, Counter.builder("liveset.events").description("Events of the whole pool that this process has learned of.").tags(tags).tag("type", label(type)).register(registry));
+            counters.put(
+                    type,
+                    Counter.builder("liveset.events")
+                            .description("Events of the whole pool that this process has learned of.")
+                            .tags(tags)
+                            .tag("type", label(type))
+                            .register(registry));
         }
         JournalListener listener = event -> counters.get(event.type()).increment();
         listeners.add(listener);
@@ -90,7 +121,9 @@ public final class LivesetMetrics implements MeterBinder, AutoCloseable {
     }
 
     private long problems(Problem.Severity severity) {
-        return member.journal().openProblems().stream().filter(problem -> problem.severity() == severity).count();
+        return member.journal().openProblems().stream()
+                .filter(problem -> problem.severity() == severity)
+                .count();
     }
 
     private Gauge.Builder<?> flag(String name, String description, Predicate<PoolStatus> holds) {
@@ -98,7 +131,10 @@ public final class LivesetMetrics implements MeterBinder, AutoCloseable {
     }
 
     private Gauge.Builder<?> known(String name, String description, ToDoubleFunction<PoolStatus> value) {
-        return gauge(name, description, () -> member.status().map(value::applyAsDouble).orElse(Double.NaN));
+        return gauge(
+                name,
+                description,
+                () -> member.status().map(value::applyAsDouble).orElse(Double.NaN));
     }
 
     private Gauge.Builder<?> gauge(String name, String description, Supplier<Number> value) {

@@ -1,14 +1,15 @@
 package dev.liveset.micrometer;
 
-import java.time.Duration;
-import java.util.Objects;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.liveset.sim.TestPool;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
 
 class LivesetMetricsTest {
     private final MeterRegistry registry = new SimpleMeterRegistry();
@@ -22,13 +23,24 @@ class LivesetMetricsTest {
             pool.play("2 power-off h3").run(Duration.ofSeconds(40));
 
             assertEquals(2, registry.get("liveset.hosts.online").gauge().value());
-            assertEquals(1, registry.get("liveset.problems").tag("severity", "critical").gauge().value());
-            assertEquals(1, registry.get("liveset.events").tag("type", "vm_restarted").counter().count());
+            assertEquals(
+                    1,
+                    registry.get("liveset.problems")
+                            .tag("severity", "critical")
+                            .gauge()
+                            .value());
+            assertEquals(
+                    1,
+                    registry.get("liveset.events")
+                            .tag("type", "vm_restarted")
+                            .counter()
+                            .count());
             String text = pool.await(pool.member("h1").metrics());
             for (var meter : registry.getMeters()) {
                 if (meter instanceof Gauge gauge && gauge.getId().getTag("severity") == null && gauge.value() >= 0) {
                     String state = Objects.toString(gauge.getId().getTag("state"), "");
-                    String sample = gauge.getId().getName().replace('.', '_') + "\\{.*" + state + "\"} " + (long) gauge.value();
+                    String sample =
+                            gauge.getId().getName().replace('.', '_') + "\\{.*" + state + "\"} " + (long) gauge.value();
                     assertTrue(text.lines().anyMatch(line -> line.matches(sample)), sample + " in " + text);
                 }
             }

@@ -1,7 +1,5 @@
 package dev.liveset.sim;
 
-import java.util.Map;
-import java.util.TreeMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -26,8 +24,10 @@ import dev.liveset.runtime.PoolOrders;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** The journal as an application sees it. */
 @Tag("slow")
+@SuppressWarnings("deprecation") // The released calls must be recorded too.
 class JournalTest {
     private final TestPool pool = TestPool.of(3);
     private final List<JournalEvent> heard = new ArrayList<>();
@@ -194,37 +195,46 @@ class JournalTest {
     }
 
     @Test
-void shouldKeepAProblemOpenWhileTheStatefileIsLost() {
- pool.startVm("db", "h1");
- pool.await(master().member().orders().tolerateRack(true));
- pass(20);
- pool.journal().addListener(heard::add);
+    void shouldKeepAProblemOpenWhileTheStatefileIsLost() {
+        pool.startVm("db", "h1");
+        pool.await(master().member().orders().tolerateRack(true));
+        pass(20);
+        pool.journal().addListener(heard::add);
 
- pool.play("fail-all-storage for 30");
- pass(60);
+        pool.play("fail-all-storage for 30");
+        pass(60);
 
- assertEquals(List.of(JournalEvent.Type.PROBLEM_RAISED, JournalEvent.Type.PROBLEM_ENDED), problems(Problem.Code.POOL_LOST_STATEFILE));
- assertEquals(List.of(JournalEvent.Type.PROBLEM_RAISED), problems(Problem.Code.NO_RACKS));
- assertEquals(List.of(), states(heard));
-}
+        assertEquals(
+                List.of(JournalEvent.Type.PROBLEM_RAISED, JournalEvent.Type.PROBLEM_ENDED),
+                problems(Problem.Code.POOL_LOST_STATEFILE));
+        assertEquals(List.of(JournalEvent.Type.PROBLEM_RAISED), problems(Problem.Code.NO_RACKS));
+        assertEquals(List.of(), states(heard));
+    }
 
-@Test
-void shouldAgreeAfterRandomFaults() {
- for (int seed = 1; seed <= Integer.getInteger("liveset.journal.seeds", 2); seed++) {
-  Map<String, List<JournalEvent>> copies = new TreeMap<>();
-  TestPool.randomSchedule(3, seed, faulty -> {
-    assertEquals(List.of(), faulty.journal().failovers());
-    faulty.startVm("db", "h1");
-    faulty.startVm("web", "h2");
-    faulty.every(Duration.ofSeconds(1), () -> faulty.hosts().forEach(host -> copies.compute(host.name(), (any, old) ->
-        host.isRunning() && !host.member().live().isEmpty() ? host.member().journal().history() : null)));
-  });
+    @Test
+    void shouldAgreeAfterRandomFaults() {
+        for (int seed = 1; seed <= Integer.getInteger("liveset.journal.seeds", 2); seed++) {
+            Map<String, List<JournalEvent>> copies = new TreeMap<>();
+            TestPool.randomSchedule(3, seed, faulty -> {
+                assertEquals(List.of(), faulty.journal().failovers());
+                faulty.startVm("db", "h1");
+                faulty.startVm("web", "h2");
+                faulty.every(
+                        Duration.ofSeconds(1),
+                        () -> faulty.hosts()
+                                .forEach(host -> copies.compute(
+                                        host.name(),
+                                        (any, old) -> host.isRunning()
+                                                        && !host.member().live().isEmpty()
+                                                ? host.member().journal().history()
+                                                : null)));
+            });
 
-  assertEquals(1, Set.copyOf(copies.values()).size(), "seed " + seed + ": " + copies);
- }
-}
+            assertEquals(1, Set.copyOf(copies.values()).size(), "seed " + seed + ": " + copies);
+        }
+    }
 
-@Test
+    @Test
     void shouldSurviveAChangeOfThePoolAndAPowerCut() {
         List<Problem> own = new ArrayList<>(List.of(Problem.of("fan", "", "A fan has stopped.", "Replace it.")));
         pool.eachHost((host, member) -> member.problems(() -> host.name().equals("h2") ? own : List.of()));

@@ -25,7 +25,9 @@ class PoolHealth implements HealthIndicator {
         Health.Builder health = view.isOnline() && view.hasStatefileAccess() ? Health.up() : Health.down();
         view.whyStale().ifPresent(why -> health.withDetail("stale", why));
         return health.withDetail("state", member.state())
-                .withDetail("problems", view.problems().stream().map(Problem::toString).toList())
+                .withDetail(
+                        "problems",
+                        view.problems().stream().map(Problem::toString).toList())
                 .build();
     }
 }
