@@ -8,8 +8,6 @@ import dev.liveset.VmId;
 import dev.liveset.agent.HostReport;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.failover.FailoverPlan;
-import dev.liveset.failover.LeftOver;
-import dev.liveset.failover.PlannerHost;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
@@ -24,51 +22,64 @@ import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.runtime.LivesetHost;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
- * The whole pool at one moment, as one host sees it. The status commands, the alerts, the web page and the metrics all
- * read this model.
+ * The facts behind a {@link PoolView}, with hosts by index as the protocol has them. Immutable.
  *
- * @param manifests the manifests on the statefile by host index, null for one that cannot be read; empty if the
- *     statefile was not read
- * @param reports what the agent knows about each host, by host index; empty if the agent was not asked or did not
- *     answer
  * @hidden
  */
 @Internal
-public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests, List<HostReport> reports) {
+public final class PoolPicture {
     private static final int NOWHERE = -1;
     private static final int MISSED_BEATS = 4;
     private static final long NOTABLE_MILLIS = 3_000;
-    private static final long REPORT_MILLIS = 300;
+
+    private final PoolConfig pool;
+    private final PoolStatus status;
+    private final List<Manifest> manifests;
+    private final List<HostReport> reports;
+    private final Lazy<List<Vm>> vms = new Lazy<>(this::placeVms);
+    private final Lazy<PlannerPool> planned = new Lazy<>(this::describeForPlanner);
+    private final Lazy<Integer> tolerated = new Lazy<>(this::findTolerated);
+
+    /**
+     * Creates a picture.
+     *
+     * @param manifests by host index, null for one that cannot be read; empty if the statefile was not read
+     * @param reports what the agent knows about each host, by index; empty if it was not asked or did not answer
+     */
+    public PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests, List<HostReport> reports) {
+        this.pool = pool;
+        this.status = status;
+        this.manifests = manifests;
+        this.reports = reports;
+    }
 
     /** A picture without the agent's reports. */
     public PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests) {
         this(pool, status, manifests, List.of());
     }
 
-    /** Asks the agent for its reports. If it does not answer quickly, the picture has only its last status. */
-    public static PoolPicture of(PoolConfig pool, LivesetHost agent, List<Manifest> manifests) {
-        PoolPicture last = new PoolPicture(pool, agent.status(), manifests);
-        return agent.report()
-                .thenApply(report -> new PoolPicture(pool, report.status(), manifests, report.hosts()))
-                .exceptionally(ended -> last)
-                .completeOnTimeout(last, REPORT_MILLIS, TimeUnit.MILLISECONDS)
-                .join();
+    public PoolConfig pool() {
+        return pool;
     }
 
-    /** Whether the daemon runs in liveset-only mode. In every other mode it has a table, or offers memory for VMs. */
+    public PoolStatus status() {
+        return status;
+    }
+
+    public List<HostReport> reports() {
+        return reports;
+    }
+
+    /** Whether the host runs in liveset-only mode. In every other mode it has a table, or offers memory for VMs. */
     public boolean isLivesetOnly() {
         Manifest own = manifest(status.host());
         return status.table().epoch() == 0 && own != null && own.incarnation() > 0 && own.memoryMib() == 0;
@@ -123,10 +134,15 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
      * A VM and where it is.
      *
      * @param host index, -1 for nowhere
+     * @param claim that host's claim; null if there is none, or it was not read
      * @hidden
      */
     @Internal
-    public record Vm(VmRecord record, VmState state, int host) {}
+    public record Vm(VmRecord record, VmState state, int host, Claim claim) {
+        Vm(VmRecord record, VmState state, int host) {
+            this(record, state, host, null);
+        }
+    }
 
     /** The host's name; a dash for -1. */
     public String name(int host) {
@@ -295,46 +311,66 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
     }
 
     public List<Vm> vms() {
-        Map<VmId, Long> claimants =
-                new HashMap<>(); // Searching every manifest for every VM is too slow in a large pool.
+        return vms.get();
+    }
+
+    /** Visits each claim once, because searching every manifest for every VM is too slow in a large pool. */
+    private List<Vm> placeVms() {
+        List<VmRecord> records = table().vms();
+        Vm[] placed = new Vm[records.size()];
+        Map<VmId, Integer> indexes = new HashMap<>(2 * placed.length);
+        for (int index = 0; index < placed.length; index++) {
+            placed[index] = unclaimed(records.get(index));
+            indexes.put(records.get(index).vm(), index);
+        }
         for (int host = 0; host < manifests.size(); host++) {
-            Manifest manifest = manifest(host);
-            long one = HostSet.of(host);
-            if (manifest != null) {
-                Stream.concat(manifest.claims().stream(), manifest.foreign().stream())
-                        .forEach(claim -> claimants.merge(claim.vm(), one, (some, more) -> some | more));
+            for (Claim claim : claims(host)) {
+                Integer index = indexes.get(claim.vm());
+                if (index != null) {
+                    placed[index] = withClaim(placed[index], host, claim);
+                }
             }
         }
-        return table().vms().stream()
-                .map(vm -> vm(vm, claimants.getOrDefault(vm.vm(), HostSet.EMPTY)))
-                .toList();
+        return List.of(placed);
     }
 
-    public Vm vm(VmRecord vm) {
-        return vm(vm, pool.allHosts());
+    /** The claims that may still hold. A foreign VM ran on the host before the pool knew it. */
+    private List<Claim> claims(int host) {
+        Manifest manifest = manifest(host);
+        if (manifest == null || isDead(host)) {
+            return List.of();
+        }
+        List<Claim> all = new ArrayList<>(manifest.claims());
+        manifest.foreign().stream()
+                .filter(foreign ->
+                        manifest.claims().stream().noneMatch(own -> own.vm().equals(foreign.vm())))
+                .forEach(all::add);
+        return all;
     }
 
-    private Vm vm(VmRecord vm, long candidates) {
-        VmState best = vm.shouldRun() ? VmState.DOWN : VmState.OFF;
-        int where = NOWHERE;
-        for (int host = 0; host < pool.hostCount() && hasDisk(); host++) {
-            Claim claim = HostSet.contains(candidates, host) ? claim(vm, host) : null;
-            if (claim == null || claim.state() == ClaimState.INCOMING || isDead(host)) {
-                continue;
-            }
-            boolean isAwaited = claim.state() == ClaimState.UNKNOWN
-                    && (claim.problem() == Claim.Problem.KEEPS_ENDING || claim.problem() == Claim.Problem.DISK_LOCKED);
-            VmState here = !isIn(host) ? VmState.UNCLEAR : isAwaited ? VmState.STARTS : stateOf(vm, claim.state());
-            if (where == NOWHERE || here.compareTo(best) < 0) {
-                best = here;
-                where = host;
+    public Vm vm(VmRecord record) {
+        Vm vm = unclaimed(record);
+        for (int host = 0; host < manifests.size(); host++) {
+            for (Claim claim : claims(host)) {
+                vm = claim.vm().equals(record.vm()) ? withClaim(vm, host, claim) : vm;
             }
         }
-        if (!hasDisk() && vm.desiredRunning() && vm.assignment() != null) {
-            where = vm.assignment().host();
-            best = VmState.UNCLEAR;
-        }
-        return new Vm(vm, best, where);
+        return vm;
+    }
+
+    private Vm unclaimed(VmRecord vm) {
+        return !hasDisk() && vm.desiredRunning() && vm.assignment() != null
+                ? new Vm(vm, VmState.UNCLEAR, vm.assignment().host())
+                : new Vm(vm, vm.shouldRun() ? VmState.DOWN : VmState.OFF, NOWHERE);
+    }
+
+    /** Of several claims, the one that is closest to running counts. */
+    private Vm withClaim(Vm vm, int host, Claim claim) {
+        boolean isAwaited = claim.state() == ClaimState.UNKNOWN
+                && (claim.problem() == Claim.Problem.KEEPS_ENDING || claim.problem() == Claim.Problem.DISK_LOCKED);
+        VmState here = !isIn(host) ? VmState.UNCLEAR : isAwaited ? VmState.STARTS : stateOf(vm.record, claim.state());
+        boolean counts = claim.state() != ClaimState.INCOMING && (vm.host == NOWHERE || here.compareTo(vm.state) < 0);
+        return counts ? new Vm(vm.record, here, host, claim) : vm;
     }
 
     /** The word for the VM's state. A VM that occupies its host may still not be running. */
@@ -375,6 +411,10 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
 
     /** How many host failures the pool can take now; -1 when that is not known. */
     public int tolerates() {
+        return tolerated.get();
+    }
+
+    private int findTolerated() {
         if (status.planExistsFor() >= 0) {
             return status.planExistsFor();
         }
@@ -405,45 +445,6 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
         return reasons;
     }
 
-    /** Why no host can take this VM, which should run but is down; null when a host can. */
-    public LeftOver withoutPlace(VmRecord record) {
-        return withoutPlace(record, planned());
-    }
-
-    /** Returns a host that was taken out and would have room for this VM; -1 for none. */
-    public int offHostFor(VmRecord record) {
-        return hostFor(record, this::isOff);
-    }
-
-    /** Returns a member that {@linkplain #refusesVms refuses VMs} and would have room for this one; -1 for none. */
-    public int refusingHostFor(VmRecord record) {
-        return hostFor(record, host -> isIn(host) && !isOff(host) && refusesVms(host));
-    }
-
-    private int hostFor(VmRecord record, IntPredicate candidate) {
-        PlannerPool all = planned();
-        for (int host : hosts()) {
-            PlannerHost back = all.host(host).alive(true).enabled(true);
-            if (candidate.test(host)
-                    && withoutPlace(record, all.toBuilder().set(host, back).build()) == null) {
-                return host;
-            }
-        }
-        return NOWHERE;
-    }
-
-    private LeftOver withoutPlace(VmRecord record, PlannerPool all) {
-        int place = table().vms().indexOf(record);
-        PlannerPool starting = all.toBuilder()
-                .set(place, all.vm(place).with(Protection.PROTECTED))
-                .build();
-        return new SearchingPlanner()
-                .plan(starting, new BitSet()).leftOver().stream()
-                        .filter(left -> left.vm() == place)
-                        .findFirst()
-                        .orElse(null);
-    }
-
     /** For each VM on the given host, the host that would take it; -1 for none. */
     public Map<VmRecord, Integer> placesWithout(int host) {
         PlannerPool all = planned();
@@ -466,6 +467,10 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
     }
 
     public PlannerPool planned() {
+        return planned.get();
+    }
+
+    private PlannerPool describeForPlanner() {
         PlannerPool.Builder planned = PlannerPool.builder();
         for (int host = 0; host < pool.hostCount(); host++) {
             Manifest manifest = manifest(host);
@@ -489,16 +494,5 @@ public record PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> man
             planned.add(PlacementRules.vm(record, on, fit, hosts, groups));
         }
         return planned.build();
-    }
-
-    /** The VMs that may run on a host. */
-    public List<Vm> on(int host) {
-        List<Vm> here = new ArrayList<>();
-        for (Vm vm : vms()) {
-            if (vm.host() == host) {
-                here.add(vm);
-            }
-        }
-        return here;
     }
 }

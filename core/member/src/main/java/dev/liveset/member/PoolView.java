@@ -1,6 +1,7 @@
 package dev.liveset.member;
 
 import dev.liveset.HostSet;
+import dev.liveset.VmId;
 import dev.liveset.Words;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.RackTolerance;
@@ -39,8 +40,7 @@ public final class PoolView {
     private final List<HostView> hosts;
     private final List<VmView> vms;
     private final Lazy<Map<UUID, VmView>> vmsById = new Lazy<>(this::indexVms);
-    private final Lazy<PlannerPool> planned = new Lazy<>(() -> picture().planned());
-    private final Lazy<Integer> tolerated = new Lazy<>(() -> picture().tolerates());
+    private final Lazy<Map<VmId, String>> uncovered = new Lazy<>(() -> picture().uncovered());
     private final Lazy<DownReasons> reasons = new Lazy<>(() -> new DownReasons(this));
     private final Lazy<List<Problem>> problems = new Lazy<>(this::findProblems);
 
@@ -163,7 +163,8 @@ public final class PoolView {
 
     /** Returns how many host failures the pool can tolerate now. Empty if unknown, or if VMs lack room even now. */
     public OptionalInt failuresTolerated() {
-        return !isOnline() || tolerated.get() < 0 ? OptionalInt.empty() : OptionalInt.of(tolerated.get());
+        int tolerated = isOnline() ? picture().tolerates() : -1;
+        return tolerated < 0 ? OptionalInt.empty() : OptionalInt.of(tolerated);
     }
 
     /** Returns the problems of the pool and those that only the observer knows, most severe first. */
@@ -178,14 +179,14 @@ public final class PoolView {
 
     /** Returns {@link #toleratesRackLoss} as a sentence, with the rack and the VMs that break it. */
     public Optional<String> explainRackLoss() {
-        return racks().map(racks -> new Placements(picture(), planned()).sentence(racks));
+        return racks().map(racks -> placements().sentence(racks));
     }
 
     private Optional<RackTolerance> racks() {
         boolean isKnown =
                 knowsVmStates() && hosts.stream().anyMatch(host -> !host.rack().isEmpty());
         return isKnown
-                ? Optional.of(new Placements(picture(), planned()).racks())
+                ? Optional.of(placements().racks())
                         .filter(found -> !found.racks().isEmpty())
                 : Optional.empty();
     }
@@ -216,7 +217,11 @@ public final class PoolView {
     }
 
     PlannerPool planned() {
-        return planned.get();
+        return picture().planned();
+    }
+
+    Map<VmId, String> uncovered() {
+        return uncovered.get();
     }
 
     Placements placements() {

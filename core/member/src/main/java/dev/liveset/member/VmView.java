@@ -52,7 +52,7 @@ public final class VmView {
         this.index = index;
         record = placed.record();
         host = placed.host();
-        claim = host < 0 ? null : pool.picture().claim(record, host);
+        claim = placed.claim();
         state = switch (placed.state()) {
             case RUNS ->
                 switch (claim.problem()) {
@@ -102,6 +102,14 @@ public final class VmView {
     /** Returns why the VM is stopped, down or not working. Empty if it works, or is starting or stopping normally. */
     public Optional<Problem> whyNotRunning() {
         return Optional.ofNullable(pool.reasons().of(this));
+    }
+
+    /**
+     * Returns why {@link PoolView#failuresTolerated} promises nothing for this protected VM, as a clause such as "it can run
+     * only on h1". Empty if the VM is covered or not protected, or if the VMs' states are not known.
+     */
+    public Optional<String> whyNotCovered() {
+        return Optional.ofNullable(pool.uncovered().get(record.vm()));
     }
 
     /** Returns the memory that the VM needs. */

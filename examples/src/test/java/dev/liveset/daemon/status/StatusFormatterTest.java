@@ -222,6 +222,16 @@ class StatusFormatterTest {
     }
 
     @Test
+    void shouldNameAProtectedVmThatTheGuaranteeDoesNotCover() {
+        vms.add(new VmRecord(DB, "db", 64, VmRecord.Protection.RESTART, 0, 0, 0b001, 0, false, true, permit(0), null));
+        host(0, true, runs(DB, 0));
+        assertTrue(text().contains("does not cover db."), text());
+        StatusFormatter answers = new StatusFormatter(view());
+        assertTrue(answers.max(false).contains("Not covered: db, because it can run only on h1."), answers.max(false));
+        assertTrue(answers.max(true).contains("\"reason\":\"it can run only on h1\""), answers.max(true));
+    }
+
+    @Test
     void shouldNameTheRuleThatLimitsTheCapacity() {
         for (int host = 0; host < 3; host++) {
             VmId id = new VmId(0, host + 1);

@@ -2,7 +2,6 @@ package dev.liveset.runtime.fate;
 
 import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
-import dev.liveset.ShellWords;
 import dev.liveset.agent.Fates;
 import dev.liveset.observer.Fate;
 import dev.liveset.statefile.BootRecord;
@@ -102,7 +101,7 @@ public final class FateAnswers {
     }
 
     private static String evidence(Fates.Finding finding, String name) {
-        String confirm = ": " + ShellWords.command("confirm-dead", name);
+
         return switch (finding.reason()) {
             case MEMBER -> name + " is a member of the liveset and is responding.";
             case SAME_BOOT -> name + " is a member of the liveset. Its agent was restarted without a reboot.";
@@ -113,17 +112,18 @@ public final class FateAnswers {
             case LEFT -> name + " stopped its watchdog and left the pool cleanly.";
             case UNARMED ->
                 name + " is silent, but the statefile does not show that its watchdog was armed, so its VMs"
-                        + " may still be running. Make sure that it is off, then run" + confirm;
+                        + " may still be running. Make sure that it is off, then confirm that.";
             case UNARMED_MACHINE ->
                 name + " is a member again, but this incarnation had no armed watchdog and may have"
-                        + " run on another machine. Make sure that its VMs have stopped, then run on " + name + confirm;
+                        + " run on another machine. Make sure that its VMs have stopped, then confirm that on " + name
+                        + ".";
             case UNARMED_AND_REMOVED ->
                 name + " was removed from the pool while it had no armed watchdog, so its VMs may"
                         + " still be running. Make sure that it is off, add a host with that id again, and run"
                         + " confirm-dead for it.";
             case OLDER_RELEASE ->
                 name + " is silent, but it ran software that can stop its watchdog without recording"
-                        + " that, so its VMs may still be running. Make sure that it is off, then run" + confirm;
+                        + " that, so its VMs may still be running. Make sure that it is off, then confirm that.";
             case NOT_RESPONDING -> name + " is not responding, and has not been removed from the liveset yet.";
             case AWAITING_PROOF -> name + " is not known to be running, but is not yet proven to have been reset.";
             case JOINING -> name + " is starting, or may be joining the liveset.";
@@ -131,8 +131,9 @@ public final class FateAnswers {
             case NO_RECORD -> "The pool has no record of this incarnation of " + name + ".";
             case RECORD_LOST ->
                 "The pool has no record of this incarnation of " + name
-                        + ". If your own scheduler started VMs in it, make" + " sure that they have stopped, then run"
-                        + confirm + " " + finding.incarnation();
+                        + ". If your own scheduler started VMs in it, make"
+                        + " sure that they have stopped, then confirm that incarnation " + finding.incarnation()
+                        + " is dead.";
             case NOT_IN_POOL -> "The pool has no host " + name + ".";
             case NOT_CURRENT -> "The host that was asked is not a member of the liveset at present. Ask another one.";
         };

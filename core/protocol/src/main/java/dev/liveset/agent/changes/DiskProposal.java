@@ -2,7 +2,6 @@ package dev.liveset.agent.changes;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
-import dev.liveset.ShellWords;
 import dev.liveset.agent.ChangeInput;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Output;
@@ -126,8 +125,7 @@ final class DiskProposal {
             cancel(hosts(mayForm)
                     + " is down without having left the pool. If it started while it reached the old disk but"
                     + " no other host, it would run the VMs a second time. Make sure that no host can reach the old disk"
-                    + " again, and say so: "
-                    + ShellWords.command("ha", "disk", offer.text(), "old=gone"));
+                    + " again, and repeat the request with that assurance.");
         }
     }
 

@@ -2,7 +2,6 @@ package dev.liveset.agent.changes;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
-import dev.liveset.ShellWords;
 import dev.liveset.agent.Fates;
 import dev.liveset.recovery.StopProof;
 import dev.liveset.statefile.BootRecord;
@@ -38,8 +37,7 @@ record RemovalCheck(PoolConfig running, Fates fates, IntFunction<StopProof> byRe
             if (isInDoubt.test(host)) {
                 String name = running.host(host).name();
                 return "Host " + name + why + ", so VMs may still run there."
-                        + " Make sure that the host is off, confirm that with "
-                        + ShellWords.cited("confirm-dead", name) + ", and then remove it.";
+                        + " Make sure that the host is off, confirm that, and then remove it.";
             }
         }
         return null;

@@ -8,7 +8,6 @@ import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
-import dev.liveset.recovery.SuggestedCommands;
 import dev.liveset.recovery.VmRecord;
 
 /**
@@ -97,8 +96,7 @@ final class MigrationWatch {
                 record.vm(),
                 host,
                 "VM " + record.name() + " may still run on a host that was removed from the pool without an armed"
-                        + " watchdog, so it is not restarted. When that host is off, start it with "
-                        + SuggestedCommands.start(record) + "."));
+                        + " watchdog, so it is not restarted. When that host is off, start it."));
     }
 
     /** A copy that a hypervisor may have started at boot does not count, because the VM may be running outside too. */

@@ -92,8 +92,7 @@ final class OutsideScheduler {
                 places.put(vm, null);
             } else if (fate.kind() == Fate.Kind.SILENT_BUT_UNARMED) {
                 askOperator(place, fate);
-            } else if (fate.evidence()
-                    .endsWith("confirm-dead " + pool.host(place.host).name() + " " + place.incarnation)) {
+            } else if (fate.evidence().endsWith("confirm that incarnation " + place.incarnation + " is dead.")) {
                 confirmLostRecord(place);
             }
             lookLater(vm);
@@ -121,11 +120,11 @@ final class OutsideScheduler {
         SimHost host = pool.host(place.host);
         if (!hasExcuse(place)
                 || truth.runs(place.id, place.incarnation)
-                || !fate.evidence().endsWith("liveset confirm-dead " + host.name())
+                || !fate.evidence().contains("then confirm that")
                 || !random.chance(0.3)) {
             return;
         }
-        boolean isBack = fate.evidence().contains("run on " + host.name() + ":");
+        boolean isBack = fate.evidence().contains("confirm that on " + host.name() + ".");
         if (!isBack && !host.isMeantToRun()) {
             // It has rebooted and was taken out of the pool, so this is how to make sure that it is off.
             host.powerOff();

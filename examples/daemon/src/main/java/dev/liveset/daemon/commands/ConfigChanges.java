@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -91,8 +92,14 @@ public final class ConfigChanges {
                 place -> place != null && place.disk().equals(name) && (vms == 0 || vms == place.maxVms());
         Member member = call.member;
         if (LostStatefile.isLost(member, file(call).statefile())) {
-            LostStatefile.replace(member, file(call), keys, name, vms, oldIsGone)
-                    .join();
+            try {
+                LostStatefile.replace(member, file(call), keys, name, vms, oldIsGone)
+                        .join();
+            } catch (CompletionException e) {
+                String assurance = "\nOnly if no host can reach the old disk again: "
+                        + ShellWords.command("ha", "disk", name, "old=gone");
+                return call.refused(Replies.refusal(e).text() + (oldIsGone ? "" : assurance));
+            }
         } else {
             // An unfinished move to this disk continues. Any other change is finished or reverted.
             member.change(now -> isWanted.test(now.edition().mirror())

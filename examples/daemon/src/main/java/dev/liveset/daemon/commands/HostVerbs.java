@@ -74,8 +74,11 @@ final class HostVerbs {
                     ? call.done(name + " is already offline, and will not rejoin.")
                     : left(call, name, down);
         } catch (CompletionException e) {
-            return call.refused(
-                    Replies.refusal(e).text() + (redirect.isEmpty() ? " For details: liveset status" : redirect));
+            return call.refused(Replies.refusal(e).text()
+                    + (redirect.isEmpty()
+                            ? " For details, see 'liveset status'. To keep the host in the pool: "
+                                    + ShellWords.command("host", "on", name)
+                            : redirect));
         }
     }
 

@@ -5,6 +5,7 @@ import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
+import dev.liveset.ShellWords;
 import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;
@@ -117,7 +118,11 @@ public final class FateRequests {
         Object name = FateJson.host(pool, fate.host()).get("host");
         String kind = fate.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         String incarnation = fate.incarnation() == 0 ? "" : " (incarnation " + fate.incarnation() + ")";
-        return PlainText.of((name == null ? fate.host() : name) + ": " + kind + incarnation + ". " + fate.evidence());
+        String confirm = fate.kind() == Fate.Kind.SILENT_BUT_UNARMED && name != null
+                ? " To do so: " + ShellWords.command("confirm-dead", name.toString())
+                : "";
+        return PlainText.of(
+                (name == null ? fate.host() : name) + ": " + kind + incarnation + ". " + fate.evidence() + confirm);
     }
 
     /** Any id is accepted, because a host that was removed from the pool still has a fate. */

@@ -123,6 +123,7 @@ final class PageJson {
                 alerts.add(new Alert(severity, ProblemText.rest(alike, OF_A_KIND)));
             }
         }
+        new StatusFormatter(view).exceptions().ifPresent(text -> alerts.add(new Alert(Severity.NOTICE, text)));
         return alerts;
     }
 

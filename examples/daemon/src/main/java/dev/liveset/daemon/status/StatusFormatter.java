@@ -13,9 +13,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats a {@link PoolView} as text or JSON for {@code status}, {@code host list} and {@code vm list}. */
 public final class StatusFormatter {
@@ -99,7 +102,27 @@ public final class StatusFormatter {
         }
         boolean isKnown = view.vms().stream().anyMatch(VmView::shouldRun) && tolerated() != null;
         return "HA is on."
-                + (isKnown ? " The pool can tolerate " + TextTable.count(tolerated(), "host failure") + "." : "");
+                + (isKnown ? " The pool can tolerate " + TextTable.count(tolerated(), "host failure") + "." : "")
+                + exceptions().map(text -> "\n" + PlainText.of(text)).orElse("");
+    }
+
+    /** Names the running, protected VMs that a promise of at least one failure leaves out. */
+    public Optional<String> exceptions() {
+        boolean promises = view.haEnabled() && view.failuresTolerated().orElse(0) > 0;
+        return Optional.of(
+                        promises
+                                ? uncovered()
+                                        .filter(vm -> vm.host().isPresent())
+                                        .map(VmView::name)
+                                        .toList()
+                                : List.<String>of())
+                .filter(names -> !names.isEmpty())
+                .map(names -> "The failure guarantee does not cover " + TextTable.few(names)
+                        + ". For the reason: liveset ha max");
+    }
+
+    private Stream<VmView> uncovered() {
+        return view.vms().stream().filter(vm -> vm.whyNotCovered().isPresent());
     }
 
     private Integer tolerated() {
@@ -112,9 +135,27 @@ public final class StatusFormatter {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("ha_plan_exists_for", tolerated());
             view.toleratesRackLoss().ifPresent(survives -> all.put("tolerates_rack", survives));
+            if (uncovered().findAny().isPresent()) {
+                all.put(
+                        "not_covered",
+                        uncovered()
+                                .map(vm -> Map.of(
+                                        "name",
+                                        vm.name(),
+                                        "uuid",
+                                        vm.id(),
+                                        "reason",
+                                        vm.whyNotCovered().orElseThrow()))
+                                .toList());
+            }
             return JsonText.of(all);
         } else if (tolerated() != null) {
             return "The pool can tolerate " + TextTable.count(tolerated(), "host failure") + " now.\n"
+                    + uncovered()
+                            .map(vm -> PlainText.of("Not covered: " + vm.name() + ", because "
+                                            + vm.whyNotCovered().orElseThrow())
+                                    + ".\n")
+                            .collect(Collectors.joining())
                     + PlainText.of(view.explainRackLoss().orElse(""));
         }
         return view.knowsVmStates()
