@@ -223,5 +223,37 @@
                 </plugins>
             </build>
         </profile>
+        <!-- The jars with a classifier get their own sources. -->
+        <profile>
+            <id>release</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <artifactId>maven-shade-plugin</artifactId>
+                        <configuration>
+                            <createSourcesJar>true</createSourcesJar>
+                        </configuration>
+                    </plugin>
+                    <plugin>
+                        <artifactId>maven-source-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>contract</id>
+                                <goals>
+                                    <goal>test-jar-no-fork</goal>
+                                </goals>
+                                <configuration>
+                                    <classifier>contract-sources</classifier>
+                                    <includes>
+                                        <include>dev/liveset/contract/HypervisorContract*</include>
+                                        <include>dev/liveset/contract/ReleasedSignatures*</include>
+                                    </includes>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
     </profiles>
 </project>

@@ -156,6 +156,7 @@ final class HostParts {
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
+    @SuppressWarnings("deprecation")
     List<ToldOfVm> why(VmId vm) {
         if (assembly == null) {
             return List.of();

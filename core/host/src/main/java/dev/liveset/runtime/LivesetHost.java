@@ -363,7 +363,10 @@ public final class LivesetHost implements AutoCloseable {
      * Returns the recent events for a VM, newest first: why the VM was not restarted, what its hypervisor reported, and
      * what external tools did to it. The list is empty if there are none. Each host knows only the events that it
      * produced itself: the master reports restarts, and the VM's host reports everything else.
+     *
+     * @deprecated Use {@code Member.journal().history(vm)}, which has the events of all hosts and survives restarts.
      */
+    @Deprecated(since = "0.3.0")
     public List<ToldOfVm> why(VmId vm) {
         return parts.why(vm);
     }

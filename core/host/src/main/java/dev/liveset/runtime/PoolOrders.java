@@ -23,7 +23,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Commands for the whole pool, such as starting a VM or putting a host into maintenance. Get an instance from
- * {@link LivesetHost#orders()} on any host; the commands are forwarded to the master.
+ * {@link LivesetHost#orders()} on any host; the commands are forwarded to the master. If you have a {@code Member},
+ * use its {@code operations()} instead.
  *
  * <p>A returned future completes with {@code DONE} when the command is durable. To wait until a VM has actually
  * started, stopped or moved, use {@link VmOrder#done}. Timeouts and results are the same as for

@@ -47,6 +47,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Keeps this host in its pool for the life of the process. A member creates or joins the pool, tries again after a
@@ -59,6 +60,7 @@ import java.util.stream.Stream;
  *
  * <p>The member keeps the JVM alive until it has ended. See <a href="{@docRoot}/manual/EMBEDDING.html">EMBEDDING</a>.
  */
+@NullMarked
 public final class Member implements AutoCloseable {
     private final MemberSettings settings;
     private final MemberWorld world;
@@ -271,7 +273,10 @@ public final class Member implements AutoCloseable {
     /**
      * Returns the single commands behind {@link #operations}. The result stays valid across changes of the pool, and a
      * command that meets such a change waits for it.
+     *
+     * @deprecated Use {@link #operations}, which takes the ids of the {@link #view}.
      */
+    @Deprecated(since = "0.3.0")
     public PoolOrders orders() {
         return PoolOrders.via(commands);
     }
@@ -279,7 +284,10 @@ public final class Member implements AutoCloseable {
     /**
      * Gives a command like {@link #orders}, but completes only when this host's {@link #status} shows its effect. Use it
      * where the next command is built from that status.
+     *
+     * @hidden
      */
+    @Internal
     public CompletableFuture<CommandResult> submit(PoolCommand command) {
         return commands.submitAndRead(Objects.requireNonNull(command, "command"));
     }
@@ -391,7 +399,7 @@ public final class Member implements AutoCloseable {
         return drain(Drain.SELF, false);
     }
 
-    /** Like {@link #enterMaintenance()} for any host, even one that is down. {@link PoolOrders#hostOn} brings it back. */
+    /** Like {@link #enterMaintenance()} for any host, even one that is down. See {@link PoolOperations#endMaintenance}. */
     public CompletableFuture<Set<VmId>> enterMaintenance(UUID host) {
         return drain(target(host), false);
     }
@@ -723,7 +731,13 @@ public final class Member implements AutoCloseable {
             return this;
         }
 
-        /** Adds a listener for this host's protocol events. For what happens in the pool, use a {@link #journalListener}. */
+        /**
+         * Adds a listener for this host's protocol events.
+         *
+         * @deprecated Use {@link #journalListener}. If you need the protocol's own events, pass
+         *     {@link LivesetHost.Builder#listener} to {@link #customize}.
+         */
+        @Deprecated(since = "0.3.0")
         public Builder listener(PoolListener listener) {
             Objects.requireNonNull(listener, "listener");
             return customize(host -> host.listener(listener));

@@ -106,6 +106,7 @@ final class VmProcedures {
     }
 
     /** The start follows the stop at once, so the master remembers it for as long as the guest takes to shut down. */
+    @SuppressWarnings("deprecation") // Operations are built from single commands.
     CompletableFuture<CommandResult> restart(VmId vm) {
         return member.view().thenCompose(view -> {
             if (!isSettled(view)) {

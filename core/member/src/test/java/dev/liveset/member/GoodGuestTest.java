@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member tells the application about its mistakes, and survives them. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SuppressWarnings("deprecation") // Released methods must keep working.
 class GoodGuestTest {
     private final List<String> warnings = new CopyOnWriteArrayList<>();
     private final ShellVms vms = new ShellVms();

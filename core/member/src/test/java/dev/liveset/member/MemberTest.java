@@ -57,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members in this process, with real files, sockets and threads. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SuppressWarnings("deprecation") // Released methods must keep working.
 class MemberTest {
     private static final VmId VM = new VmId(0, 1);
 

@@ -8,11 +8,13 @@ import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * An optional setting of a VM, a host or the pool. {@link Attributes} holds the values. The master refuses to set one
  * while a host of the pool runs a release that would ignore it.
  */
+@NullMarked
 public enum Attribute {
     /** The hosts on which a VM starts if one of them can take it. */
     PREFER("prefer", Scope.VM, Type.HOSTS, "The hosts on which the VM starts if one has room."),

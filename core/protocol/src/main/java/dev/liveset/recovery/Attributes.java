@@ -15,6 +15,7 @@ import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The {@link Attribute}s that are set on one VM, one host or the pool. Keys that only a later release knows are
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  *
  * @param text the {@code key=value} pairs, sorted by key and separated by spaces
  */
+@NullMarked
 public record Attributes(String text) {
     /** No attribute is set. */
     public static final Attributes NONE = new Attributes("");

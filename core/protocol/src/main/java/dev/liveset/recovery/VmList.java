@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Exports and imports a pool's VM definitions as text, so that they can be restored if the statefile is lost.
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
  * by name. Blank lines and lines that start with {@code #} are ignored. A line that starts with {@code host NAME} or
  * {@code pool} holds the {@link Attributes} of that host or of the pool.
  */
+@NullMarked
 public final class VmList {
     /**
      * The first line of a list.

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The settings of a VM, as its owner defines them. {@link VmRecord} also says whether the VM should be running, and on
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
  * @param haltedStaysDown whether the VM stays down after the guest or an administrator shuts it down
  * @param attributes the optional settings, written as for {@code liveset vm set}; hosts are given by id or name
  */
+@NullMarked
 public record VmSpec(
         VmId vm,
         String name,

@@ -230,6 +230,7 @@ public final class TestPool implements AutoCloseable {
      * Boots all hosts and runs until they have a master and know each other to be alive. If Liveset manages the VMs, this also turns HA on. Every method
      * that needs a running pool does this first.
      */
+    @SuppressWarnings("deprecation") // Waiting for a read as well would change the runs of existing seeds.
     public TestPool start() {
         if (!started) {
             started = true;
@@ -308,12 +309,13 @@ public final class TestPool implements AutoCloseable {
 
     /**
      * Starts a new VM and runs until it is running. If Liveset manages the VMs, the VM is protected and has 1 GiB of
-     * memory, and it starts elsewhere if the given host cannot run it. For other settings, use {@link Member#orders} and
+     * memory, and it starts elsewhere if the given host cannot run it. For other settings, use {@link Member#operations} and
      * {@link #await}. If your scheduler manages the VMs, the VM starts directly on the machine, and you must record that
      * in your scheduler's database.
      *
      * @return the VM's ID. Timelines refer to the VMs by number, in the order of these calls, starting from 1.
      */
+    @SuppressWarnings("deprecation") // Waiting for a read as well would change the runs of existing seeds.
     public UUID startVm(String name, String host) {
         TestHost target = start().host(host);
         VmId vm = SimAction.vm(++vms);

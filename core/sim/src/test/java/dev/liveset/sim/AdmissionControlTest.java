@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Three hosts with 8 GiB each should tolerate one failure. Commands go to h3, which forwards them. */
+@SuppressWarnings("deprecation") // Released methods must keep working.
 class AdmissionControlTest {
     private final TestPool pool = TestPool.of(3).eachHost((host, member) -> member.vms(host.hypervisor(), 8192));
     private final Member member = pool.member("h3");

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an application calls on its {@link Member}, in virtual time and under the simulator's checkers. */
+@SuppressWarnings("deprecation") // Released methods must keep working.
 class MemberApiTest {
     private final TestPool pool = TestPool.of(3);
     private final List<Fate> losses = new ArrayList<>();

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Maintenance, reboots, restarts and changes of the pool as an application makes them, in virtual time. */
+@SuppressWarnings("deprecation") // Released methods must keep working.
 class MemberLifecycleTest {
     private final TestPool pool = TestPool.of(SimPools.withTimings(3, TimingPresets.balanced()), SimSettings.calm());
     private final UUID vm = pool.startVm("db1", "h3");

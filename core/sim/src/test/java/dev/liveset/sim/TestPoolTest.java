@@ -28,6 +28,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** The test kit with an application's hypervisor, listener and modules. */
+@SuppressWarnings("deprecation") // Released methods must keep working.
 class TestPoolTest {
     /** An adapter as an application would write it. Tests override a method to make a mistake. */
     private static class Adapter implements Hypervisor {

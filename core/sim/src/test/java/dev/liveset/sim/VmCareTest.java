@@ -35,6 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What the pool does with a hypervisor's knowledge of definitions, boots and shutdowns. */
+@SuppressWarnings("deprecation") // Released methods must keep working.
 class VmCareTest {
     private final Map<String, String> obstacles = new HashMap<>();
     private final List<Duration> shutdowns = new ArrayList<>();

@@ -32,12 +32,10 @@ public class HaHost {
         for (String host : hosts) {
             member.admit(id(host), host, new InetSocketAddress(host, 21694)).get();
         }
-        VmId db = VmId.parse("6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b77"); // the UUID of a libvirt domain
-        require(member.orders().enableHa(true).get());
-        require(member.orders()
-                .define(VmSpec.builder(db, "db1").memoryMib(4096).build())
-                .get());
-        require(member.orders().start(db).done().get());
+        UUID db = UUID.fromString("6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b77"); // the UUID of a libvirt domain
+        require(member.operations().setPool("ha", "yes").get());
+        require(member.operations().add(db, "db1", 4096, Map.of()).get());
+        require(member.operations().start(db).done().get());
         System.out.println("db1 is running, and restarts elsewhere if its host fails.");
     }
 

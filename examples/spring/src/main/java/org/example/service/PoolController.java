@@ -1,13 +1,11 @@
 package org.example.service;
 
-import dev.liveset.HostId;
 import dev.liveset.LivesetException;
-import dev.liveset.VmId;
 import dev.liveset.member.Member;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.VmSpec;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -62,10 +60,9 @@ class PoolController {
     /** Returns when the VM is running. From then on, the pool restarts it if its host fails. */
     @PutMapping("/vms/{id}")
     void start(@PathVariable UUID id, @RequestParam String name, @RequestParam UUID host) {
-        VmId vm = VmId.of(id);
-        require(member.orders().enableHa(true));
-        require(member.orders().define(VmSpec.builder(vm, name).memoryMib(256).build()));
-        require(member.orders().start(vm, HostId.of(host)).done());
+        require(member.operations().setPool("ha", "yes"));
+        require(member.operations().add(id, name, 256, Map.of()));
+        require(member.operations().start(id, host).done());
     }
 
     private static void require(CompletableFuture<CommandResult> command) {

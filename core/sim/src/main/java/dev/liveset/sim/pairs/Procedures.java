@@ -30,6 +30,7 @@ import java.util.function.UnaryOperator;
  * The steps of each operation, as the manual gives them. An operation ends at its first refusal, and nobody helps the
  * pool afterwards. Each result says whether the operation was carried out.
  */
+@SuppressWarnings("deprecation") // A fault is timed against a single command.
 final class Procedures {
     private static final VmId NEW_VM = SimAction.vm(1000);
     private static final int KEY_PASSES = 3;

@@ -1,17 +1,15 @@
 package org.example.stack.demo;
 
-import dev.liveset.HostId;
 import dev.liveset.TimingPresets;
-import dev.liveset.VmId;
 import dev.liveset.io.KeeperConfig;
 import dev.liveset.io.KeeperWatchdog;
 import dev.liveset.io.ProcessGroup;
 import dev.liveset.member.Member;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.VmSpec;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Scanner;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -55,12 +53,10 @@ public final class DemoHost {
                 member.admit(id(host), "h" + host, address(host, port)).get();
             }
             await(() -> member.live().size() == HOSTS);
-            VmId db = VmId.of(UUID.randomUUID());
-            require(member.orders().enableHa(true).get());
-            require(member.orders()
-                    .define(VmSpec.builder(db, "db1").memoryMib(4096).build())
-                    .get());
-            require(member.orders().start(db, HostId.of(id(1))).done().get());
+            UUID db = UUID.randomUUID();
+            require(member.operations().setPool("ha", "yes").get());
+            require(member.operations().add(db, "db1", 4096, Map.of()).get());
+            require(member.operations().start(db, id(1)).done().get());
             Step.PROTECTED.report("h" + member.master().orElseThrow().getLeastSignificantBits());
         } else if (self == 2) {
             await(() -> member.fate(id(1)).isFenced());

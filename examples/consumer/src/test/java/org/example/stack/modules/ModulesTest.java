@@ -37,9 +37,9 @@ class ModulesTest {
         AtomicBoolean degraded = new AtomicBoolean();
         List<String> events = new ArrayList<>();
         try (TestPool pool = TestPool.of(2)) {
-            pool.eachHost(
-                    (host, member) -> member.statefiles(place -> new MonitoredDisk(host.openDisk(place), degraded::get))
-                            .listener(event -> events.add(event.toString())));
+            pool.eachHost((host, member) -> member.statefiles(
+                            place -> new MonitoredDisk(host.openDisk(place), degraded::get))
+                    .customize(agent -> agent.listener(event -> events.add(event.toString()))));
             pool.start();
             degraded.set(true);
             pool.run(Duration.ofSeconds(2));

@@ -160,6 +160,7 @@ final class StdinHandler {
     }
 
     /** Answers with all verdicts, the newest first. */
+    @SuppressWarnings("deprecation") // The answer keeps its released form.
     private void why(String request, LivesetHost current, String name) {
         VmId vm = Names.findVm(name, member.view().join())
                 .map(named -> VmId.of(named.id()))

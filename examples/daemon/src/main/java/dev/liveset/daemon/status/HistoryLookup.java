@@ -89,6 +89,7 @@ public final class HistoryLookup {
         return history;
     }
 
+    @SuppressWarnings("deprecation")
     private History of(PoolPicture.Vm vm) {
         Problem why =
                 view.vm(vm.record().vm().uuid()).flatMap(VmView::whyNotRunning).orElse(null);
