@@ -144,7 +144,7 @@ class ArchitectureTest {
                             "member",
                             "io.storage")),
             Map.entry("io.storage", Set.of("", "statefile", "codec", "runtime.files", "member")),
-            Map.entry("io.libvirt", Set.of("", "recovery", "io", "runtime.files")),
+            Map.entry("io.libvirt", Set.of("", "recovery", "io", "io.storage", "runtime.files")),
             Map.entry("sim.xhad", Set.of("")),
             Map.entry("sim.parts", A_HOST),
             Map.entry("sim.world", and(A_HOST, "member", "sim.xhad", "sim.parts")),

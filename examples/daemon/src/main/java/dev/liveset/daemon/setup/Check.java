@@ -1,6 +1,7 @@
 package dev.liveset.daemon.setup;
 
 import dev.liveset.daemon.support.TimeText;
+import dev.liveset.io.Finding;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

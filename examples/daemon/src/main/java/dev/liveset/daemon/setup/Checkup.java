@@ -3,7 +3,6 @@ package dev.liveset.daemon.setup;
 import dev.liveset.LivesetException;
 import dev.liveset.MeasuredTimes;
 import dev.liveset.PoolConfig;
-import dev.liveset.ShellWords;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
@@ -13,8 +12,9 @@ import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.xen.XenHost;
+import dev.liveset.io.Finding;
+import dev.liveset.io.libvirt.LibvirtChecks;
 import dev.liveset.io.libvirt.LibvirtDomains;
-import dev.liveset.io.libvirt.StartProblem;
 import dev.liveset.io.storage.HostStorage;
 import dev.liveset.member.FailoverTime;
 import dev.liveset.runtime.files.SystemdUnits;
@@ -34,7 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Checkup {
     private final Settings settings;
     private final PoolFile file;
-    private final Path root;
+    private final Path root = Path.of("/");
     private final HostStorage machine = HostStorage.ofThisMachine();
     private final Set<Path> images = ConcurrentHashMap.newKeySet();
     /** The files and devices that must be there after a reboot. */
@@ -46,13 +46,8 @@ public final class Checkup {
     private List<Check> first;
 
     public Checkup(Path config) {
-        this(config, Path.of("/"));
-    }
-
-    Checkup(Path config, Path root) {
         settings = Settings.read(config);
         file = HostFile.pool(config);
-        this.root = root;
         pool = file.pool();
         name = settings.get("name").orElse("this host");
     }
@@ -193,10 +188,7 @@ public final class Checkup {
 
     private void vms(List<Finding> findings) throws IOException, InterruptedException {
         Path domains = settings.domains();
-        if (!Files.isDirectory(domains) || !Files.isWritable(domains)) {
-            findings.add(Finding.problem(
-                    "The directory of VM definitions " + domains + " is missing or read-only.",
-                    "Mount the shared storage as on the other hosts. An NFS export needs no_root_squash."));
+        if (!LibvirtChecks.definitions(domains, findings)) {
             return;
         }
         storage.add(domains);
@@ -204,8 +196,9 @@ public final class Checkup {
             libvirt.connect();
             Collection<VmId> vms = poolVms(libvirt);
             for (VmId vm : vms) {
-                vm(libvirt, vm, findings);
+                images.addAll(LibvirtChecks.vm(libvirt, vm, findings));
             }
+            storage.addAll(images);
             if (findings.isEmpty()) {
                 findings.add(Finding.ok("This host has what all VMs need to start (" + vms.size() + ")."));
             }
@@ -230,23 +223,6 @@ public final class Checkup {
                         .toList();
     }
 
-    private void vm(LibvirtDomains libvirt, VmId vm, List<Finding> findings) throws InterruptedException {
-        try {
-            LibvirtDomains.Domain domain = libvirt.shared(vm);
-            storage.addAll(domain.images());
-            images.addAll(domain.images());
-            for (StartProblem problem : domain.problems()) {
-                if (problem.effect() != StartProblem.Effect.ONLY_HERE) { // The check of the storage reports those.
-                    findings.add(Finding.problem(domain.name() + ": " + problem.what() + ".", problem.fix()));
-                }
-            }
-        } catch (IOException e) {
-            findings.add(Finding.problem(
-                    "The VM " + vm + " cannot be checked: " + e.getMessage() + ".",
-                    "If it has no usable definition, restore " + vm + ".xml, or remove the VM."));
-        }
-    }
-
     private void migration(String other, List<Finding> findings) throws InterruptedException {
         String uri = settings.get("move-to").orElse("").replace("{host}", other);
         if (uri.isEmpty()) {
@@ -255,29 +231,14 @@ public final class Checkup {
                     "Set move-to = " + settings.moveBySsh() + " on all hosts."));
             return;
         }
-        boolean isSsh = uri.matches("[a-z]+\\+ssh:.*");
-        // libvirtd has no terminal on which ssh could ask for a password.
-        try (LibvirtDomains there = libvirt(isSsh ? uri + (uri.contains("?") ? "&" : "?") + "no_tty=1" : uri)) {
-            there.connect();
-            findings.add(Finding.ok("This host reaches libvirt on " + other + " for migrations."));
-        } catch (IOException e) {
-            findings.add(Finding.problem(
-                    "VMs cannot migrate to " + other + ": " + e.getMessage(),
-                    isSsh
-                            ? "Let root log in there with a key: ssh-copy-id " + ShellWords.quote("root@" + other)
-                            : "Test the connection as root: virsh -c " + ShellWords.quote(uri) + " list"));
-        }
+        findings.add(LibvirtChecks.migration(other, uri, this::libvirt));
     }
 
     private void boot(List<Finding> findings) throws IOException {
         if (!SystemdUnits.isEnabled(root, "liveset.service")) {
             findings.add(Finding.problem("Liveset does not start at boot.", "Enable it: systemctl enable liveset"));
         }
-        if (SystemdUnits.isEnabled(root, "libvirt-guests.service")) {
-            findings.add(Finding.problem(
-                    "libvirt-guests would suspend and start VMs behind the pool's back.",
-                    "Disable it: systemctl disable libvirt-guests"));
-        }
+        LibvirtChecks.guestsService(root).ifPresent(findings::add);
         for (Path path : storage.stream().sorted().toList()) {
             machine.examineBoot(path).forEach(found -> findings.add(Finding.of(found)));
         }

@@ -10,6 +10,8 @@ import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.daemon.support.Backoff;
 import dev.liveset.daemon.xen.XenHost;
+import dev.liveset.io.Finding;
+import dev.liveset.io.LocalAddresses;
 import dev.liveset.io.libvirt.LibvirtDomains;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -103,7 +105,14 @@ final class HostSetup {
                 .toList();
     }
 
-    static String words(InetAddress address, int port) {
+    /** @param peer another host on the same network, or null in a new pool */
+    static String detectedAddress(InetAddress peer, int port) throws IOException {
+        InetAddress address;
+        try {
+            address = peer == null ? LocalAddresses.forNewPool() : LocalAddresses.beside(peer);
+        } catch (LivesetException e) {
+            throw Settings.invalid(e.getMessage() + " Use --address.");
+        }
         String text = address.getHostAddress().replaceFirst("%.*", "");
         return (text.contains(":") ? "[" + text + "]" : text) + ":" + port;
     }

@@ -9,6 +9,7 @@ import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.LogOptions;
+import dev.liveset.io.Finding;
 import dev.liveset.io.storage.HostStorage;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -147,7 +148,7 @@ public final class PoolCreateCommand implements Callable<Integer> {
         }
         List<String> addresses = host.givenAddresses(HostSetup.PORT);
         if (addresses.isEmpty()) {
-            addresses = List.of(HostSetup.words(ThisMachine.address(), HostSetup.PORT));
+            addresses = List.of(HostSetup.detectedAddress(null, HostSetup.PORT));
         }
         UUID id = UUID.randomUUID();
         // Under the default policy, a stall of such storage after a host failure could reset all the other hosts.

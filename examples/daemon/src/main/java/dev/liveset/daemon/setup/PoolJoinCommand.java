@@ -125,8 +125,7 @@ public final class PoolJoinCommand implements Callable<Integer> {
         List<String> addresses =
                 new ArrayList<>(host.givenAddresses(theirs.get(0).getPort()));
         for (InetSocketAddress other : addresses.isEmpty() ? theirs : List.<InetSocketAddress>of()) {
-            addresses.add(HostSetup.words(
-                    ThisMachine.addressBeside(other.getAddress(), ThisMachine.links()), other.getPort()));
+            addresses.add(HostSetup.detectedAddress(other.getAddress(), other.getPort()));
         }
         InetSocketAddress[] own = Addresses.parse(addresses);
         if (!ControlClient.isAnswered(settings.stateDirectory())) {

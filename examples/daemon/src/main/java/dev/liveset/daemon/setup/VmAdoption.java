@@ -1,35 +1,35 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.LivesetException;
 import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Backoff;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.io.libvirt.LibvirtDomains;
+import dev.liveset.io.libvirt.DomainAdoption;
 import dev.liveset.io.libvirt.LibvirtDomains.Domain;
-import dev.liveset.io.libvirt.StartProblem;
-import dev.liveset.io.storage.HostStorage;
-import dev.liveset.io.storage.StorageFinding;
+import dev.liveset.io.libvirt.LibvirtDomains;
 import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.CommandResult.Status;
+import dev.liveset.recovery.CommandResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Hands a libvirt domain over to the pool, or back. Every step can be repeated, so an interrupted run can be too. */
-public final class VmAdoption {
+/** {@code vm protect} and {@code vm unprotect}: a {@link DomainAdoption} through the local daemon. */
+public final class VmAdoption implements DomainAdoption.Pool {
     private static final long REPORTS_NANOS = 3_000_000_000L;
 
     private final Settings settings;
     private final Function<List<String>, Reply> pool;
     private final Duration patience;
+    private List<String> more = List.of();
 
     /**
      * @param config this host's configuration file
@@ -46,39 +46,23 @@ public final class VmAdoption {
      * @param anyway whether to accept a VM that fails the start check
      */
     public Reply protect(String name, List<String> more, boolean anyway) throws InterruptedException {
+        this.more = more;
         Reply here = ask("host", "name");
         if (here.code() != 0) {
             return here;
         }
         try (LibvirtDomains libvirt = new LibvirtDomains(settings.domains(), settings.libvirt(), patience)) {
-            Optional<Domain> local = libvirt.local(name);
-            Domain domain = find(libvirt, name, local);
-            List<StartProblem> obstacles = domain.problems().stream()
-                    .filter(problem -> problem.effect() != StartProblem.Effect.RISK)
-                    .toList();
-            if (!anyway && !obstacles.isEmpty()) {
-                return Reply.refused(PlainText.of(name) + " cannot be protected, because a restart would fail:"
-                        + lines("  ", obstacles) + "\nTo protect it regardless, use --anyway.");
+            DomainAdoption adoption = new DomainAdoption(libvirt, this);
+            Domain domain = adoption.find(name);
+            List<String> objections = anyway ? List.of() : adoption.objections(domain);
+            if (!objections.isEmpty()) {
+                return Reply.refused(PlainText.of(name) + " cannot be protected, because a restart could fail:"
+                        + objections.stream().map(why -> "\n  " + PlainText.of(why)).collect(Collectors.joining()) + "\nTo protect it regardless, use --anyway.");
             }
-            Optional<String> home = libvirt.otherHome(domain.id());
-            if (!anyway && home.isPresent() && !isInPool(domain.id())) {
-                return Reply.refused(PlainText.of(name + " last ran on " + home.get()
-                        + ", so this host's definition may be outdated. Run this command there,"
-                        + " or use --anyway if this definition is the current one."));
-            }
-            Reply added = add(libvirt, domain, local.isPresent(), name, more);
-            if (added.code() != 0) {
-                return added;
-            }
-            if (domain.runsHere()) {
-                // The pool leaves a VM where it finds it running.
-                Reply started = ask("--wait", "vm", "start", name, here.text());
-                if (started.code() != 0) {
-                    return Reply.refused(started.text()
-                            + "\nThe VM keeps running, but is not protected yet. Run the same command again.");
-                }
-            }
-            return Reply.done(summary(domain, PlainText.of(name), here.text()));
+            CommandResult result = adoption.protect(domain);
+            return result.status() == Status.DONE
+                    ? Reply.done(summary(domain, PlainText.of(name), here.text()) + ("\n" + result.sentence()).stripTrailing())
+                    : Reply.refused(result.sentence());
         } catch (IOException e) {
             return Reply.refused(PlainText.of(name + " cannot be protected: " + e.getMessage() + "."));
         }
@@ -91,7 +75,6 @@ public final class VmAdoption {
      */
     public Reply unprotect(String name, boolean here) throws InterruptedException {
         try (LibvirtDomains libvirt = new LibvirtDomains(settings.domains(), settings.libvirt(), patience)) {
-            libvirt.connect();
             Reply known = ask("vm", "id", name);
             VmId vm = known.code() == 0
                     ? VmId.parse(known.text())
@@ -99,28 +82,18 @@ public final class VmAdoption {
             if (vm == null) {
                 return known;
             }
-            boolean wasInPool = isInPool(vm);
-            if (wasInPool) {
-                Reply released = ask("vm", here && !libvirt.runs(vm) ? "remove" : "release", vm.toString());
-                if (released.code() != 0) {
-                    return released;
-                }
-            }
             String plain = PlainText.of(name) + " has left the pool, and is a plain libvirt domain on ";
-            Optional<String> home = libvirt.otherHome(vm);
+            Optional<String> home = new DomainAdoption(libvirt, this).unprotect(vm, here);
             if (home.isPresent() && !here) {
                 return Reply.done(plain + PlainText.of(home.get())
                         + ".\nRun the same command there to restore its autostart and clear its shared files."
                         + " If that host is lost, add --here.");
             }
-            if (wasInPool || here) {
-                libvirt.unshare(vm);
-            } else {
-                libvirt.forget(vm);
-            }
             return Reply.done(plain + "this host." + (libvirt.runs(vm) ? " It keeps running." : "")
                     + home.map(other -> "\nUndefine it on " + PlainText.of(other) + ", so that nobody starts it twice.")
                             .orElse(""));
+        } catch (LivesetException e) {
+            return Reply.refused(e.getMessage());
         } catch (IOException e) {
             return Reply.refused(PlainText.of(name + " cannot be returned to libvirt: " + e.getMessage()
                     + ". Fix that, and run the same command again."
@@ -128,55 +101,39 @@ public final class VmAdoption {
         }
     }
 
-    private static String lines(String lead, List<StartProblem> problems) {
-        return problems.stream()
-                .map(problem -> "\n" + lead + PlainText.of(problem.what() + ". " + problem.fix()))
-                .collect(Collectors.joining());
+    @Override
+    public CommandResult add(Domain domain) {
+        return order(more, "vm", "add", domain.name(), domain.memoryMib() + " MiB");
     }
 
-    private Domain find(LibvirtDomains libvirt, String name, Optional<Domain> local)
-            throws IOException, InterruptedException {
-        VmId shared = libvirt.shared().get(name);
-        if (local.isEmpty()
-                && (shared == null
-                        || (!isInPool(shared) && libvirt.otherHome(shared).isPresent()))) {
-            throw new IOException(
-                    "libvirt on this host has no such domain (see 'virsh list --all'); run this command on the host that has it");
-        }
-        if (local.isPresent() && shared != null && !shared.equals(local.get().id()) && isInPool(shared)) {
-            throw new IOException("the pool has a different VM with that name (" + shared + "); rename one of them");
-        }
-        return local.isPresent() ? local.get() : libvirt.shared(shared);
+    @Override
+    public CommandResult protect(VmId vm) {
+        return order(more, "vm", "set", vm.toString(), "protection=restart");
     }
 
-    private Reply add(LibvirtDomains libvirt, Domain domain, boolean isLocal, String name, List<String> more)
-            throws IOException, InterruptedException {
-        if (isInPool(domain.id())) {
-            List<String> words = new ArrayList<>(List.of("vm", "set", name, "protection=restart", "unmanaged=no"));
-            words.addAll(more);
-            return pool.apply(words);
-        }
-        if (isLocal) {
-            libvirt.share(domain);
-        }
-        List<String> words = new ArrayList<>(List.of("vm", "add", name, domain.memoryMib() + " MiB"));
-        words.addAll(more);
-        Reply added = pool.apply(words);
-        if (isInPool(domain.id())) {
-            return added;
-        }
-        // After a timeout the pool may still add the VM, and then needs the file. Code 2 is a rejected request.
-        boolean isNamesake = added.code() == 0;
-        if (isLocal && added.code() != 1) {
-            libvirt.unshare(domain.id());
-        }
-        return isNamesake
-                ? Reply.refused("The pool has a different VM named " + PlainText.of(name) + ". Rename one of them.")
-                : added;
+    @Override
+    public CommandResult startHere(VmId vm) {
+        return order(List.of(), "--wait", "vm", "start", vm.toString(), ask("host", "name").text());
     }
 
-    /** Throws without an answer, because the files of a VM in the pool must never be replaced. */
-    private boolean isInPool(VmId vm) throws IOException {
+    @Override
+    public CommandResult release(VmId vm) {
+        return order(List.of(), "vm", "release", vm.toString());
+    }
+
+    @Override
+    public CommandResult remove(VmId vm) {
+        return order(List.of(), "vm", "remove", vm.toString());
+    }
+
+    /** Code 2 is a rejected request, while 1 may be a timeout. A terse success has only warnings. */
+    private CommandResult order(List<String> last, String... words) {
+        Reply reply = pool.apply(Stream.of(List.of("--terse"), List.of(words), last).flatMap(List::stream).toList());
+        return new CommandResult(reply.code() == 0 ? Status.DONE : reply.code() == 1 ? Status.UNKNOWN : Status.REFUSED, reply.text());
+    }
+
+    @Override
+    public boolean has(VmId vm) throws IOException {
         Reply list = ask("--json", "vm", "list");
         if (list.code() != 0) {
             throw new IOException("this host is not online");
@@ -190,13 +147,7 @@ public final class VmAdoption {
                         ? name + " is protected, and keeps running on " + here + "."
                         : name + " is protected. If it is stopped, start it: "
                                 + ShellWords.command("vm", "start", name));
-        text.append(lines("Warning: ", domain.problems()));
-        Set<StorageFinding> locks = new LinkedHashSet<>();
-        for (Path image : domain.images()) {
-            HostStorage.ofThisMachine().examineImage(image).ifPresent(locks::add);
-        }
-        locks.forEach(found ->
-                text.append("\nWarning: ").append(PlainText.of(Finding.of(found).text())));
+        DomainAdoption.warnings(domain).forEach(warning -> text.append("\nWarning: " + PlainText.of(warning)));
         failingHosts(domain.id())
                 .ifPresent(hosts -> text.append("\nWarning: it cannot start on ")
                         .append(PlainText.of(hosts))

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.LivesetException;
 import dev.liveset.MeasuredTimes;
 import dev.liveset.TimingPresets;
+import dev.liveset.io.Finding;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,26 +27,6 @@ class SetupTest {
     private Path write(String name, String text) throws IOException {
         Files.createDirectories(root.resolve(name).getParent());
         return Files.writeString(root.resolve(name), text);
-    }
-
-    private static ThisMachine.Link on(String device, String address) throws IOException {
-        return new ThisMachine.Link(device, InetAddress.getByName(address), 23);
-    }
-
-    @Test
-    void shouldChooseAnAddressOrAskForOne() throws IOException {
-        ThisMachine.Link first = on("eth0", "10.0.0.1");
-        ThisMachine.Link second = on("eth1", "10.0.2.1");
-        List<ThisMachine.Link> both = List.of(first, second);
-
-        assertEquals(second.address(), ThisMachine.choose(both, List.of(second.address()), "eth0"));
-        assertEquals(first.address(), ThisMachine.choose(both, List.of(InetAddress.getLoopbackAddress()), "eth0"));
-        assertEquals(second.address(), ThisMachine.choose(List.of(second), List.of(), ""));
-        assertTrue(assertThrows(LivesetException.class, () -> ThisMachine.choose(both, List.of(), ""))
-                .getMessage()
-                .contains("10.0.0.1, 10.0.2.1"));
-        assertEquals(second.address(), ThisMachine.addressBeside(InetAddress.getByName("10.0.3.9"), both));
-        assertThrows(LivesetException.class, () -> ThisMachine.addressBeside(InetAddress.getByName("10.0.4.9"), both));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.TimingPresets;
 import dev.liveset.daemon.xen.FakeDom0;
 import dev.liveset.daemon.xen.XenHost;
+import dev.liveset.io.Finding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -13,11 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * Hands libvirt domains over to the pool and back, checks whether this host could start them, and installs the libvirt
  * hook. It works in any process on the host.
  *
- * <pre>{@code
- * LibvirtDomains.Domain db = domains.local("db").orElseThrow();
- * domains.share(db);        // then add the VM to the pool, and start it
- * domains.unshare(db.id()); // after the pool has released the VM
- * }</pre>
+ * <p>{@link DomainAdoption} takes these steps in a safe order with the commands to the pool.
  */
 @NullMarked
 public final class LibvirtDomains implements AutoCloseable {
@@ -148,6 +144,10 @@ public final class LibvirtDomains implements AutoCloseable {
     public void forget(VmId vm) throws IOException, InterruptedException {
         home(vm).forget();
         hook.letGo(vm);
+    }
+
+    boolean defines(String name) throws IOException, InterruptedException {
+        return host.libvirtd.ask(connection -> Domains.named(connection, name)).isPresent();
     }
 
     LocalDomain.View view(VmId vm) throws IOException, InterruptedException {

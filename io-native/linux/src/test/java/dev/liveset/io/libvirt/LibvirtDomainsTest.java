@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
+import dev.liveset.recovery.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +42,56 @@ class LibvirtDomainsTest {
 
     private static void define(TestDriver driver, String xml) {
         Libvirt.virDomainFree(Libvirt.virDomainDefineXML(driver.connection(), xml));
+    }
+
+    /** A pool that answers every command alike, and never has the VM. */
+    private record Unwilling(CommandResult answer) implements DomainAdoption.Pool {
+        @Override
+        public boolean has(VmId vm) {
+            return false;
+        }
+
+        @Override
+        public CommandResult add(LibvirtDomains.Domain domain) {
+            return answer;
+        }
+
+        @Override
+        public CommandResult protect(VmId vm) {
+            return answer;
+        }
+
+        @Override
+        public CommandResult startHere(VmId vm) {
+            return answer;
+        }
+
+        @Override
+        public CommandResult release(VmId vm) {
+            return answer;
+        }
+
+        @Override
+        public CommandResult remove(VmId vm) {
+            return answer;
+        }
+
+    }
+
+    @Test
+    void shouldKeepTheSharedFilesOnlyIfThePoolMayStillAddTheVm() throws Exception {
+        try (TestDriver driver = new TestDriver(directory);
+                LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
+            define(driver, xml(""));
+            DomainAdoption refused = new DomainAdoption(setup, new Unwilling(CommandResult.refused("")));
+            refused.protect(refused.find("db"));
+            assertEquals(Map.of(), setup.shared());
+            DomainAdoption late = new DomainAdoption(setup, new Unwilling(new CommandResult(CommandResult.Status.UNKNOWN, "")));
+            late.protect(late.find("db"));
+            assertEquals(Map.of("db", VM), setup.shared());
+            assertEquals(Optional.empty(), late.unprotect(VM, false));
+            assertEquals(Map.of(), setup.shared());
+        }
     }
 
     @Test

@@ -1,0 +1,86 @@
+package dev.liveset.io;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the watchdog drivers that the kernel does not load by itself, because they have no hardware. */
+@NullMarked
+public final class WatchdogModules {
+    private static final String SOFTWARE_MODULE = "softdog";
+    private static final String XEN_MODULE = "xen_wdt";
+
+    private WatchdogModules() {}
+
+    /** Says which module can stand in for a watchdog device that does not exist. */
+    public static Finding missing(Path device, boolean isXen) {
+        return Finding.problem("The watchdog " + device + " does not exist.",
+                isXen ? "Use Xen's: " + load(XEN_MODULE) : "If the machine has none, use the kernel's: " + load(SOFTWARE_MODULE));
+    }
+
+    private static String load(String module) {
+        return "modprobe " + module + " && echo " + module + " >> /etc/modules";
+    }
+
+    /**
+     * Checks that the first watchdog's module suits this host, and is loaded at boot.
+     *
+     * @param root the root of the file system that holds {@code /sys} and {@code /etc}
+     * @param drill the absolute path of a drill record whose driver your service loads itself, or null
+     */
+    public static List<Finding> check(Path root, boolean isXen, @Nullable Path drill) throws IOException {
+        Path file = root.resolve("sys/class/watchdog/watchdog0/identity");
+        String identity = Files.exists(file) ? Files.readString(file).strip() : "";
+        String module = identity.startsWith("Software Watchdog") ? SOFTWARE_MODULE : identity;
+        List<Finding> findings = new ArrayList<>();
+        if (module.equals(SOFTWARE_MODULE) && isXen) {
+            findings.add(Finding.warning(
+                    "softdog cannot stop the guests if dom0 hangs, but Xen's watchdog can.",
+                    "Replace softdog with xen_wdt in /etc/modules, reboot, and repeat the drill."));
+        }
+        if (List.of(SOFTWARE_MODULE, XEN_MODULE).contains(module)
+                && Files.exists(root.resolve("sys/module/" + module + "/initstate"))
+                && (drill == null || !hasLine("driver " + Pattern.quote(identity), root, drill.toString().substring(1)))) {
+            if (hasLine("blacklist\\s+" + module, root, "etc/modprobe.d", "lib/modprobe.d", "usr/lib/modprobe.d")) {
+                findings.add(Finding.problem(
+                        "The " + module + " module is blacklisted, so it is not loaded at boot.",
+                        drill == null ? "Let the service run modprobe before it starts." : "Liveset loads it if the record of its drill is in " + drill
+                                + ". Copy the record there, or run the drill."));
+            } else if (!hasLine(module, root, "etc/modules-load.d", "etc/modules")) {
+                findings.add(Finding.problem(
+                        "The " + module + " module is not loaded at boot.",
+                        "Add it: echo " + module + " >> /etc/modules"));
+            }
+        }
+        return findings;
+    }
+
+
+    /** Whether a line in these files or directories begins with the pattern. In a module's name, - and _ are the same. */
+    private static boolean hasLine(String pattern, Path root, String... places) throws IOException {
+        for (String name : places) {
+            Path place = root.resolve(name);
+            for (Path file : files(place)) {
+                if (Files.isRegularFile(file)
+                        && Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+                                .anyMatch(line -> line.strip().replace('-', '_').matches(pattern + "( .*)?"))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static List<Path> files(Path place) throws IOException {
+        try (Stream<Path> entries = Files.isDirectory(place) ? Files.list(place) : Stream.of(place)) {
+            return entries.toList();
+        }
+    }
+}

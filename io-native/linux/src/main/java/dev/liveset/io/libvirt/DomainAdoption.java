@@ -1,0 +1,151 @@
+package dev.liveset.io.libvirt;
+
+import dev.liveset.LivesetException;
+import dev.liveset.VmId;
+import dev.liveset.io.Finding;
+import dev.liveset.io.libvirt.LibvirtDomains.Domain;
+import dev.liveset.io.storage.HostStorage;
+import dev.liveset.recovery.CommandResult;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Hands a libvirt domain over to the pool, or back, without stopping it. Every step can be repeated, so an interrupted
+ * call can be too. The methods block. The messages of their {@link IOException}s are worded to follow a colon.
+ */
+@NullMarked
+public final class DomainAdoption {
+    /** The commands that this needs from the pool, whose member may run in another process. Each waits for its result. */
+    public interface Pool {
+        /** Must throw if the answer is not known, because the files of a VM in the pool must never be replaced. */
+        boolean has(VmId vm) throws IOException;
+
+        /** Adds a protected VM with the domain's id, name and size. {@code REFUSED} must mean that it never will. */
+        CommandResult add(Domain domain);
+
+        /** Makes a VM of the pool protected. */
+        CommandResult protect(VmId vm);
+
+        /** Starts the VM on this host, and ends a release. The pool leaves a VM where it finds it running. */
+        CommandResult startHere(VmId vm);
+
+        /** Takes the VM out of the pool, and leaves it running. */
+        CommandResult release(VmId vm);
+
+        /** Removes the VM if it is stopped everywhere. */
+        CommandResult remove(VmId vm);
+    }
+
+    private final LibvirtDomains libvirt;
+    private final Pool pool;
+
+    public DomainAdoption(LibvirtDomains libvirt, Pool pool) {
+        this.libvirt = libvirt;
+        this.pool = pool;
+    }
+
+    /** Returns the domain that the name means on this host, or throws if there is no single one. */
+    public Domain find(String name) throws IOException, InterruptedException {
+        Optional<Domain> local = libvirt.local(name);
+        VmId shared = libvirt.shared().get(name);
+        if (local.isPresent()) {
+            if (shared != null && !shared.equals(local.get().id()) && pool.has(shared)) {
+                throw new IOException("the pool has a different VM with that name (" + shared + "); rename one of them");
+            }
+            return local.get();
+        }
+        if (shared == null || (!pool.has(shared) && libvirt.otherHome(shared).isPresent())) {
+            throw new IOException("libvirt on this host has no such domain (see 'virsh list --all'); do this on the host that has it");
+        }
+        return libvirt.shared(shared);
+    }
+
+    /** Returns why a restart would fail, or might use an outdated definition. Only an operator should overrule these. */
+    public List<String> objections(Domain domain) throws IOException, InterruptedException {
+        List<String> found = new ArrayList<>();
+        domain.problems().stream().filter(problem -> problem.effect() != StartProblem.Effect.RISK).forEach(problem -> found.add(words(problem)));
+        Optional<String> home = libvirt.otherHome(domain.id());
+        if (home.isPresent() && !pool.has(domain.id())) {
+            found.add("it last ran on " + home.get() + ", so this host's definition may be outdated. Protect it there, unless this one is current.");
+        }
+        return found;
+    }
+
+    /** Returns everything that an operator should know about the domain and its storage, including mere risks. */
+    public static List<String> warnings(Domain domain) throws IOException {
+        Set<String> found = new LinkedHashSet<>();
+        domain.problems().forEach(problem -> found.add(words(problem)));
+        for (Path image : domain.images()) {
+            HostStorage.ofThisMachine().examineImage(image).ifPresent(lock -> found.add(Finding.of(lock).text()));
+        }
+        return List.copyOf(found);
+    }
+
+    private static String words(StartProblem problem) {
+        return problem.what() + ". " + problem.fix();
+    }
+
+    /** Shares the domain and makes it a protected VM, whatever the {@link #objections}. A stopped domain stays stopped. */
+    public CommandResult protect(Domain domain) throws IOException, InterruptedException {
+        CommandResult added = pool.has(domain.id()) ? pool.protect(domain.id()) : add(domain);
+        if (added.status() != CommandResult.Status.DONE || !domain.runsHere()) {
+            return added;
+        }
+        CommandResult started = pool.startHere(domain.id());
+        return started.status() == CommandResult.Status.DONE
+                ? started
+                : new CommandResult(started.status(), started.sentence() + " The VM keeps running, but is not protected yet. Try again.");
+    }
+
+    private CommandResult add(Domain domain) throws IOException, InterruptedException {
+        boolean isLocal = libvirt.defines(domain.name());
+        if (isLocal) {
+            libvirt.share(domain);
+        }
+        CommandResult added = pool.add(domain);
+        // After a timeout the pool may still add the VM, and then needs the files.
+        if (pool.has(domain.id()) || added.status() == CommandResult.Status.UNKNOWN) {
+            return added;
+        }
+        if (isLocal) {
+            libvirt.unshare(domain.id());
+        }
+        return added.status() == CommandResult.Status.DONE
+                ? CommandResult.refused("The pool has a different VM with that name. Rename one of them.")
+                : added;
+    }
+
+    /**
+     * Returns a VM to plain libvirt on the host that ran it last. If that is another host, repeat the call there, which
+     * restores the VM's autostart and clears its shared files.
+     *
+     * @param here whether to define a stopped VM on this host instead, because its last host is lost
+     * @return the name of the last host, if it is another one
+     * @throws LivesetException if the pool does not let the VM go
+     */
+    public Optional<String> unprotect(VmId vm, boolean here) throws IOException, InterruptedException {
+        libvirt.connect();
+        boolean wasInPool = pool.has(vm);
+        if (wasInPool) {
+            CommandResult left = here && !libvirt.runs(vm) ? pool.remove(vm) : pool.release(vm);
+            if (left.status() == CommandResult.Status.UNKNOWN) {
+                throw LivesetException.outcomeUnknown(left.sentence());
+            } else if (left.status() != CommandResult.Status.DONE) {
+                throw new LivesetException(LivesetException.Code.INVALID_LOCALHOST_STATE, left.sentence());
+            }
+        }
+        Optional<String> home = libvirt.otherHome(vm);
+        if (here || (home.isEmpty() && wasInPool)) {
+            libvirt.unshare(vm);
+        } else if (home.isEmpty()) {
+            libvirt.forget(vm);
+        }
+        return home;
+    }
+}

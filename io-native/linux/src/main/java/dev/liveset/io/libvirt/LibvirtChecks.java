@@ -1,0 +1,75 @@
+package dev.liveset.io.libvirt;
+
+import dev.liveset.ShellWords;
+import dev.liveset.VmId;
+import dev.liveset.io.Finding;
+import dev.liveset.runtime.files.SystemdUnits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/** Checks what a failover or a migration will need from libvirt on this host. The checks may block, and change nothing. */
+@NullMarked
+public final class LibvirtChecks {
+    private LibvirtChecks() {}
+
+    /** Returns whether this host can use the shared directory of definitions, and adds a finding if not. */
+    public static boolean definitions(Path directory, List<Finding> findings) {
+        boolean isUsable = Files.isDirectory(directory) && Files.isWritable(directory);
+        if (!isUsable) {
+            findings.add(Finding.problem(
+                    "The directory of VM definitions " + directory + " is missing or read-only.",
+                    "Mount the shared storage as on the other hosts. An NFS export needs no_root_squash."));
+        }
+        return isUsable;
+    }
+
+    /** Adds what the VM lacks for a start on this host, and returns its disks, whose storage needs a check of its own. */
+    public static List<Path> vm(LibvirtDomains libvirt, VmId vm, List<Finding> findings) throws InterruptedException {
+        try {
+            LibvirtDomains.Domain domain = libvirt.shared(vm);
+            for (StartProblem problem : domain.problems()) {
+                if (problem.effect() != StartProblem.Effect.ONLY_HERE) { // The check of the storage reports those.
+                    findings.add(Finding.problem(domain.name() + ": " + problem.what() + ".", problem.fix()));
+                }
+            }
+            return domain.images();
+        } catch (IOException e) {
+            findings.add(Finding.problem(
+                    "The VM " + vm + " cannot be checked: " + e.getMessage() + ".",
+                    "If it has no usable definition, restore " + vm + ".xml, or remove the VM."));
+            return List.of();
+        }
+    }
+
+    /**
+     * Checks that this host reaches libvirt on another one.
+     *
+     * @param open returns the domains at a URI
+     */
+    public static Finding migration(String other, String uri, Function<String, LibvirtDomains> open) throws InterruptedException {
+        boolean isSsh = uri.matches("[a-z]+\\+ssh:.*");
+        // libvirtd has no terminal on which ssh could ask for a password.
+        try (LibvirtDomains there = open.apply(isSsh ? uri + (uri.contains("?") ? "&" : "?") + "no_tty=1" : uri)) {
+            there.connect();
+            return Finding.ok("This host reaches libvirt on " + other + " for migrations.");
+        } catch (IOException e) {
+            return Finding.problem(
+                    "VMs cannot migrate to " + other + ": " + e.getMessage(),
+                    isSsh
+                            ? "Let root log in there with a key: ssh-copy-id " + ShellWords.quote("root@" + other)
+                            : "Test the connection as root: virsh -c " + ShellWords.quote(uri) + " list");
+        }
+    }
+
+    /** Reports libvirt-guests if it starts at boot, according to {@code etc} under the given root. */
+    public static Optional<Finding> guestsService(Path root) throws IOException {
+        return SystemdUnits.isEnabled(root, "libvirt-guests.service")
+                ? Optional.of(Finding.problem("libvirt-guests would suspend and start VMs behind the pool's back.", "Disable it: systemctl disable libvirt-guests"))
+                : Optional.empty();
+    }
+}
