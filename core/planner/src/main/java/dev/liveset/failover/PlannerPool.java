@@ -20,7 +20,8 @@ public final class PlannerPool {
     private final List<PlannerVm> vms;
     private final List<AntiAffinityGroup> groups;
     private final List<String> resources;
-    private final PoolArrays arrays;
+    /** Built at the first use, which in a large pool is not on the agent's thread. */
+    private transient volatile @Nullable PoolArrays arrays;
 
     /** @param largestFirst the order of the VMs by size, or null if it is not known yet */
     private PlannerPool(
@@ -33,7 +34,10 @@ public final class PlannerPool {
         this.vms = List.copyOf(vms);
         this.groups = List.copyOf(groups);
         this.resources = List.copyOf(resources);
-        this.arrays = new PoolArrays(this.hosts, this.vms, this.groups, this.resources, largestFirst);
+        PoolArrays.validate(this.hosts, this.vms, groups.size(), resources);
+        if (largestFirst != null) {
+            arrays = new PoolArrays(this.hosts, this.vms, this.groups, this.resources, largestFirst);
+        }
     }
 
     /** Returns a builder for an empty pool. */
@@ -121,7 +125,7 @@ public final class PlannerPool {
             }
         }
         boolean isSame = builder.hosts.equals(hosts) && builder.vms.equals(vms);
-        return isSame ? this : new PlannerPool(builder.hosts, builder.vms, groups, resources, arrays.largestFirst);
+        return isSame ? this : new PlannerPool(builder.hosts, builder.vms, groups, resources, arrays().largestFirst);
     }
 
     private static PlannerVm survivor(PlannerVm vm, BitSet dead) {
@@ -166,10 +170,13 @@ public final class PlannerPool {
 
     /** Returns the free memory of the host in MiB, or 0 if the host is overcommitted. */
     public long freeMib(int host) {
-        return arrays.free(0, host);
+        return arrays().free(0, host);
     }
 
     PoolArrays arrays() {
+        if (arrays == null) {
+            arrays = new PoolArrays(hosts, vms, groups, resources, null);
+        }
         return arrays;
     }
 

@@ -161,7 +161,6 @@ final class PoolArrays {
     }
 
     private void addHost(int h, PlannerHost host, List<String> resources) {
-        requireDeclared(host.resources(), resources, "host " + host.name());
         alive[h] = host.alive();
         receives[h] = host.alive() && host.enabled();
         free[h] = host.memoryMib() - host.reservedMib();
@@ -171,12 +170,6 @@ final class PoolArrays {
     }
 
     private void addVm(int v, PlannerVm vm, List<String> resources) {
-        if (!vm.resources().isEmpty()) {
-            requireDeclared(vm.resources(), resources, "VM " + vm.name());
-        }
-        requireInRange(vm.host(), hostCount, "host", vm);
-        requireInRange(vm.incomingHost(), hostCount, "incomingHost", vm);
-        requireInRange(vm.group(), groupCount, "group", vm);
         vmHost[v] = vm.host();
         vmIncoming[v] = vm.incomingHost();
         protection[v] = vm.protection();
@@ -199,6 +192,21 @@ final class PoolArrays {
             if (vmIncoming[v] >= 0) {
                 free[r * hostCount + vmIncoming[v]] -= n;
             }
+        }
+    }
+
+    /** Throws unless everything that the hosts and VMs refer to is in the pool. */
+    static void validate(List<PlannerHost> hosts, List<PlannerVm> vms, int groupCount, List<String> resources) {
+        for (PlannerHost host : hosts) {
+            requireDeclared(host.resources(), resources, "host " + host.name());
+        }
+        for (PlannerVm vm : vms) {
+            if (!vm.resources().isEmpty()) {
+                requireDeclared(vm.resources(), resources, "VM " + vm.name());
+            }
+            requireInRange(vm.host(), hosts.size(), "host", vm);
+            requireInRange(vm.incomingHost(), hosts.size(), "incomingHost", vm);
+            requireInRange(vm.group(), groupCount, "group", vm);
         }
     }
 
