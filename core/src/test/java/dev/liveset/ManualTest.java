@@ -225,7 +225,7 @@ class ManualTest {
             Path root = ROOT.resolve(source);
             try (Stream<Path> files = Files.walk(root)) {
                 files.filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))
-                        .filter(file -> !file.toString().contains("target"))
+                        .filter(file -> !file.toString().contains("/target/"))
                         .forEach(found::add);
             }
         }

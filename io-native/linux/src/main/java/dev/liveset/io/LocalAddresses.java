@@ -58,8 +58,8 @@ public final class LocalAddresses {
                         .findFirst())
                 .or(() -> usable.size() == 1 ? Optional.of(usable.get(0)) : Optional.empty())
                 .map(Link::address)
-                .orElseThrow(
-                        () -> new LivesetException(LivesetException.Code.INVALID_CONFIG, "Choose the address for the heartbeats. " + list(links)));
+                .orElseThrow(() -> new LivesetException(
+                        LivesetException.Code.INVALID_CONFIG, "Choose the address for the heartbeats. " + list(links)));
     }
 
     /** Returns this machine's address on the network of another host. */
@@ -72,8 +72,9 @@ public final class LocalAddresses {
                 .filter(link -> link.reaches(other))
                 .map(Link::address)
                 .findFirst()
-                .orElseThrow(
-                        () -> new LivesetException(LivesetException.Code.INVALID_CONFIG, "This machine has no address on the network of " + other.getHostAddress()
+                .orElseThrow(() -> new LivesetException(
+                        LivesetException.Code.INVALID_CONFIG,
+                        "This machine has no address on the network of " + other.getHostAddress()
                                 + ". Choose one that the other hosts can reach. " + list(links)));
     }
 

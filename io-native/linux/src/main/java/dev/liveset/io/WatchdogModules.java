@@ -21,8 +21,11 @@ public final class WatchdogModules {
 
     /** Says which module can stand in for a watchdog device that does not exist. */
     public static Finding missing(Path device, boolean isXen) {
-        return Finding.problem("The watchdog " + device + " does not exist.",
-                isXen ? "Use Xen's: " + load(XEN_MODULE) : "If the machine has none, use the kernel's: " + load(SOFTWARE_MODULE));
+        return Finding.problem(
+                "The watchdog " + device + " does not exist.",
+                isXen
+                        ? "Use Xen's: " + load(XEN_MODULE)
+                        : "If the machine has none, use the kernel's: " + load(SOFTWARE_MODULE));
     }
 
     private static String load(String module) {
@@ -47,12 +50,18 @@ public final class WatchdogModules {
         }
         if (List.of(SOFTWARE_MODULE, XEN_MODULE).contains(module)
                 && Files.exists(root.resolve("sys/module/" + module + "/initstate"))
-                && (drill == null || !hasLine("driver " + Pattern.quote(identity), root, drill.toString().substring(1)))) {
+                && (drill == null
+                        || !hasLine(
+                                "driver " + Pattern.quote(identity),
+                                root,
+                                drill.toString().substring(1)))) {
             if (hasLine("blacklist\\s+" + module, root, "etc/modprobe.d", "lib/modprobe.d", "usr/lib/modprobe.d")) {
                 findings.add(Finding.problem(
                         "The " + module + " module is blacklisted, so it is not loaded at boot.",
-                        drill == null ? "Let the service run modprobe before it starts." : "Liveset loads it if the record of its drill is in " + drill
-                                + ". Copy the record there, or run the drill."));
+                        drill == null
+                                ? "Let the service run modprobe before it starts."
+                                : "Liveset loads it if the record of its drill is in " + drill
+                                        + ". Copy the record there, or run the drill."));
             } else if (!hasLine(module, root, "etc/modules-load.d", "etc/modules")) {
                 findings.add(Finding.problem(
                         "The " + module + " module is not loaded at boot.",
@@ -61,7 +70,6 @@ public final class WatchdogModules {
         }
         return findings;
     }
-
 
     /** Whether a line in these files or directories begins with the pattern. In a module's name, - and _ are the same. */
     private static boolean hasLine(String pattern, Path root, String... places) throws IOException {

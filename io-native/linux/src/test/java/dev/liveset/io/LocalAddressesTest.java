@@ -30,5 +30,4 @@ class LocalAddressesTest {
         assertEquals(second.address(), LocalAddresses.beside(InetAddress.getByName("10.0.3.9"), both));
         assertThrows(LivesetException.class, () -> LocalAddresses.beside(InetAddress.getByName("10.0.4.9"), both));
     }
-
 }

@@ -11,7 +11,6 @@ final class ThisMachine {
 
     private ThisMachine() {}
 
-
     static String name() throws IOException {
         return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip().split("\\.", 2)[0];
     }
@@ -35,5 +34,4 @@ final class ThisMachine {
     static long memoryForVmsMib(long totalMib) {
         return totalMib - Math.min(totalMib / 2, Math.max(2 * GIB, totalMib / 16));
     }
-
 }

@@ -8,11 +8,11 @@ import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Backoff;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.io.libvirt.DomainAdoption;
-import dev.liveset.io.libvirt.LibvirtDomains.Domain;
 import dev.liveset.io.libvirt.LibvirtDomains;
+import dev.liveset.io.libvirt.LibvirtDomains.Domain;
 import dev.liveset.recovery.Attribute;
-import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.CommandResult.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,11 +57,14 @@ public final class VmAdoption implements DomainAdoption.Pool {
             List<String> objections = anyway ? List.of() : adoption.objections(domain);
             if (!objections.isEmpty()) {
                 return Reply.refused(PlainText.of(name) + " cannot be protected, because a restart could fail:"
-                        + objections.stream().map(why -> "\n  " + PlainText.of(why)).collect(Collectors.joining()) + "\nTo protect it regardless, use --anyway.");
+                        + objections.stream()
+                                .map(why -> "\n  " + PlainText.of(why))
+                                .collect(Collectors.joining()) + "\nTo protect it regardless, use --anyway.");
             }
             CommandResult result = adoption.protect(domain);
             return result.status() == Status.DONE
-                    ? Reply.done(summary(domain, PlainText.of(name), here.text()) + ("\n" + result.sentence()).stripTrailing())
+                    ? Reply.done(summary(domain, PlainText.of(name), here.text())
+                            + ("\n" + result.sentence()).stripTrailing())
                     : Reply.refused(result.sentence());
         } catch (IOException e) {
             return Reply.refused(PlainText.of(name + " cannot be protected: " + e.getMessage() + "."));
@@ -113,7 +116,13 @@ public final class VmAdoption implements DomainAdoption.Pool {
 
     @Override
     public CommandResult startHere(VmId vm) {
-        return order(List.of(), "--wait", "vm", "start", vm.toString(), ask("host", "name").text());
+        return order(
+                List.of(),
+                "--wait",
+                "vm",
+                "start",
+                vm.toString(),
+                ask("host", "name").text());
     }
 
     @Override
@@ -128,8 +137,11 @@ public final class VmAdoption implements DomainAdoption.Pool {
 
     /** Code 2 is a rejected request, while 1 may be a timeout. A terse success has only warnings. */
     private CommandResult order(List<String> last, String... words) {
-        Reply reply = pool.apply(Stream.of(List.of("--terse"), List.of(words), last).flatMap(List::stream).toList());
-        return new CommandResult(reply.code() == 0 ? Status.DONE : reply.code() == 1 ? Status.UNKNOWN : Status.REFUSED, reply.text());
+        Reply reply = pool.apply(Stream.of(List.of("--terse"), List.of(words), last)
+                .flatMap(List::stream)
+                .toList());
+        return new CommandResult(
+                reply.code() == 0 ? Status.DONE : reply.code() == 1 ? Status.UNKNOWN : Status.REFUSED, reply.text());
     }
 
     @Override

@@ -56,12 +56,14 @@ public final class DomainAdoption {
         VmId shared = libvirt.shared().get(name);
         if (local.isPresent()) {
             if (shared != null && !shared.equals(local.get().id()) && pool.has(shared)) {
-                throw new IOException("the pool has a different VM with that name (" + shared + "); rename one of them");
+                throw new IOException(
+                        "the pool has a different VM with that name (" + shared + "); rename one of them");
             }
             return local.get();
         }
         if (shared == null || (!pool.has(shared) && libvirt.otherHome(shared).isPresent())) {
-            throw new IOException("libvirt on this host has no such domain (see 'virsh list --all'); do this on the host that has it");
+            throw new IOException(
+                    "libvirt on this host has no such domain (see 'virsh list --all'); do this on the host that has it");
         }
         return libvirt.shared(shared);
     }
@@ -69,10 +71,13 @@ public final class DomainAdoption {
     /** Returns why a restart would fail, or might use an outdated definition. Only an operator should overrule these. */
     public List<String> objections(Domain domain) throws IOException, InterruptedException {
         List<String> found = new ArrayList<>();
-        domain.problems().stream().filter(problem -> problem.effect() != StartProblem.Effect.RISK).forEach(problem -> found.add(words(problem)));
+        domain.problems().stream()
+                .filter(problem -> problem.effect() != StartProblem.Effect.RISK)
+                .forEach(problem -> found.add(words(problem)));
         Optional<String> home = libvirt.otherHome(domain.id());
         if (home.isPresent() && !pool.has(domain.id())) {
-            found.add("it last ran on " + home.get() + ", so this host's definition may be outdated. Protect it there, unless this one is current.");
+            found.add("it last ran on " + home.get()
+                    + ", so this host's definition may be outdated. Protect it there, unless this one is current.");
         }
         return found;
     }
@@ -82,7 +87,9 @@ public final class DomainAdoption {
         Set<String> found = new LinkedHashSet<>();
         domain.problems().forEach(problem -> found.add(words(problem)));
         for (Path image : domain.images()) {
-            HostStorage.ofThisMachine().examineImage(image).ifPresent(lock -> found.add(Finding.of(lock).text()));
+            HostStorage.ofThisMachine()
+                    .examineImage(image)
+                    .ifPresent(lock -> found.add(Finding.of(lock).text()));
         }
         return List.copyOf(found);
     }
@@ -100,7 +107,9 @@ public final class DomainAdoption {
         CommandResult started = pool.startHere(domain.id());
         return started.status() == CommandResult.Status.DONE
                 ? started
-                : new CommandResult(started.status(), started.sentence() + " The VM keeps running, but is not protected yet. Try again.");
+                : new CommandResult(
+                        started.status(),
+                        started.sentence() + " The VM keeps running, but is not protected yet. Try again.");
     }
 
     private CommandResult add(Domain domain) throws IOException, InterruptedException {

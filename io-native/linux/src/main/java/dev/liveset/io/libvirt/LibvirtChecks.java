@@ -51,7 +51,8 @@ public final class LibvirtChecks {
      *
      * @param open returns the domains at a URI
      */
-    public static Finding migration(String other, String uri, Function<String, LibvirtDomains> open) throws InterruptedException {
+    public static Finding migration(String other, String uri, Function<String, LibvirtDomains> open)
+            throws InterruptedException {
         boolean isSsh = uri.matches("[a-z]+\\+ssh:.*");
         // libvirtd has no terminal on which ssh could ask for a password.
         try (LibvirtDomains there = open.apply(isSsh ? uri + (uri.contains("?") ? "&" : "?") + "no_tty=1" : uri)) {
@@ -69,7 +70,9 @@ public final class LibvirtChecks {
     /** Reports libvirt-guests if it starts at boot, according to {@code etc} under the given root. */
     public static Optional<Finding> guestsService(Path root) throws IOException {
         return SystemdUnits.isEnabled(root, "libvirt-guests.service")
-                ? Optional.of(Finding.problem("libvirt-guests would suspend and start VMs behind the pool's back.", "Disable it: systemctl disable libvirt-guests"))
+                ? Optional.of(Finding.problem(
+                        "libvirt-guests would suspend and start VMs behind the pool's back.",
+                        "Disable it: systemctl disable libvirt-guests"))
                 : Optional.empty();
     }
 }

@@ -75,7 +75,6 @@ class LibvirtDomainsTest {
         public CommandResult remove(VmId vm) {
             return answer;
         }
-
     }
 
     @Test
@@ -86,7 +85,8 @@ class LibvirtDomainsTest {
             DomainAdoption refused = new DomainAdoption(setup, new Unwilling(CommandResult.refused("")));
             refused.protect(refused.find("db"));
             assertEquals(Map.of(), setup.shared());
-            DomainAdoption late = new DomainAdoption(setup, new Unwilling(new CommandResult(CommandResult.Status.UNKNOWN, "")));
+            DomainAdoption late =
+                    new DomainAdoption(setup, new Unwilling(new CommandResult(CommandResult.Status.UNKNOWN, "")));
             late.protect(late.find("db"));
             assertEquals(Map.of("db", VM), setup.shared());
             assertEquals(Optional.empty(), late.unprotect(VM, false));
