@@ -15,6 +15,7 @@ import dev.liveset.daemon.cli.XeCommand;
 import dev.liveset.daemon.control.Verb;
 import dev.liveset.daemon.fence.FenceAgentCommand;
 import dev.liveset.daemon.process.HostCommand;
+import dev.liveset.daemon.setup.PowerDrillCommand;
 import dev.liveset.daemon.xhad.poolhost.PoolHostCommand;
 import dev.liveset.tools.lab.Cables;
 import dev.liveset.tools.lab.LabCommand;
@@ -52,6 +53,7 @@ final class Commands {
                     "Set up a pool",
                     List.of(
                             new Entry("watchdog", WatchdogCommand.class, "Test this machine's watchdog."),
+                            new Entry("power-drill", PowerDrillCommand.class, "Test another host's fence agent."),
                             new Entry(
                                     "pool",
                                     PoolSwitchCommand.class,

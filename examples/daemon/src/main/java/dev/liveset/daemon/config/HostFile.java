@@ -50,6 +50,7 @@ public record HostFile(PoolFile pool, Map<String, String> options) {
             "alive-resets",
             "health-check",
             "storage-limit",
+            "fence-agents",
             "page",
             "recorder",
             "retry",

@@ -26,6 +26,7 @@ import dev.liveset.daemon.vms.ReadyProgram;
 import dev.liveset.daemon.vms.VmBackend;
 import dev.liveset.daemon.watchdog.WatchdogOptions;
 import dev.liveset.daemon.watchdog.WatchdogSetup;
+import dev.liveset.io.FenceAgents;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.member.Member;
 import dev.liveset.replay.HostRecorder;
@@ -188,6 +189,12 @@ public final class HostCommand implements Callable<Integer> {
     private MonitoringOptions monitoring = new MonitoringOptions();
 
     @Option(
+            names = "--fence-agents",
+            paramLabel = "DIR",
+            description = "Cut a silent host's power with the fence agent in DIR/NAME.conf; see 'liveset power-drill'.")
+    private Path fenceAgents;
+
+    @Option(
             names = "--alert-program",
             paramLabel = "PROGRAM",
             description = "Called for every alert with three arguments: XenServer's name for the alert,"
@@ -322,6 +329,7 @@ public final class HostCommand implements Callable<Integer> {
                         Amounts.memoryMib(memory),
                         ready,
                         monitoring.monitoring(libvirt),
+                        fenceAgents == null ? null : FenceAgents.in(fenceAgents),
                         vmMode()),
                 new HostRun.Reporting(alertProgram, page, recorder),
                 bootId,

@@ -35,6 +35,7 @@ import dev.liveset.daemon.vms.VmBackend;
 import dev.liveset.daemon.watchdog.WatchdogSetup;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
+import dev.liveset.io.FenceAgents;
 import dev.liveset.io.FireDrill;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.ProcessGroup;
@@ -498,6 +499,9 @@ final class HostRun {
             builder.bootId(options.bootId());
         }
         builder.monitoring(options.vms().monitoring());
+        if (options.vms().fenceAgents() != null) {
+            builder.powerFencer(options.vms().fenceAgents(), FenceAgents.DEADLINE);
+        }
         if (options.vms().ready() != null) {
             builder.readiness(options.vms().ready(), options.vms().ready().limit());
         }

@@ -60,7 +60,7 @@ public final class MonitoringOptions {
             names = "--storage-limit",
             paramLabel = "TIME",
             defaultValue = "60 s",
-            description = "How long a VM may be paused by a lost disk before it restarts on a host that has the disk;"
+            description = "How long a VM may be blocked by a lost disk before it restarts on a host that has the disk;"
                     + " ${DEFAULT-VALUE} by default.")
     private String storageLimit;
 

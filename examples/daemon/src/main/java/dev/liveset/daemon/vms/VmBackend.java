@@ -4,6 +4,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.daemon.support.Names;
+import dev.liveset.io.FenceAgents;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.runtime.Monitoring;
 import dev.liveset.runtime.VmDeadlines;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
  * @param program the program that runs a VM; null for none
  * @param runDirectory the directory for the pid files of that program's VMs
  * @param ready decides when the next start group may begin; null to begin as soon as the VMs are running
+ * @param fenceAgents ends the VMs of a silent host by cutting its power; null for none
  */
 public record VmBackend(
         LibvirtOptions libvirt,
@@ -29,6 +31,7 @@ public record VmBackend(
         long memoryMib,
         ReadyProgram ready,
         Monitoring monitoring,
+        FenceAgents fenceAgents,
         Mode mode) {
     /** Who runs the VMs. */
     public enum Mode {
