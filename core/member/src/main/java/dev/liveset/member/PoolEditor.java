@@ -34,7 +34,13 @@ final class PoolEditor {
     private static final long SWITCH_NANOS = 60_000_000_000L;
     private static final long TABLE_NANOS = 5_000_000_000L;
     private static final long AGAIN_NANOS = 500_000_000L;
-    private static final String ANOTHER = "Another change of the pool is under way";
+
+    /** The cause of a failure after which the edit can be applied again. */
+    private static final class OvertakenException extends Exception {
+        OvertakenException() {
+            super(CommandResult.ANOTHER_CHANGE.sentence());
+        }
+    }
 
     private final Supervisor supervisor;
     private final MemberSettings settings;
@@ -215,7 +221,7 @@ final class PoolEditor {
         return tasks.until(() -> !isSwitching(), SWITCH_NANOS)
                 .thenCompose(any -> applyOnce(call, edit))
                 .exceptionallyCompose(failure -> Tasks.cause(failure) instanceof LivesetException e
-                                && e.getMessage().startsWith(ANOTHER)
+                                && e.getCause() instanceof OvertakenException
                                 && world.nanoTime() - deadlineNanos < 0
                         ? tasks.after(AGAIN_NANOS).thenCompose(any -> apply(call, edit, deadlineNanos))
                         : CompletableFuture.failedFuture(failure));
@@ -295,8 +301,13 @@ final class PoolEditor {
     private CompletableFuture<Void> awaitSwitch(Agent agent, CommandResult result) {
         if (result.status() != CommandResult.Status.DONE) {
             // An agent also ends under a request when another host's change is decided first.
-            String why = supervisor.isChanging(agent) ? ANOTHER + "; try again." : result.sentence();
-            throw result.status() == CommandResult.Status.REFUSED ? refused(why) : unfinished(why);
+            boolean isOvertaken = supervisor.isChanging(agent) || result.equals(CommandResult.ANOTHER_CHANGE);
+            String why = (isOvertaken ? CommandResult.ANOTHER_CHANGE : result).sentence();
+            LivesetException failure = result.status() == CommandResult.Status.REFUSED ? refused(why) : unfinished(why);
+            if (isOvertaken) {
+                failure.initCause(new OvertakenException());
+            }
+            throw failure;
         }
         // Without an armed watchdog the hosts form their liveset again, and wait for those that are down.
         long limitNanos = SWITCH_NANOS + agent.pool().timings().bootJoinTimeoutNanos();

@@ -34,8 +34,11 @@ public record CommandResult(Status status, String sentence) {
      * result with this one to decide whether to try again.
      */
     public static final CommandResult POOL_BUSY =
-            refused("Nothing is commanded while the heartbeat disk is away or the hosts settle who is in the"
-                    + " liveset; try again in a moment.");
+            refused("The pool cannot accept commands while it is handling a failure or the statefile is"
+                    + " unavailable. Try again in a moment.");
+
+    /** The refusal that a change of the configuration gets while another is under way. Compare as with {@link #POOL_BUSY}. */
+    public static final CommandResult ANOTHER_CHANGE = refused("Another change of the pool is under way; try again.");
 
     /** Returns a result that refuses a command for the given reason. */
     public static CommandResult refused(String sentence) {

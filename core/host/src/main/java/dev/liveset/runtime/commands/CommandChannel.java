@@ -10,12 +10,17 @@ import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.recovery.CommandPacket;
 import dev.liveset.recovery.CommandPacket.State;
 import dev.liveset.recovery.CommandPacket.Ticket;
+import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.support.BoundedLog;
 import java.nio.ByteBuffer;
 
 /** Converts the agent's command packets to and from datagrams. It runs on the agent's thread. */
 public final class CommandChannel implements AutoCloseable {
     private static final int NOBODY = -2;
+    /** The code of {@link CommandResult#POOL_BUSY} in a packet. Release 0.2.0 sends and expects exactly this text. */
+    private static final String BUSY =
+            "Nothing is commanded while the heartbeat disk is away or the hosts settle who is in the"
+                    + " liveset; try again in a moment.";
 
     private final PoolConfig pool;
     private final int self;
@@ -61,7 +66,7 @@ public final class CommandChannel implements AutoCloseable {
                 new Ticket(message.ticket().incarnation(), message.ticket().nanos()),
                 message.order(),
                 message.isOrder() ? null : State.valueOf(message.state().name()),
-                message.sentence()));
+                BUSY.equals(message.sentence()) ? CommandResult.POOL_BUSY.sentence() : message.sentence()));
     }
 
     /** Catches invalid content, because an exception on the agent's thread would fence the host. */
@@ -86,7 +91,7 @@ public final class CommandChannel implements AutoCloseable {
                 packet.isCommand()
                         ? null
                         : OrderMessage.State.valueOf(packet.state().name()),
-                packet.sentence());
+                CommandResult.POOL_BUSY.sentence().equals(packet.sentence()) ? BUSY : packet.sentence());
         try {
             channel.send(packet.to(), codec().encode(message));
             return null;
