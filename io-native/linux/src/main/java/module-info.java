@@ -6,6 +6,7 @@ module dev.liveset.linux {
     requires static org.jspecify;
     requires com.sun.jna;
     requires java.xml;
+    requires jdk.unsupported; // For direct reads of images.
 
     exports dev.liveset.io;
     exports dev.liveset.io.libvirt;

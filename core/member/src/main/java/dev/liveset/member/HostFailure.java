@@ -100,7 +100,7 @@ record HostFailure(String host, VerdictCode code, long atMillis, String detail) 
             case WATCHDOG_STARVED -> "its heartbeats or statefile writes stalled for too long";
             case TIME_JUMPED -> "it was frozen for longer than its watchdog timeout";
             case STATEFILE_REPLACED -> "the statefile was reformatted or replaced";
-            case HEALTH_CHECK_FAILED -> "its management agent failed and could not be restarted";
+            case HEALTH_CHECK_FAILED -> "its management agent failed, or the storage of a VM hung";
             case OPERATOR -> "an operator forced it to stop while it was running protected VMs";
             case AGENT_FAILED -> "Liveset hit an internal error";
             case HOST_REMOVED -> "it stopped responding";
@@ -124,7 +124,7 @@ record HostFailure(String host, VerdictCode code, long atMillis, String detail) 
             case WATCHDOG_STARVED, TIME_JUMPED ->
                 "Check " + host + " for overload, hung storage, or a snapshot or suspend of the machine.";
             case STATEFILE_REPLACED -> "Find out who changed the statefile's disk.";
-            case HEALTH_CHECK_FAILED -> "Check the log of the management agent on " + host + ".";
+            case HEALTH_CHECK_FAILED -> "Check the management agent and the VM storage on  " + host + ".";
             case AGENT_FAILED -> "Please report this as a bug, with the log of " + host + ".";
             case OPERATOR, LEFT -> "Start Liveset on " + host + ".";
             case START_REFUSED -> "For the reason, check the status on " + host + ".";

@@ -38,6 +38,11 @@ final class OnlineDuties {
             wasOnline = true;
             parts.publisher.setExcluded(false);
         }
+        if (parts.link.hung() != null) {
+            Evidence hangs = new Evidence("the storage of VM " + parts.link.hung(), "hangs here, but works elsewhere");
+            lifecycle.fence(nowNanos, VerdictCode.HEALTH_CHECK_FAILED, hangs);
+            return null;
+        }
         parts.confirmations.passOn();
         if (evacuates || parts.recovery.isDrained() || parts.orders.isGiven(parts.intake.poolState())) {
             RuleBranch reason = leaveIfFree();

@@ -2,6 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
+import dev.liveset.agent.checks.HealthCheck;
 import dev.liveset.agent.checks.Invariants;
 import dev.liveset.agent.fate.FateActions;
 import dev.liveset.quorum.roles.QuorumView;
@@ -32,6 +33,8 @@ final class RecoveryLink implements RecoveryActions, FateActions {
     private final List<Output> effects;
     private final long statefileTimeoutNanos;
     private final long countedHosts;
+    private final int healthResets;
+    private VmId hung;
     private long livesetBefore;
     private long readsSeen = -1;
     private long oldestWriteNanos;
@@ -43,6 +46,7 @@ final class RecoveryLink implements RecoveryActions, FateActions {
         this.effects = effects;
         statefileTimeoutNanos = config.pool().timings().statefileTimeoutNanos();
         countedHosts = config.pool().countedHosts();
+        healthResets = config.healthResets();
         view.self = config.self();
         view.hostCount = config.pool().hostCount();
         view.vacant = config.pool().vacantPlaces();
@@ -171,6 +175,21 @@ final class RecoveryLink implements RecoveryActions, FateActions {
     @Override
     public void probe(Probe probe, long callId) {
         effects.add(new Output.RunProbe(callId, probe));
+    }
+
+    @Override
+    public boolean mayResetHost() {
+        return view.watchdogTimeoutMillis > 0 && healthResets < HealthCheck.MAX_RESETS;
+    }
+
+    @Override
+    public void resetHost(VmId vm) {
+        hung = vm;
+    }
+
+    /** Returns the VM for which recovery has asked to reset this host, or null. */
+    VmId hung() {
+        return hung;
     }
 
     @Override

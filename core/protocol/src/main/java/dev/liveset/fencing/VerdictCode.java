@@ -60,12 +60,12 @@ public enum VerdictCode {
             "the pool's own statefile left in its place"),
     /**
      * The host fenced itself because its health check failed and restarting its management agent (the service that
-     * manages its VMs) did not help.
+     * manages its VMs) did not help, or because a VM's storage hung on this host alone.
      */
     HEALTH_CHECK_FAILED(
-            "the management agent of this host failed its health check and could not be restarted",
+            "the management agent or the VM storage of this host failed, and did not recover",
             "PROTOCOL.md 6: health check",
-            "a management agent that answers within its timeout"),
+            "a management agent and storage that answer in time"),
     /** The host fenced itself because an operator forced it to stop while it was still running VMs. */
     OPERATOR(
             "the operator ended this host although protected VMs ran on it",

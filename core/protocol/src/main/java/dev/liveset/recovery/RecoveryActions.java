@@ -65,6 +65,24 @@ public interface RecoveryActions {
     @Internal
     default void probe(Probe probe, long callId) {}
 
+    /**
+     * Returns whether this host is armed, and has not been reset too often for its health.
+     *
+     * @hidden
+     */
+    @Internal
+    default boolean mayResetHost() {
+        return false;
+    }
+
+    /**
+     * Fences this host, because the VM's storage hangs here and works elsewhere.
+     *
+     * @hidden
+     */
+    @Internal
+    default void resetHost(VmId hung) {}
+
     /** Sends a notification to the application's listener. */
     default void tell(PoolNews news) {
         warn(news.sentence());

@@ -13,17 +13,22 @@ import org.jspecify.annotations.NullMarked;
  *     same until the VM stops again, and change it then. This reveals a run that falls between two listings.
  * @param memoryMib the memory that the VM may use, in MiB, or 0 if unknown. The memory of VMs that are not in the pool
  *     is subtracted from the host's, and a pool VM that is larger than its record says has its record corrected.
- * @param diskError the disk error that has paused the VM, if any; see {@link Hypervisor#resume}
+ * @param diskError the disk error that has paused or blocked the VM, if any; see {@link Hypervisor#resume}
  */
 @NullMarked
 public record VmSight(VmId vm, VmState state, String words, long memoryMib, DiskError diskError) {
-    /** Why the hypervisor has paused a VM whose disk request failed. */
+    /** What is wrong with a VM's disk. */
     public enum DiskError {
         NONE,
         /** This host cannot reach the disk. Another host may still have it. */
         LOST,
         /** The storage is full, so a restart on another host would not help. */
-        FULL
+        FULL,
+        /**
+         * Requests to the disk do not return. The VM need not be paused. If this lasts for the storage limit and another host
+         * passes {@link Hypervisor#checkDisks}, <b>this host resets itself</b>.
+         */
+        HUNG
     }
 
     /** Creates the state of a VM of unknown size that has no disk error. */

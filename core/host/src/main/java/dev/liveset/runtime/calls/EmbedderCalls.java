@@ -381,7 +381,9 @@ public final class EmbedderCalls {
         Set<VmId> here = new HashSet<>();
         boolean plain = true;
         for (VmSight sight : sights) {
-            plain &= sight.state() == VmState.RUNNING && sight.memoryMib() == 0;
+            plain &= sight.diskError() == VmSight.DiskError.NONE
+                    && sight.state() == VmState.RUNNING
+                    && sight.memoryMib() == 0;
             if (sight.state().isHere()) {
                 here.add(sight.vm());
             }

@@ -30,7 +30,7 @@ public final class HealthCheck {
     private static final long DAY_NANOS = 86_400_000_000_000L;
     private static final int MAX_FAILED_LAUNCHES = 5;
     /** After this many resets in a day, another reset is unlikely to help. */
-    static final int MAX_RESETS = 2;
+    public static final int MAX_RESETS = 2;
 
     private static final String LATE = "it did not answer in time";
     private static final String NOT_BACK = "its restart did not bring it back in time";

@@ -316,6 +316,9 @@ public final class ClaimLedger {
                 && !claim.presence.isMissing()) {
             return Wish.RESCUE;
         }
+        if (turned && claim.listing.diskHangs() && !claim.move.hasBegun() && !claim.stop.hasBegun()) {
+            return Wish.REFUSE_MOVE; // A migration would wait for the disk, and a stop would leave writes queued.
+        }
         if (turned
                 && movesLive(claim, record)
                 && (!claim.presence.isMissing() || claim.move.hasBegun())
@@ -351,7 +354,11 @@ public final class ClaimLedger {
 
     /** Stops a VM for a host that has its disk, unless a last attempt shows that the disk is back here too. */
     private void rescue(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
-        if (claim.listing.diskError() == VmSight.DiskError.NONE) {
+        if (claim.listing.diskHangs()) {
+            if (!monitor.resetsHostFor(claim, record, table, view, actions)) {
+                claim.refuseMove(record.move());
+            }
+        } else if (claim.listing.diskError() == VmSight.DiskError.NONE) {
             claim.refuseMove(record.move());
         } else if (monitor.staysPaused(claim, record, view, actions)) {
             stop(claim, record, view, actions);

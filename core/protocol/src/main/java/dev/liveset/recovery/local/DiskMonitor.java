@@ -31,6 +31,8 @@ final class DiskMonitor {
     static final class Watch {
         /** Null unless the VM has had a disk error recently. */
         private Outage outage;
+        /** The last listing that did not show a hanging disk, or else the first that this agent has seen. */
+        private long answeredNanos = RecoveryView.NEVER;
     }
 
     /** A series of pauses of one VM. */
@@ -72,7 +74,7 @@ final class DiskMonitor {
 
     /** Watches a VM that is running, or paused, under its permit. */
     void watch(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
-        boolean paused = claim.listing.diskError() != VmSight.DiskError.NONE;
+        boolean paused = claim.listing.diskError() != VmSight.DiskError.NONE && !claim.listing.diskHangs();
         if (!paused && claim.disk.outage == null) {
             return;
         }
@@ -114,9 +116,17 @@ final class DiskMonitor {
         return list.takenNanos() - outage.lastTryNanos >= LAST_TRY_NANOS;
     }
 
-    /** Returns the disk problem that the VM's claim must show. */
+    /** Returns the disk problem that the VM's claim must show. Call this after every listing. */
     Claim.Problem problem(LocalClaim claim) {
+        if (!claim.listing.diskHangs() || claim.disk.answeredNanos == RecoveryView.NEVER) {
+            claim.disk.answeredNanos = list.takenNanos();
+        }
         return switch (claim.listing.diskError()) {
+            case HUNG ->
+                list.takenNanos() - claim.disk.answeredNanos
+                                >= settings.monitoring().storageLimitNanos()
+                        ? Claim.Problem.DISK_LOST_TOO_LONG
+                        : Claim.Problem.DISK_LOST;
             case NONE -> Claim.Problem.NONE;
             case FULL -> Claim.Problem.DISK_FULL;
             case LOST ->

@@ -5,6 +5,8 @@ import dev.liveset.recovery.Probe;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.regions.TableIndex;
 import dev.liveset.recovery.support.Probes;
 
 /**
@@ -17,6 +19,7 @@ public final class HostMonitor {
     /** Higher than the number of failures, so that VMs do not move back and forth while a link flaps. */
     static final int PASSES_TO_RECOVER = 6;
 
+    private static final long EVACUATION_NANOS = 120_000_000_000L;
     private static final Probe CHECK = new Probe(Probe.Kind.HOST, null);
 
     private final RecoverySettings settings;
@@ -28,6 +31,10 @@ public final class HostMonitor {
     private String reason = "";
     /** How many checks in a row have contradicted {@code degraded}. */
     private int streak;
+    /** The first and the latest call of {@link #resetFor} in an unbroken series. */
+    private long hungSinceNanos;
+
+    private long hungNanos = RecoveryView.NEVER;
 
     public HostMonitor(RecoverySettings settings, OwnManifest own, RunningList list, Probes probes) {
         this.settings = settings;
@@ -46,7 +53,32 @@ public final class HostMonitor {
                 probes.send(slot, CHECK, view, actions);
             }
         }
-        own.noteFitness(list.isSilent(), degraded, reason);
+        own.noteFitness(list.isSilent(), degraded || isHung(view), isHung(view) ? "the storage of a VM hangs" : reason);
+    }
+
+    private boolean isHung(RecoveryView view) {
+        return view.nowNanos - hungNanos < INTERVAL_NANOS;
+    }
+
+    /**
+     * Call this in every pass while another host waits for a VM whose disk hangs here. Only a reset withdraws the writes
+     * that this host has queued. The host is degraded first, so that its other VMs can move away.
+     */
+    void resetFor(VmRecord record, TableIndex table, RecoveryView view, RecoveryActions actions) {
+        hungSinceNanos = isHung(view) ? hungSinceNanos : view.nowNanos;
+        hungNanos = view.nowNanos;
+        boolean othersLeave = false;
+        for (LocalClaim claim : own.claimArray()) {
+            VmRecord other = table.find(claim.vm);
+            othersLeave |= other != null
+                    && claim.listing.isHere()
+                    && !claim.listing.diskHangs()
+                    && !other.hold().isStuck();
+        }
+        // Storage that returns for all hosts may reach the destination first, so a later listing must confirm the hang.
+        if (list.takenNanos() - hungSinceNanos >= (othersLeave ? EVACUATION_NANOS : INTERVAL_NANOS)) {
+            actions.resetHost(record.vm());
+        }
     }
 
     /** Whether the last host check failed, or the host has not recovered yet. */

@@ -44,7 +44,8 @@ final class LastListing {
         isHere = true;
         state = sight == null ? VmState.RUNNING : sight.state();
         memoryMib = sight == null ? 0 : Math.max(0, sight.memoryMib());
-        diskError = state == VmState.PAUSED ? sight.diskError() : VmSight.DiskError.NONE;
+        boolean hangs = sight != null && sight.diskError() == VmSight.DiskError.HUNG;
+        diskError = hangs || state == VmState.PAUSED ? sight.diskError() : VmSight.DiskError.NONE;
     }
 
     void onFoundArriving() {
@@ -91,6 +92,10 @@ final class LastListing {
     /** Returns 0 if the size is unknown or the VM is not here. */
     long memoryMib() {
         return memoryMib;
+    }
+
+    boolean diskHangs() {
+        return diskError == VmSight.DiskError.HUNG;
     }
 
     VmSight.DiskError diskError() {

@@ -6,7 +6,6 @@ import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.regions.TableIndex;
 import dev.liveset.recovery.support.Probes;
@@ -15,8 +14,10 @@ import dev.liveset.recovery.support.Probes;
 public final class VmMonitor {
     private final DiskMonitor disks;
     private final GuestMonitor guests;
+    private final HostMonitor host;
 
     public VmMonitor(RecoverySettings settings, RunningList list, HostMonitor host, Probes probes) {
+        this.host = host;
         disks = new DiskMonitor(settings, list, probes);
         guests = new GuestMonitor(settings, list, host, probes);
     }
@@ -38,6 +39,16 @@ public final class VmMonitor {
         return disks.staysPaused(claim, record, view, actions);
     }
 
+    /** See {@link HostMonitor#resetFor}. Returns false if the VM must stay. */
+    boolean resetsHostFor(
+            LocalClaim claim, VmRecord record, TableIndex table, RecoveryView view, RecoveryActions actions) {
+        boolean resets = actions.mayResetHost() && disks.problem(claim) == Claim.Problem.DISK_LOST_TOO_LONG;
+        if (resets) {
+            host.resetFor(record, table, view, actions);
+        }
+        return resets;
+    }
+
     /** See {@link DiskMonitor#check}. */
     Probe.Result checkDisks(VmRecord record, RecoveryView view, RecoveryActions actions) {
         return disks.check(record, view, actions);
@@ -51,11 +62,12 @@ public final class VmMonitor {
     }
 
     private Claim.Problem problem(LocalClaim claim) {
+        Claim.Problem ofDisk = disks.problem(claim);
         if (claim.call.isLocked()) {
             return Claim.Problem.DISK_LOCKED;
         }
-        if (claim.listing.diskError() != VmSight.DiskError.NONE) {
-            return disks.problem(claim);
+        if (ofDisk != Claim.Problem.NONE) {
+            return ofDisk;
         }
         if (claim.guest.isHung()) {
             return Claim.Problem.HUNG;

@@ -123,7 +123,11 @@ final class Evacuation {
         boolean isBusy = false;
         for (int place = next(0, hosts); place >= 0; place = next(place + 1, hosts)) {
             VmRecord record = table.at(place);
-            boolean mustGo = isToGo(record, hosts, view) || needsRescue(record, view);
+            // A failed attempt to leave a degraded host would delay the VM's rescue.
+            boolean awaitsRescue = problem(record, view) == Claim.Problem.DISK_LOST;
+            boolean mustGo =
+                    isToGo(record, awaitsRescue ? hosts & table.intent().draining() : hosts, view)
+                            || needsRescue(record, view);
             isBusy |= mustGo || record.move() != null;
             if (!mustGo) {
                 if (record.move() == null) {
@@ -194,13 +198,16 @@ final class Evacuation {
 
     /** Whether the VM has been without its disk for too long, and would be restarted if its host were lost. */
     private boolean needsRescue(VmRecord record, RecoveryView view) {
-        Permit given = record.assignment();
-        Claim claim = given == null ? null : assignmentFacts.claim(given.host(), record.vm(), view);
-        return claim != null
-                && claim.problem() == Claim.Problem.DISK_LOST_TOO_LONG
+        return problem(record, view) == Claim.Problem.DISK_LOST_TOO_LONG
                 && table.isHaEnabled()
                 && record.protection() != VmRecord.Protection.UNPROTECTED
-                && isToGo(record, HostSet.of(given.host()), view);
+                && isToGo(record, HostSet.of(record.assignment().host()), view);
+    }
+
+    private Claim.Problem problem(VmRecord record, RecoveryView view) {
+        Permit given = record.assignment();
+        Claim claim = given == null ? null : assignmentFacts.claim(given.host(), record.vm(), view);
+        return claim == null ? Claim.Problem.NONE : claim.problem();
     }
 
     /** Returns the members that check a VM's disks before they accept it. An earlier release would not. */

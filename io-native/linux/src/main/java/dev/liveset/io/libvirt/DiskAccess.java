@@ -1,17 +1,22 @@
 package dev.liveset.io.libvirt;
 
+import com.sun.nio.file.ExtendedOpenOption;
 import dev.liveset.IoReason;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.channels.AsynchronousFileChannel;
+import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ExecutionException;
 
 /** Checks whether this host can reach a domain's disks, without locking or changing them. */
 final class DiskAccess {
@@ -19,6 +24,16 @@ final class DiskAccess {
     private static final Map<String, Integer> DEFAULT_PORTS = Map.of(
             "nbd", 10809, "iscsi", 3260, "rbd", 6789, "gluster", 24007, "nfs", 2049, "http", 80, "https", 443, "ssh",
             22, "ftp", 21);
+
+    private static final int PAGE = 4096;
+    private static final int NBD_GREETING_BYTES = 18;
+    /** The client's flags, and the option that ends a negotiation. */
+    private static final byte[] NBD_ABORT =
+            HexFormat.of().parseHex("00000001" + "49484156454f5054" + "0000000200000000");
+
+    private static final int NBD_REPLY_BYTES = 20;
+    private static final ThreadLocal<ByteBuffer> BUFFER =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(2 * PAGE).alignedSlice(PAGE));
 
     private DiskAccess() {}
 
@@ -40,7 +55,7 @@ final class DiskAccess {
         }
     }
 
-    private static void checkSource(Xml source) throws IOException {
+    static void checkSource(Xml source) throws IOException {
         String path = source.attribute("file") + source.attribute("dev");
         if (!path.isEmpty()) {
             read(Path.of(path));
@@ -50,7 +65,11 @@ final class DiskAccess {
         List<Xml> servers = source.all("host");
         for (Xml server : servers) {
             try {
-                connect(source.attribute("protocol"), server);
+                try (SocketChannel channel = open(source.attribute("protocol"), server)) {
+                    if (source.attribute("protocol").equals("nbd")) {
+                        greet(channel);
+                    }
+                }
                 return;
             } catch (IOException e) {
                 trouble = e;
@@ -59,29 +78,62 @@ final class DiskAccess {
         throw trouble;
     }
 
-    /** Reads at a random offset, because the page cache could answer a repeated read without the storage. */
+    /** The kernel accepts connections even for a server that hangs. */
+    private static void greet(SocketChannel server) throws IOException {
+        InputStream in = Channels.newInputStream(server);
+        if (in.readNBytes(NBD_GREETING_BYTES).length < NBD_GREETING_BYTES) {
+            throw new IOException("its server has closed the connection");
+        }
+        try {
+            server.write(ByteBuffer.wrap(NBD_ABORT));
+            in.skipNBytes(NBD_REPLY_BYTES);
+        } catch (IOException e) {
+            // A server may end the negotiation without a reply.
+        }
+    }
+
+    /** Reads the first page past the page cache. Only this kind of channel may read less than a block of NFS. */
     private static void read(Path image) throws IOException {
-        try (FileChannel channel = FileChannel.open(image)) {
-            long offset = ThreadLocalRandom.current().nextLong(Math.max(1, channel.size()));
-            if (channel.read(ByteBuffer.allocate(1), offset) != 1) {
+        try (AsynchronousFileChannel channel = openDirect(image)) {
+            if (channel.read(BUFFER.get().clear().limit(PAGE), 0).get() <= 0) {
                 throw new IOException("it is empty");
             }
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause().getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("it does not answer");
+        }
+    }
+
+    private static AsynchronousFileChannel openDirect(Path image) throws IOException {
+        try {
+            return AsynchronousFileChannel.open(image, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+        } catch (IOException | UnsupportedOperationException e) {
+            return AsynchronousFileChannel.open(image);
         }
     }
 
     static void connect(String protocol, Xml server) throws IOException {
+        open(protocol, server).close();
+    }
+
+    private static SocketChannel open(String protocol, Xml server) throws IOException {
         if (!server.attribute("socket").isEmpty()) {
-            SocketChannel.open(UnixDomainSocketAddress.of(server.attribute("socket")))
-                    .close();
-            return;
+            return SocketChannel.open(UnixDomainSocketAddress.of(server.attribute("socket")));
         }
         String given = server.attribute("port");
         int port = given.matches("[0-9]{1,5}") ? Integer.parseInt(given) : DEFAULT_PORTS.getOrDefault(protocol, 0);
         if (port == 0 || port > 0xffff) {
             throw new IOException("its server has no valid port");
         }
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(server.attribute("name"), port), CONNECT_MILLIS);
+        SocketChannel channel = SocketChannel.open();
+        try {
+            channel.socket().connect(new InetSocketAddress(server.attribute("name"), port), CONNECT_MILLIS);
+            return channel;
+        } catch (IOException e) {
+            channel.close();
+            throw e;
         }
     }
 }

@@ -4,9 +4,14 @@ import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import dev.liveset.VmId;
 import dev.liveset.recovery.VmSight.DiskError;
+import dev.liveset.recovery.VmState;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 
 /** Resumes domains after disk errors, and checks guests through the QEMU guest agent. */
 final class GuestCare {
@@ -17,7 +22,15 @@ final class GuestCare {
     private static final int NO_SPACE = 2;
     private static final int AGENT_SECONDS = 3;
 
+    /** Shared and never shut down: idle threads end by themselves, and one that hangs cannot be stopped. */
+    private static final Executor PROBES = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "libvirt-disk-probe");
+        thread.setDaemon(true);
+        return thread;
+    });
+
     private final LibvirtLinks libvirtd;
+    private final HangWatch disks;
     /** The VMs whose last disk error was a lack of space. Finding that out may block, so a listing does not ask. */
     private final Set<VmId> full = ConcurrentHashMap.newKeySet();
     /** The VMs whose agent has ever answered. Silence from any other may only mean that no agent is installed. */
@@ -25,11 +38,19 @@ final class GuestCare {
 
     GuestCare(LibvirtLinks libvirtd) {
         this.libvirtd = libvirtd;
+        disks = new HangWatch(
+                vm -> libvirtd.inspect(connection -> Domains.xml(connection, vm)), PROBES, System::nanoTime);
+    }
+
+    void onLook(Map<VmId, VmState> here) {
+        disks.onLook(here.keySet().stream()
+                .filter(vm -> here.get(vm) == VmState.RUNNING)
+                .collect(Collectors.toSet()));
     }
 
     DiskError diskError(VmId vm, DomainState state) {
         if (!state.isPausedByDiskError()) {
-            return DiskError.NONE;
+            return disks.hangs(vm) ? DiskError.HUNG : DiskError.NONE;
         }
         return full.contains(vm) ? DiskError.FULL : DiskError.LOST;
     }

@@ -263,6 +263,7 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
             sights.put(vm, new VmSight(vm, VmState.STARTING, ""));
         }
         known = here;
+        guests.onLook(here);
         // A permit is withdrawn before the pool learns that it may start the VM elsewhere.
         hook.grantOnly(
                 StartHook.Kind.RUNNING,

@@ -1,0 +1,111 @@
+package dev.liveset.io.libvirt;
+
+import dev.liveset.VmId;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+
+/**
+ * Notices disks of running VMs that neither answer nor fail. It probes images, devices and NBD exports, with at most one
+ * call in progress for each. Its methods never block.
+ */
+final class HangWatch {
+    static final long INTERVAL_NANOS = 5_000_000_000L;
+    static final long HANGS_NANOS = 5_000_000_000L;
+
+    /** Returns the live definition of a VM, if it still runs. */
+    interface Definitions {
+        Optional<String> of(VmId vm) throws IOException, InterruptedException;
+    }
+
+    private final class Probe {
+        /** Silence means nothing before the first answer, because a server may allow only the VM's own connection. */
+        private volatile boolean hasAnswered;
+        /** Null between calls. */
+        private volatile Long beganNanos;
+
+        void begin(Xml source) {
+            if (beganNanos != null) {
+                return;
+            }
+            beganNanos = clock.getAsLong();
+            threads.execute(() -> {
+                try {
+                    DiskAccess.checkSource(source);
+                    hasAnswered = true;
+                } catch (IOException e) {
+                    // The VM gets errors too, and libvirt reports those.
+                } finally {
+                    beganNanos = null;
+                }
+            });
+        }
+
+        boolean hangs() {
+            Long began = beganNanos;
+            return hasAnswered && began != null && clock.getAsLong() - began >= HANGS_NANOS;
+        }
+    }
+
+    private final Definitions definitions;
+    private final Executor threads;
+    private final LongSupplier clock;
+    private final Map<VmId, Map<String, Probe>> probes = new ConcurrentHashMap<>();
+    private final AtomicBoolean sweeps = new AtomicBoolean();
+    private long sweptNanos;
+
+    /** @param threads must start each task at once */
+    HangWatch(Definitions definitions, Executor threads, LongSupplier clock) {
+        this.definitions = definitions;
+        this.threads = threads;
+        this.clock = clock;
+        sweptNanos = clock.getAsLong();
+    }
+
+    /** Starts the probes that are due. A new VM is probed at once. */
+    void onLook(Set<VmId> running) {
+        probes.keySet().retainAll(running);
+        boolean isDue = clock.getAsLong() - sweptNanos >= INTERVAL_NANOS
+                || !probes.keySet().containsAll(running);
+        if (isDue && !running.isEmpty() && sweeps.compareAndSet(false, true)) {
+            sweptNanos = clock.getAsLong();
+            threads.execute(() -> {
+                try {
+                    running.forEach(this::probe);
+                } finally {
+                    sweeps.set(false);
+                }
+            });
+        }
+    }
+
+    boolean hangs(VmId vm) {
+        return probes.getOrDefault(vm, Map.of()).values().stream().anyMatch(Probe::hangs);
+    }
+
+    private void probe(VmId vm) {
+        Map<String, Probe> before = probes.computeIfAbsent(vm, unused -> Map.of());
+        try {
+            Map<String, Probe> now = new HashMap<>();
+            for (Disk disk : Disk.of(Xml.parse("its state", definitions.of(vm).orElse("<domain/>")))) {
+                Xml source = disk.xml().child("source");
+                if (!disk.isRemovable() && Set.of("", "nbd").contains(source.attribute("protocol"))) {
+                    now.computeIfAbsent(
+                                    disk.target() + " " + disk.image(), key -> before.getOrDefault(key, new Probe()))
+                            .begin(source);
+                }
+            }
+            probes.put(vm, now);
+        } catch (IOException e) {
+            // The next sweep asks libvirt again.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package dev.liveset.io.libvirt;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.VmId;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HangWatchTest {
+    private static final VmId VM = new VmId(0, 1);
+
+    @TempDir
+    Path directory;
+
+    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    private long now;
+    private final HangWatch watch = new HangWatch(
+            vm -> Optional.of("<domain><devices><disk type='file' device='disk'><source file='" + directory
+                    + "/image'/><target dev='vda'/></disk></devices></domain>"),
+            tasks::add,
+            () -> now);
+
+    /** Runs a sweep, but not its probe. */
+    private void look() {
+        watch.onLook(Set.of(VM));
+        tasks.removeLast().run();
+        now += Math.max(HangWatch.INTERVAL_NANOS, HangWatch.HANGS_NANOS);
+    }
+
+    @Test
+    void shouldReportOnlyADiskThatHasAnsweredBeforeAndNowNeitherAnswersNorFails() throws IOException {
+        Path image = Files.write(directory.resolve("image"), new byte[512]);
+        look();
+        assertFalse(watch.hangs(VM));
+        tasks.remove().run();
+        look();
+        look();
+        assertTrue(watch.hangs(VM));
+        assertEquals(1, tasks.size());
+        Files.delete(image);
+        tasks.remove().run();
+        assertFalse(watch.hangs(VM));
+    }
+
+    @Test
+    void shouldNotPassAnNbdServerThatOnlyAcceptsTheConnection() throws IOException {
+        Path socket = directory.resolve("s");
+        Xml source = Xml.parse("source", "<source protocol='nbd'><host socket='" + socket + "'/></source>");
+        try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            server.bind(UnixDomainSocketAddress.of(socket));
+            FutureTask<Void> check = new FutureTask<>(() -> {
+                DiskAccess.checkSource(source);
+                return null;
+            });
+            new Thread(check).start();
+            server.accept().close();
+            assertTrue(assertThrows(ExecutionException.class, check::get).getCause() instanceof IOException);
+        }
+    }
+}
