@@ -354,7 +354,8 @@ public final class Member implements AutoCloseable {
 
     /**
      * Removes a host from the pool permanently. This fails while the host is in the liveset, so let it {@link #leave}
-     * first. Ejecting a host that is not in the pool changes nothing.
+     * first. It also fails until the {@link #fate} of a lost host is settled.
+     * Ejecting a host that is not in the pool changes nothing.
      */
     public CompletableFuture<Void> eject(UUID host) {
         return commands.run("eject %s", host, () -> editor.eject(HostId.of(host)));
