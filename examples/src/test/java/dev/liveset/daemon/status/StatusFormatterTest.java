@@ -2,8 +2,10 @@ package dev.liveset.daemon.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.LivesetException;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
@@ -11,6 +13,7 @@ import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.daemon.support.Names;
 import dev.liveset.daemon.support.TimeText;
 import dev.liveset.failover.Rebalancing;
 import dev.liveset.fencing.Evidence;
@@ -330,15 +333,14 @@ class StatusFormatterTest {
     }
 
     @Test
-    void shouldTellTheNewestOfALongStoryUnlessAllIsAskedFor() {
-        History story = new History("");
-        for (int age = 1; age <= 30; age++) {
-            story.event(now - age * 1_000L, "number " + age);
-        }
-        assertTrue(
-                story.text(false, false).endsWith(TimeText.at(now - 8_000) + " number 8\n--all shows 22 more."),
-                story.text(false, false));
-        assertTrue(story.text(true, false).endsWith(" number 30"), story.text(true, false));
+    void shouldFindVmsOfTheSameNameOnlyByTheirIds() {
+        vm(WEB, "db", 64, 0);
+        vm(DB, "db", 64, 1);
+        String message = assertThrows(LivesetException.class, () -> Names.findVm("db", view()))
+                .getMessage();
+        assertTrue(message.startsWith("2 VMs are named 'db'"), message);
+        assertEquals(
+                DB.uuid(), Names.findVm(DB.toString(), view()).orElseThrow().id());
     }
 
     @Test

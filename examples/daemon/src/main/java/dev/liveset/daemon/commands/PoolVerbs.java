@@ -146,6 +146,9 @@ final class PoolVerbs {
     /** Says in one line what the pool is doing, for a client whose command takes long. */
     static Reply progress(Call call) {
         PoolView view = call.view();
+        if (!view.isOnline()) {
+            return call.done("this host is " + StatusFormatter.word(call.member.state()));
+        }
         List<String> parts = new ArrayList<>();
         if (call.member.config().edition().isUnderWay()) {
             parts.add("the hosts are changing to configuration "
@@ -167,7 +170,10 @@ final class PoolVerbs {
         long running = view.vms().stream()
                 .filter(vm -> vm.state() == VmView.State.RUNNING)
                 .count();
-        parts.add(running + " of " + TextTable.count(view.vms().size(), "VM") + " running");
-        return call.done(view.whyStale().orElse(String.join("; ", parts)));
+        parts.add(
+                view.knowsVmStates()
+                        ? running + " of " + TextTable.count(view.vms().size(), "VM") + " running"
+                        : "the statefile is not responding");
+        return call.done(String.join("; ", parts));
     }
 }
