@@ -336,7 +336,8 @@ public final class Member implements AutoCloseable {
      * host's rack and other settings, and the VMs' pins, but not its maintenance. Never start the old machine again.
      */
     public CompletableFuture<Void> replace(UUID host, String name, InetSocketAddress... addresses) {
-        return editor.replace(hostConfig(host, name, addresses));
+        HostConfig machine = hostConfig(host, name, addresses);
+        return commands.run("replace a host with " + name, host, () -> editor.replace(machine));
     }
 
     /** Returns how far this member has come in the key change with the given {@link KeyChange#fingerprint}. */
