@@ -98,6 +98,14 @@
                 <artifactId>spotless-maven-plugin</artifactId>
                 <version>3.11.0</version>
             </plugin>
+            <plugin>
+                <artifactId>maven-install-plugin</artifactId>
+                <version>3.1.4</version>
+            </plugin>
+            <plugin>
+                <artifactId>maven-deploy-plugin</artifactId>
+                <version>3.1.4</version>
+            </plugin>
         </plugins>
     </build>
 </project>
