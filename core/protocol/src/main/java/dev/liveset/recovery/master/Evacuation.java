@@ -370,10 +370,10 @@ final class Evacuation {
             return Breach.CODE + breach.sentence("Without " + settings.name(host))
                     + " Bring other hosts back first, or "
                     + (breach.isOfRack()
-                            ? "drop that target until this one is back: liveset ha tolerate-rack no"
+                            ? "turn tolerate-rack off until this one is back."
                             : breach.target() == 0
                                     ? "shut VMs down."
-                                    : "ask for less until this one is back: liveset ha tolerate N");
+                                    : "tolerate fewer failures until this one is back.");
         }
         List<String> staying = new ArrayList<>();
         for (int place = 0; place < table.size(); place++) {
