@@ -1,0 +1,38 @@
+package dev.liveset.runtime.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.liveset.PoolConfig;
+import dev.liveset.agent.LifeNote;
+import dev.liveset.runtime.net.HeartbeatAddressesTest;
+import java.nio.file.Path;
+import java.util.UUID;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ResumeNotesTest {
+    private static final PoolConfig POOL = HeartbeatAddressesTest.pool("127.0.0.1");
+    private static final UUID BOOT = new UUID(1, 2);
+
+    @ParameterizedTest
+    @CsvSource({"true, 42", "false, 0"})
+    void aDeadlineCountsOnlyIfItsWatchdogEndedEveryVm(boolean endsEveryVm, long expected, @TempDir Path directory) {
+        LifeNote armed = new LifeNote();
+        armed.deadlineNanos = 42;
+        try (HostFiles files = open(directory)) {
+            ResumeNotes notes = new ResumeNotes();
+            notes.noteReach(endsEveryVm);
+            notes.begin(files, POOL, BOOT, 1, armed);
+        }
+
+        try (HostFiles files = open(directory)) {
+            assertEquals(expected, ResumeNotes.deadlineNanos(files, BOOT));
+            assertEquals(0, ResumeNotes.deadlineNanos(files, new UUID(3, 4)));
+        }
+    }
+
+    private static HostFiles open(Path directory) {
+        return StateDirectory.open(directory).notingIn(directory, POOL.hosts().get(0).id());
+    }
+}
