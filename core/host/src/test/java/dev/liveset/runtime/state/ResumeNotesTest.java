@@ -33,6 +33,7 @@ class ResumeNotesTest {
     }
 
     private static HostFiles open(Path directory) {
-        return StateDirectory.open(directory).notingIn(directory, POOL.hosts().get(0).id());
+        return StateDirectory.open(directory)
+                .notingIn(directory, POOL.hosts().get(0).id());
     }
 }
