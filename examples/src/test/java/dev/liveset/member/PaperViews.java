@@ -1,7 +1,6 @@
 package dev.liveset.member;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.VmId;
 import dev.liveset.agent.HostReport;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
@@ -9,7 +8,6 @@ import dev.liveset.failover.Rebalancing;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.runtime.PoolListener;
 import dev.liveset.runtime.ToldVerdict;
-import dev.liveset.sim.SimPools;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
@@ -41,13 +39,9 @@ public final class PaperViews {
                 "");
     }
 
-    public static Problem ofVm(String name) {
-        return problem(Problem.Code.VM_NO_ROOM, "").about(new VmId(0, 1), name);
-    }
+    
 
-    public static Problem ofHost(Problem.Code code) {
-        return problem(code, "").about(SimPools.fast(2).host(1));
-    }
+    
 
     public static Rebalancing rebalancing(PoolView view) {
         return new Placements(view.picture(), view.planned()).rebalancing();

@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import dev.liveset.Internal;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
@@ -17,8 +18,10 @@ import java.util.Set;
  * @param code the most informative of the verdicts
  * @param atMillis when the host was last known to run
  * @param detail the verdicts in the protocol's terms
+ * @hidden
  */
-record HostFailure(String host, VerdictCode code, long atMillis, String detail) {
+@Internal
+public record HostFailure(String host, VerdictCode code, long atMillis, String detail) {
     private static final Set<VerdictCode> REMOVALS =
             Set.of(VerdictCode.HOST_REMOVED, VerdictCode.HOST_RESTARTED, VerdictCode.HOST_POWERED_OFF);
 
@@ -57,7 +60,7 @@ record HostFailure(String host, VerdictCode code, long atMillis, String detail) 
     }
 
     /** How long a removed host had been silent on both the network and the statefile; 0 if that is not known. */
-    static long silenceMillis(Verdict removal) {
+    public static long silenceMillis(Verdict removal) {
         return removal.evidence().stream()
                 .flatMap(evidence -> evidence.ages().stream())
                 .filter(age -> age.channel() != Evidence.Channel.TIMER && age.millis() >= 0)
@@ -75,7 +78,7 @@ record HostFailure(String host, VerdictCode code, long atMillis, String detail) 
     }
 
     /** What happened, as a sentence. */
-    String withoutTime() {
+    public String withoutTime() {
         return host
                 + switch (code) {
                     case HOST_REMOVED -> " stopped responding: it lost power, crashed or hung.";
@@ -89,7 +92,7 @@ record HostFailure(String host, VerdictCode code, long atMillis, String detail) 
     }
 
     /** Why a host was fenced or removed, phrased to follow a colon. */
-    static String cause(VerdictCode code) {
+    public static String cause(VerdictCode code) {
         return switch (code) {
             case STATEFILE_LOST -> "it lost its storage while other hosts still had it";
             case NETWORK_LOST -> "it lost the network but still had storage";
@@ -112,7 +115,7 @@ record HostFailure(String host, VerdictCode code, long atMillis, String detail) 
     }
 
     /** What to check, as a sentence. */
-    String advice() {
+    public String advice() {
         return switch (code) {
             case STATEFILE_LOST -> "Check " + host + "'s path to the storage.";
             case NETWORK_LOST -> "Check " + host + "'s network link.";

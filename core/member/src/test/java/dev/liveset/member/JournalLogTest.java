@@ -163,7 +163,7 @@ class JournalLogTest {
         }
 
         assertEquals(
-                List.of("one", "Resolved: two"),
+                List.of("Problem: one", "Resolved: two"),
                 log.history().stream().map(JournalEvent::message).toList());
     }
 }

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.commands;
 
+import dev.liveset.daemon.status.WhyText;
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.compat.LegacyStartList;
 import dev.liveset.daemon.control.Flag;
@@ -96,13 +97,20 @@ public final class ControlHandler {
         }
     }
 
-    private Reply dispatch(Verb verb, Call call) throws IOException, InterruptedException {
+    private static Reply why(Call call) {
+ WhyText why = new WhyText(call.member, call.view(), call.arguments.isEmpty() ? null : call.last());
+ Request request = call.request;
+ return Reply.done(request.json() ? why.json() : why.text(request.has(Flag.ALL), request.has(Flag.VERBOSE)));
+}
+
+private Reply dispatch(Verb verb, Call call) throws IOException, InterruptedException {
         Member member = call.member;
         boolean isBare = call.arguments.isEmpty();
         boolean isOut = staysOut(member) || !joinFailure.get().isEmpty();
         return switch (verb) {
             case STATUS, VM_LIST, HOST_LIST, HA_MAX -> show(verb, call);
-            case WHY, ALERT_TEST, HOST_TIMES, HOST_AWAIT -> process.apply(verb, call.request);
+            case WHY -> why(call);
+case ALERT_TEST, HOST_TIMES, HOST_AWAIT -> process.apply(verb, call.request);
             case FATE, EVENTS -> FateRequests.of(() -> member).answer(call.request);
             case REBALANCE -> PoolVerbs.rebalance(call);
             case PROGRESS -> PoolVerbs.progress(call);

@@ -22,7 +22,10 @@ public interface HostOutput extends PoolListener {
     /** Something happened to a VM on this host; for example, it started. */
     void vm(String name, String what);
 
-    /** Prints a warning for the administrator. */
+    /** Logs a command and its result. The lab knows its own. */
+default void command(String sentence) {}
+
+/** Prints a warning for the administrator. */
     void warning(String sentence);
 
     /** Prints one line of the reply to a typed command. */

@@ -5,8 +5,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.daemon.status.HostFailure;
-import dev.liveset.daemon.status.NewsText;
+import dev.liveset.member.HostFailure;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.fencing.VerdictCode;
@@ -82,7 +81,7 @@ public final class PlainOutput implements HostOutput {
     public void stopped(String why) {
         if (!why.equals(lastFailure)) {
             lastFailure = why;
-            say((joined ? "stopped: " : "not joined: ") + NewsText.inPlainWords(why), LAST_LINE_MILLIS);
+            say((joined ? "stopped: " : "not joined: ") + why, LAST_LINE_MILLIS);
         }
         joined = false;
     }
@@ -114,6 +113,9 @@ public final class PlainOutput implements HostOutput {
     }
 
     @Override
+public void command(String sentence) { say(sentence, 0); }
+
+@Override
     public void answer(String order, String text) {
         say("answer " + order + ": " + text, 0);
     }
@@ -154,13 +156,20 @@ public final class PlainOutput implements HostOutput {
                             + over.unreadable().toSeconds() + " s and was overwritten",
                     0);
         } else if (event instanceof PoolEvent.Warning warning) {
-            warning(NewsText.inPlainWords(warning.sentence()));
+            warning(warning.sentence());
         }
     }
 
     @Override
     public void onNews(PoolNews news) {
-        warning(NewsText.of(news, pool));
+        for (VerdictCode code : VerdictCode.values()) {
+ if (news instanceof PoolNews.HostFenced fenced && code.name().equals(fenced.code())) {
+  HostFailure failure = new HostFailure(name(fenced.host()), code, 0, "");
+  warning(failure.withoutTime() + " " + failure.advice());
+  return;
+ }
+}
+warning(news.sentence());
     }
 
     private void sayChanges(PoolStatus status) {

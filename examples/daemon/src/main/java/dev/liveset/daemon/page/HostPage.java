@@ -1,23 +1,19 @@
 package dev.liveset.daemon.page;
 
+import java.util.stream.Collectors;
+import java.util.Comparator;
+import dev.liveset.member.JournalEvent;
+import java.util.stream.Stream;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.PoolEvent;
 import dev.liveset.daemon.control.Reply;
-import dev.liveset.daemon.status.HostFailure;
-import dev.liveset.daemon.status.NewsText;
-import dev.liveset.daemon.status.StatusTimestamps;
 import dev.liveset.member.Member;
 import dev.liveset.member.PoolView;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.PoolNews;
-import dev.liveset.runtime.LivesetHost;
-import dev.liveset.runtime.PoolListener;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Supplies the page and the metrics from the agent that runs in this process. */
 public final class HostPage implements PageSource {
@@ -27,12 +23,12 @@ public final class HostPage implements PageSource {
     /** A view that took long to render is kept this many times as long. */
     private static final int IDLE_FACTOR = 5;
 
+private static final int FAILOVERS = 3;
+private static final int EVENTS = 50;
+
     private final Member member;
     private final PoolConfig pool;
     private final String statefile;
-    private final Supplier<LivesetHost> host;
-    private final StatusTimestamps timestamps;
-    private final RecentEvents news;
     private final Function<List<String>, Reply> commands;
     private PageJson last;
     private long dueNanos;
@@ -42,36 +38,13 @@ public final class HostPage implements PageSource {
             Member member,
             PoolConfig pool,
             String statefile,
-            Supplier<LivesetHost> host,
-            StatusTimestamps timestamps,
+            
             Function<List<String>, Reply> commands) {
         this.commands = commands;
         this.member = member;
         this.pool = pool;
         this.statefile = statefile;
-        this.host = host;
-        this.timestamps = timestamps;
-        news = new RecentEvents(pool);
-    }
-
-    /** Returns a listener that records the events for the page and then passes them on. */
-    public PoolListener before(PoolListener next) {
-        return new PoolListener() {
-            @Override
-            public void onEvent(PoolEvent event) {
-                news.take(event);
-                next.onEvent(event);
-            }
-
-            @Override
-            public void onNews(PoolNews told) {
-                if (!(told instanceof PoolNews.HostFenced)) { // The page lists host failures from the verdicts.
-                    news.take(new PoolEvent.Warning(NewsText.of(told, pool)));
-                }
-                next.onNews(told);
-            }
-        };
-    }
+        }
 
     /** Returns the page's JSON for a pool in which no host answers. */
     public static String nobody(PoolConfig pool, String sentence) {
@@ -83,20 +56,30 @@ public final class HostPage implements PageSource {
         if (last == null || System.nanoTime() - dueNanos >= 0) {
             PoolView view = member.view().join();
             long begun = System.nanoTime();
-            PageSurvey past = PageSurvey.of(timestamps.history(), failures(), news.latest());
-            last = new PageJson(view, pool, statefile, past.failovers(), past.events());
+            last = new PageJson(view, pool, statefile, failovers(), events());
             dueNanos = begun + Math.max(FRESH_NANOS, IDLE_FACTOR * (System.nanoTime() - begun));
         }
         return last.text(knownVms);
     }
 
-    private List<HostFailure> failures() {
-        LivesetHost agent = host.get();
-        return pool.hosts().stream()
-                .filter(one -> agent != null && !one.isVacant())
-                .flatMap(one -> HostFailure.in(one.name(), agent.why(one.id())).stream())
-                .toList();
-    }
+    private List<PageJson.Item> failovers() {
+ return newest(FAILOVERS, member.journal().failovers().stream().map(one -> item(one.failure(), one.failure().message() + " " + one.summary(), one.placements())));
+}
+
+/** Problems have their own list. */
+private List<PageJson.Item> events() {
+ Map<Boolean, List<PageJson.Item>> byVm = member.journal().history().stream()
+   .filter(event -> !(event instanceof JournalEvent.ProblemEvent))
+   .collect(Collectors.partitioningBy(event -> event.vm().isPresent(), Collectors.mapping(event -> item(event, event.message(), ""), Collectors.toList())));
+ // A failover of many VMs must not push everything else off the page.
+ return newest(EVENTS, Stream.concat(byVm.get(false).stream(), newest(EVENTS / 2, byVm.get(true).stream()).stream()));
+}
+
+private static PageJson.Item item(JournalEvent event, String sentence, String detail) { return new PageJson.Item(event.time().toEpochMilli(), sentence, detail); }
+
+private static List<PageJson.Item> newest(int count, Stream<PageJson.Item> items) {
+ return items.sorted(Comparator.comparingLong(PageJson.Item::atMillis).reversed()).limit(count).toList();
+}
 
     @Override
     public String metrics() {

@@ -4,7 +4,6 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.liveset.LivesetException;
-import dev.liveset.daemon.status.NewsText;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.recovery.CommandResult;
 import java.io.IOException;
@@ -200,7 +199,7 @@ public final class PageServer implements AutoCloseable {
         }
         return result.status() == CommandResult.Status.DONE
                 ? new Answer(200, TEXT, ("Done. " + result.sentence()).strip() + "\n")
-                : new Answer(409, TEXT, NewsText.of(result) + "\n");
+                : new Answer(409, TEXT, result.sentence() + "\n");
     }
 
     /** The fields of a form or a query; throws {@link LivesetException} when they are none. */

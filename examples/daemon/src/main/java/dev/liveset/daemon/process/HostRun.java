@@ -24,11 +24,6 @@ import dev.liveset.daemon.page.HostPage;
 import dev.liveset.daemon.page.PageServer;
 import dev.liveset.daemon.status.AlertProgram;
 import dev.liveset.daemon.status.AlertWatch;
-import dev.liveset.daemon.status.History;
-import dev.liveset.daemon.status.HistoryLookup;
-import dev.liveset.daemon.status.HistoryWatch;
-import dev.liveset.daemon.status.StatefileReader;
-import dev.liveset.daemon.status.StatusTimestamps;
 import dev.liveset.daemon.support.Signals;
 import dev.liveset.daemon.vms.ReportingHypervisor;
 import dev.liveset.daemon.vms.VmBackend;
@@ -40,7 +35,6 @@ import dev.liveset.io.FireDrill;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.ProcessGroup;
 import dev.liveset.member.Member;
-import dev.liveset.member.PoolPicture;
 import dev.liveset.member.Problem;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.replay.HostRecorder;
@@ -137,7 +131,6 @@ final class HostRun {
     private final Hypervisor hypervisor;
 
     private final OutputQueue outbox;
-    private final StatusTimestamps timestamps;
     private final Member member;
     private final LegacyStartList pendingStarts;
     private final ConfigChanges changes;
@@ -145,7 +138,6 @@ final class HostRun {
     private final int self;
     private final boolean isSuccessor;
     private final HostPage pageSource;
-    private final StatefileReader disk;
     private final AlertProgram alertProgram;
     /** Done when the first agent has joined, or failed to. */
     private final CompletableFuture<Void> firstStart = new CompletableFuture<>();
@@ -198,13 +190,12 @@ final class HostRun {
         hypervisor = previous == null
                 ? options.vms().hypervisor(name, this::shellDisks, options.hardware() != null)
                 : previous.hypervisor;
-        timestamps = new StatusTimestamps(output);
+        
         // Alerts that are waiting for a retry must survive a change of the pool.
         alertProgram = previous == null
                 ? new AlertProgram(options.reporting().alertProgram(), output::warning)
                 : previous.alertProgram;
-        disk = new StatefileReader(file, self, options.keys());
-        pageSource = new HostPage(member, file.pool(), disk.location(), () -> host, timestamps, terse("the page"));
+        pageSource = new HostPage(member, file.pool(), StatefileDisk.words(file.statefile()), terse("the page"));
         pendingStarts = new LegacyStartList(file.pool(), options.stateDirectory());
         changes = previous == null ? new ConfigChanges(given, options.keys()) : previous.changes;
         VmVerbs vms =
@@ -232,6 +223,7 @@ final class HostRun {
     /** Announces the process, and starts reading its standard input. */
     void begin(Supplier<LivesetHost> current) {
         output.began(ProcessHandle.current().pid());
+if (!options.inLab()) { new AlertWatch(member, alertProgram, options.stateDirectory(), output::warning).start(output::command); }
         stdin = new StdinHandler(
                 member,
                 options.file().pool(),
@@ -255,13 +247,7 @@ final class HostRun {
         if (!options.inLab()) {
             open.add(ControlSocket.open(
                     options.stateDirectory(), words -> handler.answer(member.as("the command line"), words))::close);
-            AlertWatch alerts = new AlertWatch(member, alertProgram, output::warning);
-            alerts.start();
-            open.add(alerts::close);
-        }
-        open.add(new HistoryWatch(
-                        options.file().pool(), () -> host, disk, timestamps, options.stateDirectory(), output::warning)
-                .start()::close);
+            }
         if (options.reporting().page() != null) {
             page().ifPresent(page -> open.add(page::close));
         }
@@ -314,12 +300,6 @@ final class HostRun {
             return request.formatted(alertProgram.test(pool.host(self).name()));
         } else if (verb == Verb.HOST_TIMES) {
             return Reply.done(member.host().times().text());
-        } else if (verb == Verb.WHY) {
-            PoolPicture picture = new PoolPicture(pool, host.status(), disk.manifests());
-            History story = new HistoryLookup(host, picture, member.view().join(), timestamps)
-                    .about(request.arguments().get(0));
-            return Reply.done(
-                    request.json() ? story.json() : story.text(request.has(Flag.ALL), request.has(Flag.VERBOSE)));
         }
         awaitFirstStart(pool.longestWatchdogNanos());
         return Reply.done("");
@@ -488,7 +468,7 @@ final class HostRun {
                 .maxVms(file.maxVms())
                 .recorder(options.reporting().recorder())
                 .dryRun(next -> options.check())
-                .listener(pageSource.before(timestamps));
+                .listener(output);
         if (hypervisor == null) {
             builder.livesetOnly();
         } else {

@@ -1,5 +1,8 @@
 package dev.liveset.daemon.process;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import dev.liveset.member.JournalEvent;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
@@ -19,7 +22,6 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.LivesetHost;
-import dev.liveset.runtime.ToldOfVm;
 import dev.liveset.runtime.ToldVerdict;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -160,7 +162,6 @@ final class StdinHandler {
     }
 
     /** Answers with all verdicts, the newest first. */
-    @SuppressWarnings("deprecation") // The answer keeps its released form.
     private void why(String request, LivesetHost current, String name) {
         VmId vm = Names.findVm(name, member.view().join())
                 .map(named -> VmId.of(named.id()))
@@ -174,16 +175,17 @@ final class StdinHandler {
                             () -> output.answer(request, "refused: There is no host or VM '" + name + "'."));
             return;
         }
-        List<ToldOfVm> story = current.why(vm);
+        List<JournalEvent> story = new ArrayList<>(member.journal().history(vm.uuid()));
+Collections.reverse(story);
         if (story.isEmpty()) {
             output.answer(
                     request,
-                    "nothing was told of " + name + " here; ask the master, and the host on which it should run");
+                    "nothing was told of " + name);
         }
-        for (ToldOfVm told : story) {
+        for (JournalEvent told : story) {
             output.answer(
                     request,
-                    String.format(Locale.ROOT, "%d s ago: %s", secondsSince(told.wallClockMillis()), told.sentence()));
+                    String.format(Locale.ROOT, "%d s ago: %s", secondsSince(told.time().toEpochMilli()), told.message()));
         }
     }
 

@@ -1,80 +1,101 @@
 package dev.liveset.daemon.status;
 
+import dev.liveset.runtime.files.AtomicFiles;
+import java.util.function.Consumer;
+import java.time.Duration;
+import java.nio.file.Files;
+import java.io.IOException;
+import dev.liveset.IoReason;
+import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Member;
+import java.util.Optional;
+import java.nio.file.Path;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
-
-/**
- * Scans for problems periodically, and reports them to the journal and to the administrator's alert program. Every host
- * reports its own problems; only the master reports those of the pool.
- */
+/** Logs the commands and problems that this host has recorded in the journal, and passes the alerts to their program. */
 public final class AlertWatch {
-    private static final long SCAN_SECONDS = 10;
-
     private final Member member;
     private final AlertProgram program;
     private final Consumer<String> warnings;
 
-    private final AlertTracker alerts = new AlertTracker();
-    private final AlertTracker ownAlerts = new AlertTracker();
-    private final Thread thread = new Thread(this::run, "alerts");
+    /** Holds the position of the last delivered alert. A problem is raised only once, so a restart must not lose it. */
+    private final Path file;
 
-    public AlertWatch(Member member, AlertProgram program, Consumer<String> warnings) {
+    private long position;
+    private boolean hasUnsaved;
+
+    public AlertWatch(Member member, AlertProgram program, Path stateDirectory, Consumer<String> warnings) {
         this.member = member;
         this.program = program;
         this.warnings = warnings;
+        file = stateDirectory.resolve("alerts");
+        try {
+            position = Math.max(0, Long.parseLong(Files.readString(file).strip()));
+        } catch (IOException | NumberFormatException e) {
+            position = 0; // Better an alert twice than never.
+        }
     }
 
-    public void start() {
+    /** Runs for the life of the process. */
+    public void start(Consumer<String> commands) {
+        Thread thread = new Thread(() -> run(commands), "alerts");
         thread.setDaemon(true);
         thread.start();
     }
 
-    /** Stops the reports. */
-    public void close() {
-        thread.interrupt();
-    }
-
-    private void run() {
+    private void run(Consumer<String> commands) {
+        member.journal().addListener(event -> {
+            if (event instanceof JournalEvent.CommandEvent && isOwn(event)) {
+                commands.accept(event.message());
+            }
+        });
         try {
             while (true) {
-                TimeUnit.SECONDS.sleep(SCAN_SECONDS);
-                PoolView view = member.view().join();
-                Map<Boolean, List<Problem>> byLocal = view.problems().stream()
-                        .filter(Problem::isAlert)
-                        .collect(Collectors.partitioningBy(Problem::isLocal));
-                List<AlertTracker.Alert> news =
-                        new ArrayList<>(ownAlerts.scan(new AlertTracker.Scan(byLocal.get(true), true)));
-                if (view.master()
-                        .filter(master -> master.id().equals(view.observer()))
-                        .isEmpty()) {
-                    alerts.forget();
-                } else {
-                    news.addAll(alerts.scan(new AlertTracker.Scan(byLocal.get(false), view.knowsVmStates())));
-                }
-                for (AlertTracker.Alert alert : news) {
-                    report(alert, view);
-                }
-                program.deliver();
+                TimeUnit.SECONDS.sleep(1);
+                deliver(() -> member.view().join());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void report(AlertTracker.Alert alert, PoolView view) {
-        Problem trouble = alert.trouble();
-        String sentence = alert.isOver() ? "Resolved: " + ProblemText.headline(trouble) : ProblemText.of(trouble, view);
-        String code = trouble.alertName().isEmpty() ? "LIVESET" : trouble.alertName();
+    private boolean isOwn(JournalEvent event) {
+        return event.recordedBy().equals(Optional.of(member.id()));
+    }
+
+    void deliver(Supplier<PoolView> views) throws InterruptedException {
+        PoolView view = null;
+        for (JournalEvent event : member.journal().after(position)) {
+            position = event.position();
+            if (event instanceof JournalEvent.ProblemEvent alert && isOwn(alert) && alert.problem().isAlert()) {
+                view = view == null ? views.get() : view;
+                // A reinstalled host gets its old events back from the others.
+                if (Duration.between(alert.time(), view.time()).toDays() < 1) {
+                    report(alert.problem(), alert.type() == JournalEvent.Type.PROBLEM_ENDED, view);
+                }
+                hasUnsaved = true;
+            }
+        }
+        program.deliver();
+        if (hasUnsaved && !program.hasWaiting()) {
+            hasUnsaved = false;
+            try {
+                AtomicFiles.replace(file, (position + "\n").getBytes(StandardCharsets.UTF_8));
+            } catch (IOException e) {
+                warnings.accept(file + " cannot be written, so a restart may repeat alerts: " + IoReason.of(e) + ".");
+            }
+        }
+    }
+
+    private void report(Problem problem, boolean isOver, PoolView view) {
+        String sentence = isOver ? "Resolved: " + ProblemText.headline(problem) : ProblemText.of(problem, view);
+        String code = problem.alertName().isEmpty() ? "LIVESET" : problem.alertName();
         warnings.accept(code + ": " + sentence);
-        if (!trouble.subject().equals(AlertProgram.ABOUT)) { // It cannot deliver the news of its own failure.
-            program.add(trouble.key(), code, alert.isOver(), sentence);
+        if (!problem.subject().equals(AlertProgram.ABOUT)) { // It cannot deliver the news of its own failure.
+            program.add(problem.key(), code, isOver, sentence);
         }
     }
 }

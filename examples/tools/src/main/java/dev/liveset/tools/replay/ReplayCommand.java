@@ -1,8 +1,8 @@
 package dev.liveset.tools.replay;
 
+import dev.liveset.member.Journal;
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
-import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
@@ -15,7 +15,6 @@ import dev.liveset.agent.Output;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.output.PlainOutput;
-import dev.liveset.daemon.status.HistoryFile;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.recovery.CommandPacket;
 import dev.liveset.recovery.PoolTable;
@@ -206,11 +205,7 @@ public final class ReplayCommand implements Callable<Integer> {
         } else if (!noNames) {
             Path directory =
                     Files.isDirectory(file) ? file : file.toAbsolutePath().getParent();
-            try {
-                known.putAll(HistoryFile.read(directory).names());
-            } catch (IOException e) {
-                out.println("The names of the VMs cannot be read from " + directory + ": " + IoReason.of(e) + ".");
-            }
+            Journal.vmNamesIn(directory).forEach((vm, name) -> known.put(VmId.of(vm), name));
         }
         return known;
     }

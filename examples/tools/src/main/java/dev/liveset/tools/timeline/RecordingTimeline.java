@@ -7,8 +7,7 @@ import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.daemon.status.HostFailure;
-import dev.liveset.daemon.status.NewsText;
+import dev.liveset.member.HostFailure;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
@@ -126,7 +125,7 @@ public final class RecordingTimeline {
                 dies(Math.max(0, at - HostFailure.silenceMillis(removed.verdict()) / 1e3), host, why);
             }
         } else if (event instanceof PoolEvent.Warning warning) {
-            incident.note(at, self, reveal.apply(NewsText.inPlainWords(warning.sentence())));
+            incident.note(at, self, reveal.apply(warning.sentence()));
         } else if (event instanceof PoolEvent.RestartFailed failed) {
             incident.note(
                     at,

@@ -1,5 +1,11 @@
-package dev.liveset.daemon.status;
+package dev.liveset.member;
 
+import dev.liveset.Generation;
+import dev.liveset.HostConfig;
+import dev.liveset.HostId;
+import java.util.Optional;
+import dev.liveset.PoolConfig;
+import java.util.UUID;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,12 +13,9 @@ import dev.liveset.Phase;
 import dev.liveset.PoolState;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.daemon.status.PoolHistory.Kind;
-import dev.liveset.daemon.support.TestPool;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
-import dev.liveset.member.PoolPicture;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
@@ -20,28 +23,27 @@ import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.ToldVerdict;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class PoolHistoryTest {
+class StateChangesTest {
     private static final VmId WEB = new VmId(0, 1);
     private static final VmId DB = new VmId(0, 2);
 
-    private final PoolHistory history = new PoolHistory();
+    private static final PoolConfig POOL = new PoolConfig("Test", Generation.parse("6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b77"),
+IntStream.rangeClosed(1, 3).mapToObj(n -> new HostConfig(HostId.of(new UUID(n, n)), "h" + n, List.of())).toList(), TestMachine.TIMINGS, PoolConfig.Mode.STRICT);
+
+private final JournalLog log = new JournalLog();
     private final Map<VmId, VmRecord> vms = new LinkedHashMap<>();
     private final List<ToldVerdict> verdicts = new ArrayList<>();
     private final List<List<Claim>> claims = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     private final long[] incarnations = {5, 5, 5};
-    private long liveset = 0b111;
+    private PoolPicture picture;
+private long liveset = 0b111;
     private long now = 1_000_000;
 
     private void run(VmId vm, int host) {
@@ -79,7 +81,10 @@ class PoolHistoryTest {
                 .mapToObj(host -> new Manifest(
                         host, incarnations[host], 1, 0, host, true, 4000, 0, 1024, claims.get(host), List.of()))
                 .toList();
-        return history.observe(new PoolPicture(TestPool.POOL, status, manifests), host -> verdicts, now);
+        picture = new PoolPicture(POOL, status, manifests);
+List<JournalEntry> changes = StateChanges.between(log, picture, host -> HostFailure.in("h3", verdicts), now);
+changes.forEach(entry -> log.record(0, entry, now));
+return !changes.isEmpty();
     }
 
     /** The third host is removed now, after 18 s of silence. */
@@ -90,14 +95,12 @@ class PoolHistoryTest {
     }
 
     private List<String> of(VmId vm) {
-        return history.about(Kind.VM, vm.toString()).stream()
-                .map(PoolHistory.Entry::sentence)
-                .toList();
+        List<String> newestFirst = new ArrayList<>();
+log.history().stream().filter(event -> event.vm().equals(Optional.of(vm.uuid()))).forEach(event -> newestFirst.add(0, event.message()));
+return newestFirst;
     }
 
-    private PoolHistory.Entry failover() {
-        return history.failover(HostFailure.in("h3", verdicts).get(0)).orElseThrow();
-    }
+    private Failover failover() { return Failover.in(log.history()).get(0); }
 
     @Test
     void shouldCountAFailoverFromTheLastSignOfLife() {
@@ -108,36 +111,37 @@ class PoolHistoryTest {
         liveset = 0b011;
         removeH3(VerdictCode.HOST_REMOVED);
         lookAfter(0);
-        assertEquals("2 VMs have not restarted.", failover().sentence());
+        assertEquals("2 VMs have not restarted.", failover().summary());
         run(WEB, 0);
         lookAfter(1);
         assertEquals(
                 "1 VM restarted on h1 in 19 s. 1 VM has not restarted.",
-                failover().sentence());
-        assertEquals("On h1: web. Not restarted: db.", failover().detail());
+                failover().summary());
+        assertEquals("On h1: web. Not restarted: db.", failover().placements());
         run(DB, 1);
         lookAfter(2);
-        assertEquals("2 VMs restarted on h1 and h2 in 21 s.", failover().sentence());
+        assertEquals("2 VMs restarted on h1 and h2 in 21 s.", failover().summary());
         assertEquals(
                 List.of("db restarted on h2, 21 s after h3 failed.", "db was running on h3 when that host failed."),
-                of(DB));
-        assertEquals(1, history.of(Kind.FAILOVER).size());
+                of(DB).subList(0, 2));
+        assertEquals(1, Failover.in(log.history()).size());
     }
 
     @Test
     void shouldSeeTheFailoverOfAHostThatIsBackBeforeTheNextLook() {
         run(WEB, 2);
         lookAfter(0);
-        removeH3(VerdictCode.HOST_RESTARTED);
+        now += 60_000;
+removeH3(VerdictCode.HOST_RESTARTED);
         incarnations[2]++;
         claims.get(2).clear();
         run(WEB, 0);
         lookAfter(1);
-        assertEquals("1 VM restarted on h1 in 19 s.", failover().sentence());
+        assertEquals("1 VM restarted on h1 in 19 s.", failover().summary());
     }
 
     @Test
-    void shouldRecordTheLifeOfAVmAndKeepItAcrossARestart(@TempDir Path directory) throws IOException {
+    void shouldRecordTheLifeOfAVm() {
         lookAfter(0);
         run(WEB, 0);
         lookAfter(1);
@@ -161,11 +165,29 @@ class PoolHistoryTest {
                         "web started on h1.",
                         "web was added to the pool."),
                 of(WEB));
-        assertTrue(history.of(Kind.FAILOVER).isEmpty());
+        assertTrue(Failover.in(log.history()).isEmpty());
 
-        HistoryFile.write(directory, history.content());
-        Files.writeString(
-                directory.resolve("history"), "VM\tdamaged\ta\tb\tc\nLATER\t1\ta\tb\tc\n", StandardOpenOption.APPEND);
-        assertEquals(history.content(), HistoryFile.read(directory));
-    }
+        }
+
+@Test
+void shouldSeeTheLossOfAVmWhoseStartWasNeverRecorded() {
+ lookAfter(0);
+ run(WEB, 2);
+ liveset = 0b011;
+ lookAfter(1);
+
+ assertEquals("Not restarted: web.", failover().placements());
+}
+
+@Test
+void shouldNotResolveAMissingWatchdogWhenItsHostFails() {
+ JournalEntry unarmed = JournalEntry.of(JournalEvent.Type.PROBLEM_RAISED, now, "").with(JournalEntry.Field.CODE, Problem.Code.HOST_UNARMED).about(POOL.host(2));
+ for (long hosts : List.of(0b111L, 0b011L)) {
+   liveset = hosts;
+   lookAfter(1);
+   Observations.Snapshot seen = new Observations(() -> now).snapshot(picture, host -> List.of(), List.of());
+
+   assertEquals(hosts == 0b111, ProblemChanges.wouldShow(new PoolView(new UUID(1, 1), picture, seen, ""), unarmed));
+ }
+}
 }

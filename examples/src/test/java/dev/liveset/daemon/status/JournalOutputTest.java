@@ -1,0 +1,68 @@
+package dev.liveset.daemon.status;
+
+import org.junit.jupiter.api.AfterEach;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.time.Duration;
+import java.nio.file.Files;
+import java.util.List;
+import dev.liveset.LivesetException;
+import dev.liveset.member.Member;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import dev.liveset.sim.TestPool;
+import org.junit.jupiter.api.Tag;
+
+/** What {@code why} and the alerts make of the journal. */
+@Tag("slow")
+class JournalOutputTest {
+    private final TestPool pool = TestPool.of(3);
+
+    @AfterEach
+    void close() {
+        pool.close();
+    }
+
+    private WhyText why(String host, String name) {
+        return new WhyText(pool.member(host), pool.await(pool.member(host).view()), name);
+    }
+
+    @Test
+    void shouldTellTheSameStoryOnEveryHost() {
+        pool.startVm("db", "h3");
+        pool.play("1 power-off h3").run(Duration.ofSeconds(15));
+        pool.await(pool.member("h2").as("alice").operations().setPool("ha", "no"));
+        pool.run(Duration.ofSeconds(1));
+
+        assertEquals(why("h1", "db").json(), why("h2", "db").json());
+        String host = why("h2", "h3").text(false, true);
+        assertTrue(host.matches("(?s)h3 is offline.*1 VM restarted on h. in . s. On h.: db.*HOST_REMOVED: .*"), host);
+        String all = why("h1", null).text(false, false);
+        assertTrue(all.matches("(?s).*alice on h2: switch HA off. Done.*--all shows \\d+ more."), all);
+        assertTrue(why("h1", null).text(true, false).contains("switch HA on"));
+        assertTrue(why("h1", "h2").text(false, false).contains("switch HA off"));
+        assertThrows(LivesetException.class, () -> why("h1", "dbb"));
+    }
+
+    @Test
+    void shouldDeliverAnAlertOnceInThePoolAlsoAfterARestart(@TempDir Path root) throws Exception {
+        pool.play("power-off h3").run(Duration.ofSeconds(25));
+        List<Integer> logged = new ArrayList<>();
+        // The first process cannot deliver it, the second does, and the third has nothing to do.
+        for (Path program : Arrays.asList(root.resolve("missing"), null, null)) {
+            List<String> lines = new ArrayList<>();
+            for (String host : List.of("h1", "h2")) {
+                Member member = pool.member(host);
+                new AlertWatch(member, new AlertProgram(program, any -> {}), Files.createDirectories(root.resolve(host)), lines::add).deliver(() -> pool.await(member.view()));
+            }
+            lines.forEach(line -> assertTrue(line.startsWith("HA_HOST_FAILED: h3 stopped responding"), line));
+            logged.add(lines.size());
+        }
+
+        assertEquals(List.of(1, 1, 0), logged);
+    }
+}
