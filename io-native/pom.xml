@@ -32,6 +32,13 @@
             <version>${asm.version}</version>
             <scope>test</scope>
         </dependency>
+        <!-- PublicApiTest reads every published module. -->
+        <dependency>
+            <groupId>dev.liveset</groupId>
+            <artifactId>liveset-micrometer</artifactId>
+            <version>${project.version}</version>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <profiles>

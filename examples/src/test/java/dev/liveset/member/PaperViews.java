@@ -39,10 +39,6 @@ public final class PaperViews {
                 "");
     }
 
-    
-
-    
-
     public static Rebalancing rebalancing(PoolView view) {
         return new Placements(view.picture(), view.planned()).rebalancing();
     }

@@ -1,9 +1,9 @@
 package dev.liveset.member;
 
-import dev.liveset.runtime.ToldVerdict;
 import dev.liveset.HostId;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
+import dev.liveset.runtime.ToldVerdict;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -62,12 +62,14 @@ public final class Journal {
     }
 
     /** Returns the protocol's latest decisions about a host, newest first. This evidence is not copied between hosts. */
-public List<ToldVerdict> verdicts(UUID host) {
- Agent agent = supervisor.agent();
- return agent == null || PoolEditor.placeOf(agent.pool(), HostId.of(host)) < 0 ? List.of() : agent.host().why(HostId.of(host));
-}
+    public List<ToldVerdict> verdicts(UUID host) {
+        Agent agent = supervisor.agent();
+        return agent == null || PoolEditor.placeOf(agent.pool(), HostId.of(host)) < 0
+                ? List.of()
+                : agent.host().why(HostId.of(host));
+    }
 
-/** Returns the problems that were raised and have not ended, including those that only another host can see. */
+    /** Returns the problems that were raised and have not ended, including those that only another host can see. */
     public List<Problem> openProblems() {
         return store.log().states().values().stream()
                 .filter(state -> state.type() == JournalEvent.Type.PROBLEM_RAISED)

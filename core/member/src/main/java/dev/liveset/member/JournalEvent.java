@@ -101,8 +101,12 @@ public class JournalEvent {
 
     /** Returns what has happened, for people. Its wording may change. */
     public final String message() {
-        String prefix = switch (type()) { case PROBLEM_RAISED -> "Problem: "; case PROBLEM_ENDED -> "Resolved: "; default -> ""; };
-return prefix + entry.get(Field.MESSAGE);
+        String prefix = switch (type()) {
+            case PROBLEM_RAISED -> "Problem: ";
+            case PROBLEM_ENDED -> "Resolved: ";
+            default -> "";
+        };
+        return prefix + entry.get(Field.MESSAGE);
     }
 
     /** Returns the host that the event is about, or the host of its VM. */

@@ -1,15 +1,13 @@
 package dev.liveset.member;
 
-import dev.liveset.Generation;
-import dev.liveset.HostConfig;
-import dev.liveset.HostId;
-import java.util.Optional;
-import dev.liveset.PoolConfig;
-import java.util.UUID;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.Generation;
+import dev.liveset.HostConfig;
+import dev.liveset.HostId;
 import dev.liveset.Phase;
+import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
@@ -27,6 +25,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -34,16 +34,22 @@ class StateChangesTest {
     private static final VmId WEB = new VmId(0, 1);
     private static final VmId DB = new VmId(0, 2);
 
-    private static final PoolConfig POOL = new PoolConfig("Test", Generation.parse("6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b77"),
-IntStream.rangeClosed(1, 3).mapToObj(n -> new HostConfig(HostId.of(new UUID(n, n)), "h" + n, List.of())).toList(), TestMachine.TIMINGS, PoolConfig.Mode.STRICT);
+    private static final PoolConfig POOL = new PoolConfig(
+            "Test",
+            Generation.parse("6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b77"),
+            IntStream.rangeClosed(1, 3)
+                    .mapToObj(n -> new HostConfig(HostId.of(new UUID(n, n)), "h" + n, List.of()))
+                    .toList(),
+            TestMachine.TIMINGS,
+            PoolConfig.Mode.STRICT);
 
-private final JournalLog log = new JournalLog();
+    private final JournalLog log = new JournalLog();
     private final Map<VmId, VmRecord> vms = new LinkedHashMap<>();
     private final List<ToldVerdict> verdicts = new ArrayList<>();
     private final List<List<Claim>> claims = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     private final long[] incarnations = {5, 5, 5};
     private PoolPicture picture;
-private long liveset = 0b111;
+    private long liveset = 0b111;
     private long now = 1_000_000;
 
     private void run(VmId vm, int host) {
@@ -82,9 +88,9 @@ private long liveset = 0b111;
                         host, incarnations[host], 1, 0, host, true, 4000, 0, 1024, claims.get(host), List.of()))
                 .toList();
         picture = new PoolPicture(POOL, status, manifests);
-List<JournalEntry> changes = StateChanges.between(log, picture, host -> HostFailure.in("h3", verdicts), now);
-changes.forEach(entry -> log.record(0, entry, now));
-return !changes.isEmpty();
+        List<JournalEntry> changes = StateChanges.between(log, picture, host -> HostFailure.in("h3", verdicts), now);
+        changes.forEach(entry -> log.record(0, entry, now));
+        return !changes.isEmpty();
     }
 
     /** The third host is removed now, after 18 s of silence. */
@@ -96,11 +102,15 @@ return !changes.isEmpty();
 
     private List<String> of(VmId vm) {
         List<String> newestFirst = new ArrayList<>();
-log.history().stream().filter(event -> event.vm().equals(Optional.of(vm.uuid()))).forEach(event -> newestFirst.add(0, event.message()));
-return newestFirst;
+        log.history().stream()
+                .filter(event -> event.vm().equals(Optional.of(vm.uuid())))
+                .forEach(event -> newestFirst.add(0, event.message()));
+        return newestFirst;
     }
 
-    private Failover failover() { return Failover.in(log.history()).get(0); }
+    private Failover failover() {
+        return Failover.in(log.history()).get(0);
+    }
 
     @Test
     void shouldCountAFailoverFromTheLastSignOfLife() {
@@ -132,7 +142,7 @@ return newestFirst;
         run(WEB, 2);
         lookAfter(0);
         now += 60_000;
-removeH3(VerdictCode.HOST_RESTARTED);
+        removeH3(VerdictCode.HOST_RESTARTED);
         incarnations[2]++;
         claims.get(2).clear();
         run(WEB, 0);
@@ -166,28 +176,30 @@ removeH3(VerdictCode.HOST_RESTARTED);
                         "web was added to the pool."),
                 of(WEB));
         assertTrue(Failover.in(log.history()).isEmpty());
+    }
 
+    @Test
+    void shouldSeeTheLossOfAVmWhoseStartWasNeverRecorded() {
+        lookAfter(0);
+        run(WEB, 2);
+        liveset = 0b011;
+        lookAfter(1);
+
+        assertEquals("Not restarted: web.", failover().placements());
+    }
+
+    @Test
+    void shouldNotResolveAMissingWatchdogWhenItsHostFails() {
+        JournalEntry unarmed = JournalEntry.of(JournalEvent.Type.PROBLEM_RAISED, now, "")
+                .with(JournalEntry.Field.CODE, Problem.Code.HOST_UNARMED)
+                .about(POOL.host(2));
+        for (long hosts : List.of(0b111L, 0b011L)) {
+            liveset = hosts;
+            lookAfter(1);
+            Observations.Snapshot seen = new Observations(() -> now).snapshot(picture, host -> List.of(), List.of());
+
+            assertEquals(
+                    hosts == 0b111, ProblemChanges.wouldShow(new PoolView(new UUID(1, 1), picture, seen, ""), unarmed));
         }
-
-@Test
-void shouldSeeTheLossOfAVmWhoseStartWasNeverRecorded() {
- lookAfter(0);
- run(WEB, 2);
- liveset = 0b011;
- lookAfter(1);
-
- assertEquals("Not restarted: web.", failover().placements());
-}
-
-@Test
-void shouldNotResolveAMissingWatchdogWhenItsHostFails() {
- JournalEntry unarmed = JournalEntry.of(JournalEvent.Type.PROBLEM_RAISED, now, "").with(JournalEntry.Field.CODE, Problem.Code.HOST_UNARMED).about(POOL.host(2));
- for (long hosts : List.of(0b111L, 0b011L)) {
-   liveset = hosts;
-   lookAfter(1);
-   Observations.Snapshot seen = new Observations(() -> now).snapshot(picture, host -> List.of(), List.of());
-
-   assertEquals(hosts == 0b111, ProblemChanges.wouldShow(new PoolView(new UUID(1, 1), picture, seen, ""), unarmed));
- }
-}
+    }
 }

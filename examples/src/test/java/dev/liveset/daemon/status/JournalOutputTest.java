@@ -1,21 +1,22 @@
 package dev.liveset.daemon.status;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.util.List;
-import dev.liveset.LivesetException;
-import dev.liveset.member.Member;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.liveset.LivesetException;
+import dev.liveset.member.Member;
 import dev.liveset.sim.TestPool;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code why} and the alerts make of the journal. */
 @Tag("slow")
@@ -57,7 +58,12 @@ class JournalOutputTest {
             List<String> lines = new ArrayList<>();
             for (String host : List.of("h1", "h2")) {
                 Member member = pool.member(host);
-                new AlertWatch(member, new AlertProgram(program, any -> {}), Files.createDirectories(root.resolve(host)), lines::add).deliver(() -> pool.await(member.view()));
+                new AlertWatch(
+                                member,
+                                new AlertProgram(program, any -> {}),
+                                Files.createDirectories(root.resolve(host)),
+                                lines::add)
+                        .deliver(() -> pool.await(member.view()));
             }
             lines.forEach(line -> assertTrue(line.startsWith("HA_HOST_FAILED: h3 stopped responding"), line));
             logged.add(lines.size());

@@ -1,6 +1,5 @@
 package dev.liveset.daemon.commands;
 
-import dev.liveset.daemon.status.WhyText;
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.compat.LegacyStartList;
 import dev.liveset.daemon.control.Flag;
@@ -9,6 +8,7 @@ import dev.liveset.daemon.control.Request;
 import dev.liveset.daemon.control.Verb;
 import dev.liveset.daemon.fate.FateRequests;
 import dev.liveset.daemon.status.StatusFormatter;
+import dev.liveset.daemon.status.WhyText;
 import dev.liveset.daemon.support.Backoff;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.member.Member;
@@ -98,19 +98,19 @@ public final class ControlHandler {
     }
 
     private static Reply why(Call call) {
- WhyText why = new WhyText(call.member, call.view(), call.arguments.isEmpty() ? null : call.last());
- Request request = call.request;
- return Reply.done(request.json() ? why.json() : why.text(request.has(Flag.ALL), request.has(Flag.VERBOSE)));
-}
+        WhyText why = new WhyText(call.member, call.view(), call.arguments.isEmpty() ? null : call.last());
+        Request request = call.request;
+        return Reply.done(request.json() ? why.json() : why.text(request.has(Flag.ALL), request.has(Flag.VERBOSE)));
+    }
 
-private Reply dispatch(Verb verb, Call call) throws IOException, InterruptedException {
+    private Reply dispatch(Verb verb, Call call) throws IOException, InterruptedException {
         Member member = call.member;
         boolean isBare = call.arguments.isEmpty();
         boolean isOut = staysOut(member) || !joinFailure.get().isEmpty();
         return switch (verb) {
             case STATUS, VM_LIST, HOST_LIST, HA_MAX -> show(verb, call);
             case WHY -> why(call);
-case ALERT_TEST, HOST_TIMES, HOST_AWAIT -> process.apply(verb, call.request);
+            case ALERT_TEST, HOST_TIMES, HOST_AWAIT -> process.apply(verb, call.request);
             case FATE, EVENTS -> FateRequests.of(() -> member).answer(call.request);
             case REBALANCE -> PoolVerbs.rebalance(call);
             case PROGRESS -> PoolVerbs.progress(call);

@@ -22,7 +22,8 @@ public enum Verb {
             "pool-param-list uuid=*"),
     WHY(
             Needs.POOL,
-            "why [--all] [--verbose] [HOST|VM]", "Shows the state and the history of a host, a VM or the whole pool, newest first."),
+            "why [--all] [--verbose] [HOST|VM]",
+            "Shows the state and the history of a host, a VM or the whole pool, newest first."),
     FATE(Needs.NOTHING, "fate [HOST] [INCARNATION]", """
             Shows whether a host is alive, fenced, has left, is silent but unarmed, or its fate is unknown.
             Only 'fenced' proves that the host's VMs have stopped. The exit code is 0 for every answer.

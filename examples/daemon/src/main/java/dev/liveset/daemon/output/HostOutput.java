@@ -23,9 +23,9 @@ public interface HostOutput extends PoolListener {
     void vm(String name, String what);
 
     /** Logs a command and its result. The lab knows its own. */
-default void command(String sentence) {}
+    default void command(String sentence) {}
 
-/** Prints a warning for the administrator. */
+    /** Prints a warning for the administrator. */
     void warning(String sentence);
 
     /** Prints one line of the reply to a typed command. */

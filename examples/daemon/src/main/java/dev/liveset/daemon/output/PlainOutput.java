@@ -5,10 +5,10 @@ import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.member.HostFailure;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.fencing.VerdictCode;
+import dev.liveset.member.HostFailure;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.PoolNews;
@@ -113,9 +113,11 @@ public final class PlainOutput implements HostOutput {
     }
 
     @Override
-public void command(String sentence) { say(sentence, 0); }
+    public void command(String sentence) {
+        say(sentence, 0);
+    }
 
-@Override
+    @Override
     public void answer(String order, String text) {
         say("answer " + order + ": " + text, 0);
     }
@@ -163,13 +165,13 @@ public void command(String sentence) { say(sentence, 0); }
     @Override
     public void onNews(PoolNews news) {
         for (VerdictCode code : VerdictCode.values()) {
- if (news instanceof PoolNews.HostFenced fenced && code.name().equals(fenced.code())) {
-  HostFailure failure = new HostFailure(name(fenced.host()), code, 0, "");
-  warning(failure.withoutTime() + " " + failure.advice());
-  return;
- }
-}
-warning(news.sentence());
+            if (news instanceof PoolNews.HostFenced fenced && code.name().equals(fenced.code())) {
+                HostFailure failure = new HostFailure(name(fenced.host()), code, 0, "");
+                warning(failure.withoutTime() + " " + failure.advice());
+                return;
+            }
+        }
+        warning(news.sentence());
     }
 
     private void sayChanges(PoolStatus status) {

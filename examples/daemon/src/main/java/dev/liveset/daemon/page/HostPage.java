@@ -1,19 +1,19 @@
 package dev.liveset.daemon.page;
 
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import dev.liveset.member.JournalEvent;
-import java.util.stream.Stream;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.daemon.control.Reply;
+import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Member;
 import dev.liveset.member.PoolView;
 import dev.liveset.recovery.CommandResult;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Supplies the page and the metrics from the agent that runs in this process. */
 public final class HostPage implements PageSource {
@@ -23,8 +23,8 @@ public final class HostPage implements PageSource {
     /** A view that took long to render is kept this many times as long. */
     private static final int IDLE_FACTOR = 5;
 
-private static final int FAILOVERS = 3;
-private static final int EVENTS = 50;
+    private static final int FAILOVERS = 3;
+    private static final int EVENTS = 50;
 
     private final Member member;
     private final PoolConfig pool;
@@ -34,17 +34,13 @@ private static final int EVENTS = 50;
     private long dueNanos;
 
     /** @param statefile its location, as an operator would write it */
-    public HostPage(
-            Member member,
-            PoolConfig pool,
-            String statefile,
-            
-            Function<List<String>, Reply> commands) {
+    public HostPage(Member member, PoolConfig pool, String statefile, Function<List<String>, Reply> commands) {
+
         this.commands = commands;
         this.member = member;
         this.pool = pool;
         this.statefile = statefile;
-        }
+    }
 
     /** Returns the page's JSON for a pool in which no host answers. */
     public static String nobody(PoolConfig pool, String sentence) {
@@ -63,23 +59,34 @@ private static final int EVENTS = 50;
     }
 
     private List<PageJson.Item> failovers() {
- return newest(FAILOVERS, member.journal().failovers().stream().map(one -> item(one.failure(), one.failure().message() + " " + one.summary(), one.placements())));
-}
+        return newest(
+                FAILOVERS,
+                member.journal().failovers().stream()
+                        .map(one ->
+                                item(one.failure(), one.failure().message() + " " + one.summary(), one.placements())));
+    }
 
-/** Problems have their own list. */
-private List<PageJson.Item> events() {
- Map<Boolean, List<PageJson.Item>> byVm = member.journal().history().stream()
-   .filter(event -> !(event instanceof JournalEvent.ProblemEvent))
-   .collect(Collectors.partitioningBy(event -> event.vm().isPresent(), Collectors.mapping(event -> item(event, event.message(), ""), Collectors.toList())));
- // A failover of many VMs must not push everything else off the page.
- return newest(EVENTS, Stream.concat(byVm.get(false).stream(), newest(EVENTS / 2, byVm.get(true).stream()).stream()));
-}
+    /** Problems have their own list. */
+    private List<PageJson.Item> events() {
+        Map<Boolean, List<PageJson.Item>> byVm = member.journal().history().stream()
+                .filter(event -> !(event instanceof JournalEvent.ProblemEvent))
+                .collect(Collectors.partitioningBy(
+                        event -> event.vm().isPresent(),
+                        Collectors.mapping(event -> item(event, event.message(), ""), Collectors.toList())));
+        // A failover of many VMs must not push everything else off the page.
+        return newest(
+                EVENTS, Stream.concat(byVm.get(false).stream(), newest(EVENTS / 2, byVm.get(true).stream()).stream()));
+    }
 
-private static PageJson.Item item(JournalEvent event, String sentence, String detail) { return new PageJson.Item(event.time().toEpochMilli(), sentence, detail); }
+    private static PageJson.Item item(JournalEvent event, String sentence, String detail) {
+        return new PageJson.Item(event.time().toEpochMilli(), sentence, detail);
+    }
 
-private static List<PageJson.Item> newest(int count, Stream<PageJson.Item> items) {
- return items.sorted(Comparator.comparingLong(PageJson.Item::atMillis).reversed()).limit(count).toList();
-}
+    private static List<PageJson.Item> newest(int count, Stream<PageJson.Item> items) {
+        return items.sorted(Comparator.comparingLong(PageJson.Item::atMillis).reversed())
+                .limit(count)
+                .toList();
+    }
 
     @Override
     public String metrics() {

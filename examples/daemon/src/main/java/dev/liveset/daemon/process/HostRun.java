@@ -190,7 +190,7 @@ final class HostRun {
         hypervisor = previous == null
                 ? options.vms().hypervisor(name, this::shellDisks, options.hardware() != null)
                 : previous.hypervisor;
-        
+
         // Alerts that are waiting for a retry must survive a change of the pool.
         alertProgram = previous == null
                 ? new AlertProgram(options.reporting().alertProgram(), output::warning)
@@ -223,7 +223,9 @@ final class HostRun {
     /** Announces the process, and starts reading its standard input. */
     void begin(Supplier<LivesetHost> current) {
         output.began(ProcessHandle.current().pid());
-if (!options.inLab()) { new AlertWatch(member, alertProgram, options.stateDirectory(), output::warning).start(output::command); }
+        if (!options.inLab()) {
+            new AlertWatch(member, alertProgram, options.stateDirectory(), output::warning).start(output::command);
+        }
         stdin = new StdinHandler(
                 member,
                 options.file().pool(),
@@ -247,7 +249,7 @@ if (!options.inLab()) { new AlertWatch(member, alertProgram, options.stateDirect
         if (!options.inLab()) {
             open.add(ControlSocket.open(
                     options.stateDirectory(), words -> handler.answer(member.as("the command line"), words))::close);
-            }
+        }
         if (options.reporting().page() != null) {
             page().ifPresent(page -> open.add(page::close));
         }

@@ -1,8 +1,5 @@
 package dev.liveset.daemon.process;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import dev.liveset.member.JournalEvent;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
@@ -17,6 +14,7 @@ import dev.liveset.daemon.output.PlainOutput;
 import dev.liveset.daemon.page.PageMessages;
 import dev.liveset.daemon.page.PageSource;
 import dev.liveset.daemon.support.Names;
+import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Member;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolTable;
@@ -27,6 +25,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -176,16 +176,18 @@ final class StdinHandler {
             return;
         }
         List<JournalEvent> story = new ArrayList<>(member.journal().history(vm.uuid()));
-Collections.reverse(story);
+        Collections.reverse(story);
         if (story.isEmpty()) {
-            output.answer(
-                    request,
-                    "nothing was told of " + name);
+            output.answer(request, "nothing was told of " + name);
         }
         for (JournalEvent told : story) {
             output.answer(
                     request,
-                    String.format(Locale.ROOT, "%d s ago: %s", secondsSince(told.time().toEpochMilli()), told.message()));
+                    String.format(
+                            Locale.ROOT,
+                            "%d s ago: %s",
+                            secondsSince(told.time().toEpochMilli()),
+                            told.message()));
         }
     }
 

@@ -84,9 +84,11 @@ public final class AlertProgram {
         }
     }
 
-    synchronized boolean hasWaiting() { return !waiting.isEmpty(); }
+    synchronized boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
 
-/** Runs the program for each waiting alert, unless the next retry is not due yet. Call it from one thread. */
+    /** Runs the program for each waiting alert, unless the next retry is not due yet. Call it from one thread. */
     void deliver() throws InterruptedException {
         List<Waiting> due = due();
         Set<String> blocked = new HashSet<>(); // The end of a trouble must not overtake its beginning.

@@ -1,20 +1,21 @@
 package dev.liveset.daemon.status;
 
-import dev.liveset.runtime.files.AtomicFiles;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
 import dev.liveset.IoReason;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Member;
-import java.util.Optional;
-import java.nio.file.Path;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
+import dev.liveset.runtime.files.AtomicFiles;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.function.Supplier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
 /** Logs the commands and problems that this host has recorded in the journal, and passes the alerts to their program. */
 public final class AlertWatch {
     private final Member member;
@@ -70,7 +71,9 @@ public final class AlertWatch {
         PoolView view = null;
         for (JournalEvent event : member.journal().after(position)) {
             position = event.position();
-            if (event instanceof JournalEvent.ProblemEvent alert && isOwn(alert) && alert.problem().isAlert()) {
+            if (event instanceof JournalEvent.ProblemEvent alert
+                    && isOwn(alert)
+                    && alert.problem().isAlert()) {
                 view = view == null ? views.get() : view;
                 // A reinstalled host gets its old events back from the others.
                 if (Duration.between(alert.time(), view.time()).toDays() < 1) {

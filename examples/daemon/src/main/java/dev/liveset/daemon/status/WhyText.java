@@ -1,32 +1,32 @@
 package dev.liveset.daemon.status;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.util.HashMap;
+import dev.liveset.LivesetException;
+import dev.liveset.NearestWord;
+import dev.liveset.Words;
+import dev.liveset.daemon.support.JsonText;
+import dev.liveset.daemon.support.Names;
+import dev.liveset.daemon.support.PlainText;
+import dev.liveset.daemon.support.TimeText;
+import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.HostView;
 import dev.liveset.member.Journal;
 import dev.liveset.member.JournalEvent;
-import java.util.LinkedHashMap;
-import java.util.List;
-import dev.liveset.LivesetException;
-import java.util.Map;
 import dev.liveset.member.Member;
-import dev.liveset.NearestWord;
-import java.util.Optional;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
-import java.util.stream.Stream;
-import dev.liveset.runtime.ToldVerdict;
-import java.util.UUID;
-import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.VmView;
-import dev.liveset.Words;
-import dev.liveset.daemon.support.Names;
-import dev.liveset.daemon.support.JsonText;
-import dev.liveset.daemon.support.PlainText;
-import dev.liveset.daemon.support.TimeText;
+import dev.liveset.runtime.ToldVerdict;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What {@code liveset why} shows: the state of a host, a VM or the pool, and its events, newest first. */
 public final class WhyText {
@@ -49,14 +49,18 @@ public final class WhyText {
         Journal journal = member.journal();
         List<JournalEvent> history = journal.history();
         if (name == null) {
-            now.add("Pool " + view.name() + " has " + Words.count(view.problems().size(), "problem") + ".");
+            now.add("Pool " + view.name() + " has "
+                    + Words.count(view.problems().size(), "problem") + ".");
         } else {
             // Only "now" shows problems, because they would repeat the events that caused them.
-            history = journal.history(describe(member, view, name)).stream().filter(event -> !(event instanceof JournalEvent.ProblemEvent)).toList();
+            history = journal.history(describe(member, view, name)).stream()
+                    .filter(event -> !(event instanceof JournalEvent.ProblemEvent))
+                    .toList();
         }
         Map<JournalEvent, String> outcomes = new HashMap<>();
         journal.failovers().forEach(one -> outcomes.put(one.failure(), " " + one.summary() + " " + one.placements()));
-        history.forEach(event -> events.add(new Line(event.time().toEpochMilli(), null, event.message() + outcomes.getOrDefault(event, ""))));
+        history.forEach(event -> events.add(
+                new Line(event.time().toEpochMilli(), null, event.message() + outcomes.getOrDefault(event, ""))));
         events.sort(Comparator.comparingLong(Line::millis));
         Collections.reverse(events);
     }
@@ -78,7 +82,9 @@ public final class WhyText {
                     .orElseThrow(() -> unknown(name, view));
         }
         VmView vm = named.get();
-        String where = vm.host().map(host -> (vm.state() == VmView.State.MIGRATING ? " from " : " on ") + host.name()).orElse("");
+        String where = vm.host()
+                .map(host -> (vm.state() == VmView.State.MIGRATING ? " from " : " on ") + host.name())
+                .orElse("");
         now.addAll(vm.whyNotRunning()
                 .map(why -> List.of(why.message(), ProblemText.toDo(why, view)))
                 .orElse(List.of(vm.name() + " is " + StatusFormatter.word(vm.state()) + where + ".")));
@@ -98,24 +104,32 @@ public final class WhyText {
             VerdictCode code = told.verdict().code();
             // Each change of the pool brings several elections in a row, which would bury the rest.
             if (code != VerdictCode.MASTER_CHANGED || code != newer) {
-                String by = " (reported by " + member.config().host(told.toldBy()).name() + ")";
-                verdicts.add(new Line(told.wallClockMillis(), code.name(), told.verdict().words() + by));
+                String by =
+                        " (reported by " + member.config().host(told.toldBy()).name() + ")";
+                verdicts.add(new Line(
+                        told.wallClockMillis(), code.name(), told.verdict().words() + by));
             }
             newer = code;
         }
     }
 
     private static boolean isNamed(UUID id, String name, String typed) {
-        return !name.isEmpty() && name.equals(typed) || id.toString().replace("-", "").equalsIgnoreCase(typed.replace("-", ""));
+        return !name.isEmpty() && name.equals(typed)
+                || id.toString().replace("-", "").equalsIgnoreCase(typed.replace("-", ""));
     }
 
     private static LivesetException unknown(String name, PoolView view) {
-        List<String> names = Stream.concat(view.hosts().stream().map(HostView::name), view.vms().stream().map(VmView::name)).toList();
-        return new LivesetException(LivesetException.Code.INVALID_CONFIG, "There is no host or VM '" + name + "'. "
-                + NearestWord.of(name, names).map(near -> "Did you mean " + near + "?").orElse("See 'liveset host list' and 'liveset vm list'."));
+        List<String> names = Stream.concat(
+                        view.hosts().stream().map(HostView::name),
+                        view.vms().stream().map(VmView::name))
+                .toList();
+        return new LivesetException(
+                LivesetException.Code.INVALID_CONFIG,
+                "There is no host or VM '" + name + "'. "
+                        + NearestWord.of(name, names)
+                                .map(near -> "Did you mean " + near + "?")
+                                .orElse("See 'liveset host list' and 'liveset vm list'."));
     }
-
-    
 
     /**
      * @param all whether to include older events
@@ -146,7 +160,10 @@ public final class WhyText {
     public String json() {
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("now", String.join("\n", now));
-        all.put("told", (verdicts.isEmpty() ? events : verdicts).stream().map(WhyText::map).toList());
+        all.put(
+                "told",
+                (verdicts.isEmpty() ? events : verdicts)
+                        .stream().map(WhyText::map).toList());
         all.put("events", events.stream().map(WhyText::map).toList());
         return JsonText.of(all);
     }

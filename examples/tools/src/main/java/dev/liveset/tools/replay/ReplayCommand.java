@@ -1,6 +1,5 @@
 package dev.liveset.tools.replay;
 
-import dev.liveset.member.Journal;
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
@@ -16,6 +15,7 @@ import dev.liveset.agent.PoolEvent;
 import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.output.PlainOutput;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.member.Journal;
 import dev.liveset.recovery.CommandPacket;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmList;
