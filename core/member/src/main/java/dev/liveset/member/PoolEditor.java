@@ -219,12 +219,32 @@ final class PoolEditor {
     /** If another host's change comes first, the edit is applied to its result. */
     private CompletableFuture<Void> apply(Call<?> call, UnaryOperator<PoolConfig> edit, long deadlineNanos) {
         return tasks.until(() -> !isSwitching(), SWITCH_NANOS)
+                .thenCompose(any -> tasks.until(() -> !isSwitching() && !lacksStatefile(), stepNanos()))
                 .thenCompose(any -> applyOnce(call, edit))
-                .exceptionallyCompose(failure -> Tasks.cause(failure) instanceof LivesetException e
-                                && e.getCause() instanceof OvertakenException
-                                && world.nanoTime() - deadlineNanos < 0
-                        ? tasks.after(AGAIN_NANOS).thenCompose(any -> apply(call, edit, deadlineNanos))
+                .exceptionallyCompose(failure -> isOvertaken(failure) && world.nanoTime() - deadlineNanos < 0
+                        ? awaitOtherStep().thenCompose(any -> apply(call, edit, deadlineNanos))
                         : CompletableFuture.failedFuture(failure));
+    }
+
+    private static boolean isOvertaken(Throwable failure) {
+        return Tasks.cause(failure).getCause() instanceof OvertakenException;
+    }
+
+    /** Each request restarts this host's checks of the other proposal, so frequent ones would keep it from passing. */
+    private CompletableFuture<Boolean> awaitOtherStep() {
+        Agent asked = supervisor.agent();
+        return tasks.after(AGAIN_NANOS).thenCompose(any -> tasks.until(() -> asked.host().ended().isDone(), stepNanos()));
+    }
+
+    private long stepNanos() {
+        PoolConfig pool = supervisor.pool();
+        return pool == null ? 0 : CYCLES_OF_A_STEP * pool.timings().statefileIntervalNanos();
+    }
+
+    /** Also true on healthy storage, until the agent that follows a step has read it. */
+    private boolean lacksStatefile() {
+        PoolStatus status = status();
+        return status != null && !status.statefileAccess();
     }
 
     private boolean isSwitching() {
@@ -242,7 +262,8 @@ final class PoolEditor {
                     return steps(agent, steps);
                 })
                 .exceptionallyCompose(
-                        failure -> revert(agent, before).thenCompose(any -> CompletableFuture.failedFuture(failure)));
+                        failure -> isOvertaken(failure) // The other host's change then completes or reverts this one.
+ ? CompletableFuture.failedFuture(failure) : revert(agent, before).thenCompose(any -> CompletableFuture.failedFuture(failure)));
     }
 
     private CompletableFuture<Void> revert(Agent first, PoolConfig before) {

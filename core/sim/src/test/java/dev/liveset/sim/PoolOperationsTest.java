@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.Edition;
 import dev.liveset.LivesetException;
+import dev.liveset.StatefilePlace;
+import dev.liveset.TimingPresets;
 import dev.liveset.VmId;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.PoolView;
@@ -29,7 +32,10 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import dev.liveset.sim.world.SimPool;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The operations and settings as an application uses them, in virtual time and under the simulator's checkers. */
 class PoolOperationsTest {
@@ -208,6 +214,24 @@ class PoolOperationsTest {
         view().hosts().forEach(host -> all.add(host.settings()));
         view().vms().forEach(vm -> all.add(Setting.valuesOf(vm)));
         return all;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"h1, h2", "h2, h1"})
+    void aDiskMoveCanBeRepeatedOnAnotherHostWhileItIsUnderWay(String first, String second) {
+        pool.close();
+        pool = TestPool.of(SimPools.withTimings(2, TimingPresets.balanced()), SimSettings.calm());
+        pool.startVm("db", "h2");
+        StatefilePlace place = pool.world().editions().format(SimPool.MAX_VMS);
+        CompletableFuture<Void> begun = pool.member(first).change(now -> now.withStatefile(place));
+        pool.runUntil(() -> pool.member(second).config().edition().isUnderWay());
+        CompletableFuture<Void> repeated = pool.member(second).change(now -> now.withStatefile(place));
+        pool.runUntil(() -> begun.isDone() && repeated.isDone(), Duration.ofSeconds(40));
+        begun.join();
+        repeated.join();
+        Edition moved = pool.member(first).config().edition();
+        assertEquals(place, moved.statefile());
+        assertFalse(moved.isUnderWay());
     }
 
     private void invalid(String part, String... lines) {
