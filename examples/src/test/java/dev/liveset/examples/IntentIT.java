@@ -69,7 +69,7 @@ class IntentIT {
         awaitStatus("beta", "is in maintenance");
         // Alpha may live on without the statefile for all that beta knows, and 'host on' waits for a master.
         pool.done("liveset host on --state-dir beta > on.log 2>&1 &");
-        awaitStatus("beta", "confirm-dead alpha");
+        awaitStatus("beta", "liveset confirm-dead HOST");
         on("beta", "confirm-dead alpha");
         awaitWebOn("beta");
     }

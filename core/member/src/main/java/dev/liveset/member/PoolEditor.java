@@ -233,7 +233,8 @@ final class PoolEditor {
     /** Each request restarts this host's checks of the other proposal, so frequent ones would keep it from passing. */
     private CompletableFuture<Boolean> awaitOtherStep() {
         Agent asked = supervisor.agent();
-        return tasks.after(AGAIN_NANOS).thenCompose(any -> tasks.until(() -> asked.host().ended().isDone(), stepNanos()));
+        return tasks.after(AGAIN_NANOS)
+                .thenCompose(any -> tasks.until(() -> asked.host().ended().isDone(), stepNanos()));
     }
 
     private long stepNanos() {
@@ -263,7 +264,8 @@ final class PoolEditor {
                 })
                 .exceptionallyCompose(
                         failure -> isOvertaken(failure) // The other host's change then completes or reverts this one.
- ? CompletableFuture.failedFuture(failure) : revert(agent, before).thenCompose(any -> CompletableFuture.failedFuture(failure)));
+                                ? CompletableFuture.failedFuture(failure)
+                                : revert(agent, before).thenCompose(any -> CompletableFuture.failedFuture(failure)));
     }
 
     private CompletableFuture<Void> revert(Agent first, PoolConfig before) {

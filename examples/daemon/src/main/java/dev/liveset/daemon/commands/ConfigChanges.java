@@ -11,6 +11,7 @@ import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Addresses;
 import dev.liveset.member.Member;
+import dev.liveset.observer.Fate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -124,8 +125,13 @@ public final class ConfigChanges {
         if (LostStatefile.isLost(call.member, file(call).statefile())) {
             return call.refused("The pool cannot be changed while its statefile is unavailable. " + IF_LOST);
         }
-        change.get().join();
-        return call.done(done);
+        Reply reply = Replies.to(change.get(), any -> Reply.done(done));
+        boolean isUnfenced = call.findHost(call.first())
+                .filter(host -> call.member.fate(host).kind() == Fate.Kind.SILENT_BUT_UNARMED)
+                .isPresent();
+        String advice =
+                isUnfenced ? " To confirm that it is off: " + ShellWords.command("confirm-dead", call.first()) : "";
+        return reply.code() == 0 ? call.done(done) : call.refused(reply.text() + advice);
     }
 
     /** The member would refuse too, but later, and without the command that helps. */

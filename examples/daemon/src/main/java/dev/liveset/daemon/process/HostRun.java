@@ -428,6 +428,9 @@ final class HostRun {
                     + " If no host has started since the last change of the pool, revert that change: liveset statefile"
                     + " undo --pool FILE";
         }
+        if (code == LivesetException.Code.BOOT_BLOCKED_BY_EXCLUDED) {
+            return failure + " The commands are 'liveset host on' and 'liveset confirm-dead HOST'.";
+        }
         boolean cannotMeet =
                 code == LivesetException.Code.CANNOT_ACCESS_STATEFILE || code == LivesetException.Code.BOOTJOIN_TIMEOUT;
         if (cannotMeet
