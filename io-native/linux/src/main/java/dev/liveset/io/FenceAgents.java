@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -72,14 +73,13 @@ public final class FenceAgents implements PowerFencer {
     public PowerReport powerOff(HostId host) throws InterruptedException {
         long untilNanos = untilNanos();
         try {
-            List<String> drilled = Files.exists(drillRecord(host)) ? Files.readAllLines(drillRecord(host)) : List.of();
-            FenceDevice device = drilled.size() == 2 ? device(drilled.get(0)) : null;
-            if (device == null || !device.digest().equals(drilled.get(1))) {
+            FenceDevice device = drilled(host);
+            if (device == null) {
                 return new PowerReport(Status.SKIPPED, "its options in " + directory + " have not passed a drill");
             }
             boolean wasOff = device.isOff(untilNanos);
             if (!wasOff) {
-                later.execute(() -> restore(device, drilled.get(0)));
+                later.execute(() -> restore(device));
             }
             device.switchOff(untilNanos);
             return device.isOff(untilNanos)
@@ -91,11 +91,23 @@ public final class FenceAgents implements PowerFencer {
         }
     }
 
-    private void restore(FenceDevice device, String name) {
+    /** Returns whether the host's current options have passed the drill. Throws if they cannot be read. */
+    public boolean isDrilled(HostId host) throws IOException {
+        return drilled(host) != null;
+    }
+
+    private @Nullable FenceDevice drilled(HostId host) throws IOException {
+        List<String> record = Files.exists(drillRecord(host)) ? Files.readAllLines(drillRecord(host)) : List.of();
+        FenceDevice device = record.size() == 2 ? device(record.get(0)) : null;
+        return device != null && device.digest().equals(record.get(1)) ? device : null;
+    }
+
+    private void restore(FenceDevice device) {
         try {
             device.switchOn(untilNanos());
         } catch (IOException | InterruptedException e) {
-            LoggerFactory.getLogger("dev.liveset").warn("Switch {} on by hand: {}.", name, e.getMessage());
+            LoggerFactory.getLogger("dev.liveset")
+                    .warn("Switch the host of {} on by hand: {}.", device.file(), e.getMessage());
         }
     }
 

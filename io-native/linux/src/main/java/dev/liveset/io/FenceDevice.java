@@ -29,11 +29,13 @@ final class FenceDevice {
     private static final Pattern OPTION = Pattern.compile("([\\w-]+)\\s*=\\s*(.*)");
     private static final Pattern SECRET = Pattern.compile("pass|secret|key|token|community|_kg|-kg");
 
+    private final Path file;
     private final String program;
     private final Map<String, String> options = new LinkedHashMap<>();
 
     /** Reads the file. No error quotes its content. */
     FenceDevice(Path file) throws IOException {
+        this.file = file;
         if (!Files.isRegularFile(file) || Files.size(file) > MOST_BYTES) {
             throw new IOException(
                     file + " must be a file of at most " + MOST_BYTES + " bytes with the agent's options");
@@ -56,6 +58,10 @@ final class FenceDevice {
         if (program == null) {
             throw new IOException(file + " needs a line such as: agent = fence_ipmilan");
         }
+    }
+
+    Path file() {
+        return file;
     }
 
     String program() {

@@ -71,6 +71,7 @@ class FenceAgentsTest {
         assertEquals(Status.SKIPPED, powerOff());
         agents.drill(BETA, this::isOn);
         Files.writeString(directory.resolve("beta.conf"), "plug = 2\n", StandardOpenOption.APPEND);
+        assertFalse(agents.isDrilled(BETA.id()));
         assertEquals(Status.SKIPPED, powerOff());
         assertTrue(isOn());
     }

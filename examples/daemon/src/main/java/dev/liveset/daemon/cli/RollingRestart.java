@@ -90,7 +90,7 @@ final class RollingRestart {
             String trouble;
             try {
                 Reply reply = host.reply("host", "may-restart", name);
-                trouble = reply.code() == 0 || anyway && reply.text().contains("--anyway") ? null : reply.text();
+                trouble = reply.code() == 0 || anyway && reply.text().contains(Reply.MAY_SKIP) ? null : reply.text();
             } catch (LivesetException e) {
                 trouble = e.getMessage();
             }

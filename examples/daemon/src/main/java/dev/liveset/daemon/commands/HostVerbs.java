@@ -165,7 +165,7 @@ final class HostVerbs {
 
     static Reply mayRestart(Call call) {
         String risks = call.member.restartRisks(call.target()).join().stream()
-                .map(risk -> risk.sentence() + (risk.isLackOfRoom() ? " --anyway skips this check." : ""))
+                .map(risk -> risk.sentence() + (risk.isLackOfRoom() ? " " + Reply.MAY_SKIP + " skips this check." : ""))
                 .collect(Collectors.joining("\n"));
         return risks.isEmpty() ? call.done(call.nameOf(call.target()) + " may be restarted.") : call.refused(risks);
     }

@@ -1,8 +1,10 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.HostConfig;
 import dev.liveset.LivesetException;
 import dev.liveset.MeasuredTimes;
 import dev.liveset.PoolConfig;
+import dev.liveset.ShellWords;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
@@ -12,6 +14,7 @@ import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.xen.XenHost;
+import dev.liveset.io.FenceAgents;
 import dev.liveset.io.Finding;
 import dev.liveset.io.libvirt.LibvirtChecks;
 import dev.liveset.io.libvirt.LibvirtDomains;
@@ -178,6 +181,14 @@ public final class Checkup {
     private void watchdog(List<Finding> findings) throws IOException {
         findings.add(WatchdogCheck.of(settings, pool.timings(), root));
         findings.addAll(WatchdogCheck.driver(root));
+        FenceAgents agents = settings.path("fence-agents").map(FenceAgents::in).orElse(null);
+        for (HostConfig host : pool.hosts()) {
+            if (agents != null && !host.isVacant() && !host.name().equals(name) && !agents.isDrilled(host.id())) {
+                findings.add(Finding.warning(
+                        "The fence agent for " + host.name() + " is not used, because it has passed no drill.",
+                        "Run it: " + ShellWords.command("power-drill", host.name())));
+            }
+        }
     }
 
     private void xen(XenHost xen, List<Finding> findings) throws IOException, InterruptedException {
