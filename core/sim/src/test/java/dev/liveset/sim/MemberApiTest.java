@@ -186,7 +186,8 @@ class MemberApiTest {
         long incarnation = member.fate(id("h3")).incarnation();
         pool.play("disarm h3", "5 power-off h3")
                 .runUntil(() -> member.fate(id("h3")).kind() == Fate.Kind.SILENT_BUT_UNARMED);
-        assertTrue(failure(member.eject(id("h3"))).contains("h3 was last seen without an armed watchdog"));
+        String refusal = failure(member.eject(id("h3")));
+        assertTrue(refusal.startsWith("Host h3 ") && refusal.contains("is off, confirm that"), refusal);
 
         done(member.orders().confirmOff(HostId.of(id("h3"))));
         pool.await(member.eject(id("h3")));

@@ -428,8 +428,10 @@ final class HostRun {
                     + " If no host has started since the last change of the pool, revert that change: liveset statefile"
                     + " undo --pool FILE";
         }
-        if (code == LivesetException.Code.BOOT_BLOCKED_BY_EXCLUDED) {
-            return failure + " The commands are 'liveset host on' and 'liveset confirm-dead HOST'.";
+        if (code == LivesetException.Code.BOOT_BLOCKED_BY_EXCLUDED
+                || code == LivesetException.Code.INVALID_LOCALHOST_STATE) {
+            return failure
+                    + " 'liveset host on' lets a host in, and 'liveset confirm-dead HOST' confirms that it is off.";
         }
         boolean cannotMeet =
                 code == LivesetException.Code.CANNOT_ACCESS_STATEFILE || code == LivesetException.Code.BOOTJOIN_TIMEOUT;
