@@ -1,10 +1,9 @@
-package dev.liveset.daemon.xen;
+package dev.liveset.io;
 
 import dev.liveset.ShellWords;
 import dev.liveset.VmId;
-import dev.liveset.daemon.support.PlainText;
-import dev.liveset.daemon.support.Programs;
 import dev.liveset.member.Problem;
+import dev.liveset.runtime.files.ProgramRun;
 import dev.liveset.runtime.files.SystemdUnits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,8 +18,10 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /** The Xen host whose dom0 this process runs in. It asks {@code xl}, because libvirt sees only its own guests. */
+@NullMarked
 public final class XenHost {
     /** The URI of libvirt's Xen driver. */
     public static final String LIBVIRT = "xen:///system";
@@ -104,7 +105,7 @@ public final class XenHost {
             List<String> left = guests().stream().map(Domain::id).toList();
             strays.removeIf(guest -> !left.contains(guest.id));
         }
-        return strays.stream().map(guest -> stray(PlainText.of(guest.name))).toList();
+        return strays.stream().map(guest -> stray(guest.name)).toList();
     }
 
     private static Problem stray(String name) {
@@ -151,15 +152,17 @@ public final class XenHost {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(List.of(arguments));
         ByteArrayOutputStream said = new ByteArrayOutputStream();
-        OptionalInt code = Programs.run(
+        OptionalInt code = ProgramRun.run(
                 new ProcessBuilder(command).redirectErrorStream(true),
+                new byte[0],
                 Duration.ofSeconds(XL_SECONDS),
                 said::writeBytes);
-        String output = said.toString(StandardCharsets.UTF_8);
+        // The names of guests reach terminals.
+        String output = said.toString(StandardCharsets.UTF_8).replaceAll("[\\p{C}&&[^\\n\\t]]", ".");
         if (code.orElse(-1) != 0) {
             String why =
                     code.isEmpty() ? "it hangs" : output.lines().findFirst().orElse("no reason given");
-            throw new IOException("'xl " + arguments[0] + "' failed: " + PlainText.of(why));
+            throw new IOException("'xl " + arguments[0] + "' failed: " + why);
         }
         return output;
     }
