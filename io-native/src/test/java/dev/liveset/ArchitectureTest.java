@@ -7,13 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.etcd.EtcdVdi;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.io.BlockDeviceVdi;
+import dev.liveset.member.HostView;
+import dev.liveset.member.Journal;
 import dev.liveset.member.Member;
+import dev.liveset.member.PoolOperations;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.VmView;
 import dev.liveset.observer.Fate;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.sim.Simulation;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.URISyntaxException;
 import java.nio.file.FileSystem;
@@ -26,6 +32,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -47,6 +55,14 @@ class ArchitectureTest {
 
     private static final Set<String> PROTOCOL_AND_CODEC =
             Set.of("", "heartbeat", "statefile", "quorum", "fencing", "failover", "recovery", "agent", "codec");
+
+    /** Internal classes that only format text or write a file, and know nothing about a pool. */
+    private static final Set<String> UTILITIES = Set.of(
+            BASE + ".IoReason",
+            BASE + ".NearestWord",
+            BASE + ".ShellWords",
+            BASE + ".Words",
+            BASE + ".runtime.files.AtomicFiles");
 
     /** Released classes that cannot move, and so may use the packages below their own. */
     private static final Set<String> FACADES = Set.of(
@@ -404,6 +420,42 @@ class ArchitectureTest {
                         "dev.liveset.quorum.EditionVote",
                         "dev.liveset.agent.SlotHandover",
                         "dev.liveset.heartbeat.DiskMessage$Kind"));
+    }
+
+    /** The daemon is built after this module, so its sources are read. */
+    @Test
+    void shouldGiveTheDaemonsStatusPageAlertsAndCommandsOnlyTheDocumentedApi() throws Exception {
+        Set<String> api = Files.readAllLines(Path.of("src/test/resources/dev/liveset/public-types.txt")).stream()
+                .filter(line -> line.startsWith("api "))
+                .map(line -> line.substring("api".length()).strip().replace('$', '.'))
+                .collect(Collectors.toSet());
+        api.remove(LivesetHost.class.getName()); // They ask the member, never its agent.
+        api.addAll(UTILITIES);
+        String hidden = Stream.of(
+                        Member.class, PoolView.class, HostView.class, VmView.class, PoolOperations.class, Journal.class)
+                .flatMap(type -> Stream.of(type.getMethods()))
+                .filter(method -> method.isAnnotationPresent(Internal.class))
+                .map(Method::getName)
+                .collect(Collectors.joining("|"));
+        Pattern use = Pattern.compile(
+                "dev\\.liveset\\.(?!daemon\\.)[\\w.]+|member\\s*\\.host\\(\\)|(\\.|::)(" + hidden + ")\\b");
+        Set<String> undocumented = new TreeSet<>();
+        for (String name : List.of("status", "page", "commands")) {
+            try (Stream<Path> files =
+                    Files.list(Path.of("../examples/daemon/src/main/java/dev/liveset/daemon", name))) {
+                for (Path file : files.toList()) {
+                    use.matcher(Files.readString(file))
+                            .results()
+                            .map(MatchResult::group)
+                            .filter(used -> !api.contains(used))
+                            .forEach(used -> undocumented.add(file.getFileName() + " uses " + used));
+                }
+            }
+        }
+        // Handing a host over to the daemon's next process is no command for the pool.
+        assertEquals(
+                Set.of("Handover.java uses .prepareHandOver", "Handover.java uses dev.liveset.ConfigDigest"),
+                undocumented);
     }
 
     /** Returns the classes that use one of the types, other than pure classes and codecs. */

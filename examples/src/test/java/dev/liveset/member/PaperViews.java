@@ -8,6 +8,7 @@ import dev.liveset.failover.Rebalancing;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.runtime.PoolListener;
 import dev.liveset.runtime.ToldVerdict;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
@@ -41,6 +42,10 @@ public final class PaperViews {
 
     public static Rebalancing rebalancing(PoolView view) {
         return new Placements(view.picture(), view.planned()).rebalancing();
+    }
+
+    public static Collection<Integer> placesWithout(PoolView view, int host) {
+        return view.picture().placesWithout(host).values();
     }
 
     public static Problem problem(Problem.Code code, String message) {

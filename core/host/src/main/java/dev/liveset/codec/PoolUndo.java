@@ -102,9 +102,8 @@ public final class PoolUndo {
         long dropped = holders & last.countedHosts() & ~restored.countedHosts();
         if (dropped != HostSet.EMPTY) {
             String name = last.host(HostSet.lowest(dropped)).name();
-            throw refused(
-                    "Host " + name + " has run since it was added, and may have VMs; start the pool, and use 'liveset"
-                            + " host remove " + name + "'.");
+            throw refused("Host " + name
+                    + " has run since it was added, and may have VMs; start the pool, and remove it then.");
         }
         if (isReconstructed && PoolAddresses.problem(restored) != null) {
             throw refused(PoolAddresses.problem(restored) + " Correct that in the pool file.");

@@ -1,7 +1,6 @@
 package dev.liveset.member;
 
 import dev.liveset.HostSet;
-import dev.liveset.Internal;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
@@ -30,13 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/**
- * The facts behind a {@link PoolView}, with hosts by index as the protocol has them. Immutable.
- *
- * @hidden
- */
-@Internal
-public final class PoolPicture {
+/** The facts behind a {@link PoolView}, with hosts by index as the protocol has them. Immutable. */
+final class PoolPicture {
     private static final int NOWHERE = -1;
     private static final int MISSED_BEATS = 4;
     private static final long NOTABLE_MILLIS = 3_000;
@@ -55,7 +49,7 @@ public final class PoolPicture {
      * @param manifests by host index, null for one that cannot be read; empty if the statefile was not read
      * @param reports what the agent knows about each host, by index; empty if it was not asked or did not answer
      */
-    public PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests, List<HostReport> reports) {
+    PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests, List<HostReport> reports) {
         this.pool = pool;
         this.status = status;
         this.manifests = manifests;
@@ -63,34 +57,30 @@ public final class PoolPicture {
     }
 
     /** A picture without the agent's reports. */
-    public PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests) {
+    PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests) {
         this(pool, status, manifests, List.of());
     }
 
-    public PoolConfig pool() {
+    PoolConfig pool() {
         return pool;
     }
 
-    public PoolStatus status() {
+    PoolStatus status() {
         return status;
     }
 
-    public List<HostReport> reports() {
+    List<HostReport> reports() {
         return reports;
     }
 
     /** Whether the host runs in liveset-only mode. In every other mode it has a table, or offers memory for VMs. */
-    public boolean isLivesetOnly() {
+    boolean isLivesetOnly() {
         Manifest own = manifest(status.host());
         return status.table().epoch() == 0 && own != null && own.incarnation() > 0 && own.memoryMib() == 0;
     }
 
-    /**
-     * The state of a host, as the observing host sees it.
-     * @hidden
-     */
-    @Internal
-    public enum HostState {
+    /** The state of a host, as the observing host sees it. */
+    enum HostState {
         ONLINE,
         /** In the liveset but silent on both channels. The other hosts are deciding whether to remove it. */
         SILENT,
@@ -102,32 +92,17 @@ public final class PoolPicture {
         VACANT
     }
 
-    /**
-     * The state of a VM, according to the manifests.
-     * @hidden
-     */
-    @Internal
-    public enum VmState {
-        RUNS("running"),
-        STARTS("starting"),
-        MOVES("migrating"),
-        STOPS("stopping"),
+    /** The state of a VM, according to the manifests. */
+    enum VmState {
+        RUNS,
+        STARTS,
+        MOVES,
+        STOPS,
         /** The VM should be running but is not. */
-        DOWN("down"),
+        DOWN,
         /** The VM's host is lost, or does not know the VM's state. */
-        UNCLEAR("unknown"),
-        OFF("stopped");
-
-        private final String word;
-
-        VmState(String word) {
-            this.word = word;
-        }
-
-        /** The one word for this state in all messages and on the page. JSON uses the name of the constant. */
-        public String word() {
-            return word;
-        }
+        UNCLEAR,
+        OFF
     }
 
     /**
@@ -135,34 +110,32 @@ public final class PoolPicture {
      *
      * @param host index, -1 for nowhere
      * @param claim that host's claim; null if there is none, or it was not read
-     * @hidden
      */
-    @Internal
-    public record Vm(VmRecord record, VmState state, int host, Claim claim) {
+    record Vm(VmRecord record, VmState state, int host, Claim claim) {
         Vm(VmRecord record, VmState state, int host) {
             this(record, state, host, null);
         }
     }
 
     /** The host's name; a dash for -1. */
-    public String name(int host) {
+    String name(int host) {
         return host < 0 ? "-" : pool.host(host).name();
     }
 
-    public boolean isIn(int host) {
+    boolean isIn(int host) {
         return HostSet.contains(status.liveset(), host);
     }
 
     /** Whether an administrator has taken the host out of the pool. It may still be leaving. */
-    public boolean isOff(int host) {
+    boolean isOff(int host) {
         return HostSet.contains(status.excluded(), host) || intent().isDraining(host);
     }
 
-    public PoolIntent intent() {
+    PoolIntent intent() {
         return table().intent();
     }
 
-    public HostState state(int host) {
+    HostState state(int host) {
         if (pool.host(host).isVacant()) {
             return HostState.VACANT;
         } else if (isIn(host) && host == status.host()) {
@@ -180,25 +153,8 @@ public final class PoolPicture {
                 : HostState.ABSENT;
     }
 
-    /** The word for the host's state in all messages and on the page. */
-    public String stateWord(int host) {
-        if (isOff(host)) {
-            boolean lasts = intent().isInMaintenance(host);
-            return isIn(host) ? lasts ? "entering maintenance" : "leaving" : lasts ? "maintenance" : "shut down";
-        }
-        if (!status.online() && host != status.host()) {
-            return "unknown";
-        }
-        return switch (state(host)) {
-            case ONLINE -> isSilent(host) ? "not responding" : "online";
-            case SILENT -> "not responding";
-            case STARTING -> "joining";
-            default -> "offline";
-        };
-    }
-
     /** Whether a member has stopped both its heartbeats and its statefile writes, but is not removed yet. */
-    public boolean isSilent(int host) {
+    boolean isSilent(int host) {
         return state(host) == HostState.SILENT
                 || state(host) == HostState.ONLINE
                         && isLate(heartbeatAgeMillis(host), pool.timings().heartbeatIntervalNanos())
@@ -206,75 +162,75 @@ public final class PoolPicture {
     }
 
     /** Whether a host has missed enough heartbeats or statefile writes to be worth reporting. */
-    public static boolean isLate(int ageMillis, long intervalNanos) {
+    static boolean isLate(int ageMillis, long intervalNanos) {
         return ageMillis > Math.max(NOTABLE_MILLIS, MISSED_BEATS * intervalNanos / 1_000_000);
     }
 
     /** The time since the host's last heartbeat; -1 if unknown. */
-    public int heartbeatAgeMillis(int host) {
+    int heartbeatAgeMillis(int host) {
         return reports.isEmpty() ? -1 : reports.get(host).sinceHeartbeatMillis();
     }
 
     /** The time since the host's statefile section last changed; -1 if unknown. */
-    public int statefileAgeMillis(int host) {
+    int statefileAgeMillis(int host) {
         return reports.isEmpty() ? -1 : reports.get(host).sinceStatefileMillis();
     }
 
-    public PoolTable table() {
+    PoolTable table() {
         return status.table();
     }
 
     /** Whether the observing host is the master. */
-    public boolean isMaster() {
+    boolean isMaster() {
         return status.master() == status.host();
     }
 
     /** The host to which the VM is assigned; -1 for none. */
-    public static int assignedHost(VmRecord vm) {
+    static int assignedHost(VmRecord vm) {
         return vm.assignment() == null ? NOWHERE : vm.assignment().host();
     }
 
     /** Whether the VM should run but is not assigned to a host of the liveset. Needs no manifests. */
-    public boolean isWaiting(VmRecord vm) {
+    boolean isWaiting(VmRecord vm) {
         int host = assignedHost(vm);
         return vm.shouldRun() && (host < 0 || !isIn(host));
     }
 
     /** Whether the pool has a master and is not handling a fault. */
-    public boolean isSettled() {
+    boolean isSettled() {
         return status.master() >= 0 && status.phase() == Phase.STARTED;
     }
 
     /** Whether the host is out and cannot be running VMs: its watchdog has reset it, or it is confirmed off. */
-    public boolean isDead(int host) {
+    boolean isDead(int host) {
         Manifest manifest = manifest(host);
         return !isIn(host) && (isConfirmedDead(host) || manifest != null && manifest.armed());
     }
 
-    public boolean isConfirmedDead(int host) {
+    boolean isConfirmedDead(int host) {
         return table().confirmedDead().stream().anyMatch(dead -> dead.host() == host);
     }
 
     /** Whether a member has known a newer manifest of this host than the statefile has now. */
-    public boolean isRolledBack(int host) {
+    boolean isRolledBack(int host) {
         return hosts().stream()
                 .filter(this::isIn)
                 .map(this::manifest)
                 .anyMatch(member -> member != null && HostSet.contains(member.rolledBack(), host));
     }
 
-    public boolean hasDisk() {
+    boolean hasDisk() {
         return !manifests.isEmpty();
     }
 
     /** What a member says about its fitness to take VMs. */
-    public Manifest.Fitness fitness(int host) {
+    Manifest.Fitness fitness(int host) {
         Manifest manifest = isIn(host) ? manifest(host) : null;
         return manifest == null ? Manifest.Fitness.FIT : manifest.fitness();
     }
 
     /** Whether the host takes no new VMs because it is cordoned, unresponsive, or degraded while another is not. */
-    public boolean refusesVms(int host) {
+    boolean refusesVms(int host) {
         return isClosed(host)
                 || fitness(host).degraded()
                         && hosts().stream()
@@ -288,29 +244,29 @@ public final class PoolPicture {
         return isCordoned(host) || fitness(host).unresponsive();
     }
 
-    public boolean isCordoned(int host) {
+    boolean isCordoned(int host) {
         return table().hostAttributes(host).isSet(Attribute.CORDONED);
     }
 
     /** The host's manifest, or null. */
-    public Manifest manifest(int host) {
+    Manifest manifest(int host) {
         return hasDisk() ? manifests.get(host) : null;
     }
 
     /** The memory that the host has for VMs; -1 if unknown. */
-    public long memoryMib(int host) {
+    long memoryMib(int host) {
         return manifest(host) == null ? -1 : manifest(host).memoryMib();
     }
 
     /** The indexes of the pool's hosts, without vacant slots. */
-    public List<Integer> hosts() {
+    List<Integer> hosts() {
         return IntStream.range(0, pool.hostCount())
                 .filter(host -> !pool.host(host).isVacant())
                 .boxed()
                 .toList();
     }
 
-    public List<Vm> vms() {
+    List<Vm> vms() {
         return vms.get();
     }
 
@@ -348,7 +304,7 @@ public final class PoolPicture {
         return all;
     }
 
-    public Vm vm(VmRecord record) {
+    Vm vm(VmRecord record) {
         Vm vm = unclaimed(record);
         for (int host = 0; host < manifests.size(); host++) {
             for (Claim claim : claims(host)) {
@@ -373,16 +329,6 @@ public final class PoolPicture {
         return counts ? new Vm(vm.record, here, host, claim) : vm;
     }
 
-    /** The word for the VM's state. A VM that occupies its host may still not be running. */
-    public String stateWord(Vm vm) {
-        Claim claim = vm.state() == VmState.RUNS ? claim(vm.record(), vm.host()) : null;
-        return switch (claim == null ? Claim.Problem.NONE : claim.problem()) {
-            case PAUSED, DISK_LOST, DISK_LOST_TOO_LONG, DISK_FULL -> "paused";
-            case CRASHED -> "crashed";
-            default -> vm.state().word();
-        };
-    }
-
     private static VmState stateOf(VmRecord vm, ClaimState state) {
         return switch (state) {
             case CLAIMED -> VmState.STARTS;
@@ -392,25 +338,8 @@ public final class PoolPicture {
         };
     }
 
-    public Claim claim(VmRecord vm, int host) {
-        Manifest manifest = manifest(host);
-        if (manifest != null) {
-            for (Claim claim : manifest.claims()) {
-                if (claim.vm().equals(vm.vm())) {
-                    return claim;
-                }
-            }
-            for (Claim claim : manifest.foreign()) { // It ran there before the pool knew it.
-                if (claim.vm().equals(vm.vm())) {
-                    return claim;
-                }
-            }
-        }
-        return null;
-    }
-
     /** How many host failures the pool can take now; -1 when that is not known. */
-    public int tolerates() {
+    int tolerates() {
         return tolerated.get();
     }
 
@@ -426,7 +355,7 @@ public final class PoolPicture {
     }
 
     /** The protected VMs that {@link #tolerates} does not cover, each with its reason as a clause. */
-    public Map<VmId, String> uncovered() {
+    Map<VmId, String> uncovered() {
         Map<VmId, String> reasons = new LinkedHashMap<>();
         if (hasDisk()) {
             PlannerPool planned = planned();
@@ -446,7 +375,7 @@ public final class PoolPicture {
     }
 
     /** For each VM on the given host, the host that would take it; -1 for none. */
-    public Map<VmRecord, Integer> placesWithout(int host) {
+    Map<VmRecord, Integer> placesWithout(int host) {
         PlannerPool all = planned();
         PlannerPool.Builder moving = all.toBuilder();
         List<Vm> vms = vms();
@@ -466,7 +395,7 @@ public final class PoolPicture {
         return places;
     }
 
-    public PlannerPool planned() {
+    PlannerPool planned() {
         return planned.get();
     }
 

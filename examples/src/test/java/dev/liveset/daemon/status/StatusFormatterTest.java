@@ -20,7 +20,6 @@ import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.PaperViews;
-import dev.liveset.member.PoolPicture;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
@@ -105,10 +104,6 @@ class StatusFormatterTest {
                 table,
                 List.of(),
                 true);
-    }
-
-    private PoolPicture picture() {
-        return new PoolPicture(POOL, status(), Arrays.asList(manifests));
     }
 
     private PoolView view() {
@@ -253,7 +248,7 @@ class StatusFormatterTest {
         vm(MAIL, "mail", 600, 1);
         host(0, true, runs(WEB, 0), runs(DB, 0));
         host(1, true, runs(MAIL, 1));
-        List<Integer> places = new ArrayList<>(picture().placesWithout(0).values());
+        List<Integer> places = new ArrayList<>(PaperViews.placesWithout(view(), 0));
         places.sort(null);
         assertEquals(List.of(-1, 2), places, "host 2 has room for one of them, host 1 for none");
     }
@@ -433,7 +428,7 @@ class StatusFormatterTest {
                 new Claim(WEB, permit(1), ClaimState.RUNNING, Claim.Migration.NONE, false, Claim.Problem.DISK_LOST, 0),
                 new Claim(
                         DB, permit(1), ClaimState.CLAIMED, Claim.Migration.NONE, false, Claim.Problem.DISK_LOCKED, 0));
-        String host = picture().name(1);
+        String host = "h2";
         assertEquals(
                 List.of(
                         "VM web is not working: it is paused because " + host + " cannot reach its disk.",

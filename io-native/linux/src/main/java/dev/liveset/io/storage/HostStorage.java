@@ -102,7 +102,7 @@ public final class HostStorage {
                                     true,
                                     "The loss of one path to the statefile could reset this host: " + why + " ("
                                             + paths.settings() + ").",
-                                    "Lower these settings, or use slower timings: liveset ha timings patient")));
+                                    "Lower these settings, or use slower timings, such as patient.")));
         } catch (IOException e) {
             return Optional.of(new StorageFinding(
                     false, "The path failover settings could not be read: " + e.getMessage() + ".", ""));
