@@ -12,13 +12,23 @@ import dev.liveset.Internal;
 public final class FateLink {
     public final long bootIdHigh;
     public final long bootIdLow;
-    public Fates fates = Fates.NONE;
-    public long validUntilNanos;
+    private Fates fates = Fates.NONE;
+    private long validUntilNanos;
 
     /** Creates the link for a machine with the given boot id, which is 0 if it is unknown. */
     public FateLink(long bootIdHigh, long bootIdLow) {
         this.bootIdHigh = bootIdHigh;
         this.bootIdLow = bootIdLow;
+    }
+
+    /** Called by the agent when its knowledge has changed. */
+    public void publish(Fates known) {
+        fates = known;
+    }
+
+    /** Called by the agent in each step. */
+    public void renew(long untilNanos) {
+        validUntilNanos = untilNanos;
     }
 
     /** Returns what the agent knew at the end of its last step. The instance changes only if the content does. */

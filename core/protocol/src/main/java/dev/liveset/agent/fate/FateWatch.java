@@ -275,9 +275,9 @@ public final class FateWatch {
     @SuppressWarnings("ReferenceEquality")
     private void publish(long nowNanos) {
         FateLink link = config.fates();
-        link.validUntilNanos = arming.runs()
+        link.renew(arming.runs()
                 ? arming.deadMan().deadlineNanos()
-                : Math.min(nowNanos, quorum.movedNanos(self)) + pool.timings().statefileTimeoutNanos();
+                : Math.min(nowNanos, quorum.movedNanos(self)) + pool.timings().statefileTimeoutNanos());
         long live = quorum.online() ? present & (quorum.hbdomain() | quorum.sfdomain()) : 0;
         live = proof.awaitsFirstSection() ? HostSet.without(live, self) : live;
         long gone = quorum.gone();
@@ -301,7 +301,7 @@ public final class FateWatch {
         for (long rest = quorum.online() ? pool.allHosts() : 0; rest != 0; rest &= rest - 1) {
             seen.add(describe(HostSet.lowest(rest), live, gone));
         }
-        link.fates = new Fates(published, List.copyOf(seen), isMaster);
+        link.publish(new Fates(published, List.copyOf(seen), isMaster));
     }
 
     private Fates.Host describe(int host, long live, long gone) {
