@@ -13,6 +13,7 @@
 #include "departure.pml"
 #include "lock.pml"
 #include "claims.pml"
+#include "rebuild.pml"
 #include "moves.pml"
 
 #define OTHERS_CLEAR(h) (CLEAR_FOR(h, 0) && CLEAR_FOR(h, 1) && CLEAR_FOR(h, 2) && CLEAR_FOR(h, 3) \
@@ -104,6 +105,10 @@ inline claimsAction() {
     /* A permit is seen only when the table is written, so it may have been issued in any step since the last one. */
     :: IS("may-assign") -> for (target : 0 .. N - 1) { assignable = assignable | (MAY_ASSIGN(target, a[0]) -> BIT(target) : 0) }
     :: IS("ASSIGN") -> REQUIRE(IN(assignable, HOLDER(a[0])))
+
+    :: IS("compare") -> compareAtStart(me, me, a[0], a[1], a[2], a[3])
+    :: IS("present") -> seePresent(me, a[0])
+    :: IS("LIST") -> REQUIRE(MAY_LIST(me, a[0]))
 
     /* The rest of the trace is about another agent, model or VM. */
     :: IS("agent") -> c_code { int self = now.a[0]; memcpy(&now, initial, sizeof now); now.me = self; now.more = 1; }

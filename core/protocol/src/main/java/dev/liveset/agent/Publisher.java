@@ -94,7 +94,7 @@ final class Publisher {
 
     private long regionSequence() {
         return proof.manifest.isInUse()
-                ? proof.manifest.armedSequence()
+                ? proof.manifest.durableSequence()
                 : Math.max(formerRegionSequence, recovery.durableRegionSequence());
     }
 

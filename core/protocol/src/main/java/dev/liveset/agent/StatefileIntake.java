@@ -97,9 +97,6 @@ final class StatefileIntake {
         view.reads++;
         view.diskVms = snapshot.maxVms;
         view.onOtherMachine |= isOtherMachine(snapshot);
-        // The first edition comes from a file, so there another id means that the file is wrong.
-        view.hasFormerOwner = snapshot.strangers[config.self()] != null
-                && config.pool().edition().number() > 0;
         globalStatus = snapshot.globalStatus;
         corrupted = !globalStatus.usable();
         for (int host = 0; host < config.pool().hostCount(); host++) {

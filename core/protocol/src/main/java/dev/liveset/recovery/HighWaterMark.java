@@ -43,6 +43,11 @@ public final class HighWaterMark {
         return version;
     }
 
+    /** Returns whether the given manifest of the host is newer than the newest known one. */
+    public boolean isBefore(int host, long incarnation, long sequence) {
+        return incarnations[host] < incarnation || incarnations[host] == incarnation && sequences[host] < sequence;
+    }
+
     public void note(int host, long incarnation, long sequence) {
         if (incarnations[host] != incarnation || sequences[host] != sequence) {
             incarnations[host] = incarnation;

@@ -21,6 +21,7 @@ public final class LivesetOnlyRecovery implements VmRecovery {
     /** The hosts that have been in the liveset together with this one, or were already reported as dead. */
     private long known;
 
+    private long notedReads;
     private long joinedNanos = RecoveryView.NEVER;
 
     /**
@@ -49,6 +50,10 @@ public final class LivesetOnlyRecovery implements VmRecovery {
     @Override
     public void advance(RecoveryView view, RecoveryActions actions) {
         known |= view.liveset | view.vacant;
+        if (settings != null && notedReads != view.reads) {
+            notedReads = view.reads;
+            raiseMark(view);
+        }
         if (settings == null || !view.online || !view.statefileUsable) {
             return;
         }
@@ -64,6 +69,23 @@ public final class LivesetOnlyRecovery implements VmRecovery {
                     "Host " + settings.name(host) + " was not in the pool when this host joined, and has shown no life"
                             + " for longer than its watchdog waits."));
         }
+    }
+
+    /** A restore could otherwise bring back <i>armed</i> for a host that has stopped its watchdog. */
+    private void raiseMark(RecoveryView view) {
+        for (int host = 0; host < view.hostCount; host++) {
+            long sequence = view.regionSequence[host];
+            if (sequence > 0 && settings.highWater().isBefore(host, view.incarnation[host], sequence)) {
+                settings.highWater().note(host, view.incarnation[host], sequence);
+            }
+        }
+    }
+
+    @Override
+    public boolean isOutdated(int host, Manifest found) {
+        HighWaterMark mark = settings == null ? null : settings.highWater();
+        return mark != null && (found.incarnation() < mark.incarnation(host)
+                || found.incarnation() == mark.incarnation(host) && found.sequence() < mark.sequence(host));
     }
 
     @Override

@@ -11,7 +11,7 @@ import dev.liveset.recovery.local.MaintenanceGate;
 import dev.liveset.recovery.local.MasterFollower;
 import dev.liveset.recovery.local.OwnManifest;
 import dev.liveset.recovery.local.RegionCheck;
-import dev.liveset.recovery.local.RestoreWatch;
+import dev.liveset.recovery.local.Rebuild;
 import dev.liveset.recovery.local.RunningList;
 import dev.liveset.recovery.local.VmCalls;
 import dev.liveset.recovery.local.VmLocator;
@@ -60,7 +60,7 @@ public final class TableRecovery implements VmRecovery {
     private final MasterRole master;
     private final DrainWatch drain;
     private final MaintenanceGate gate;
-    private final RestoreWatch restores;
+    private final Rebuild rebuild;
     private boolean touched = true;
     private boolean leaves;
     /** Like {@code touched}, but for events that arrive in bulk. In a large pool, one pass handles many of them. */
@@ -101,12 +101,12 @@ public final class TableRecovery implements VmRecovery {
         ledger = new ClaimLedger(settings, rules, own, calls, list, locator, monitor, wake);
         ownTable = new OwnTable(sequence, wake);
         masterTable = new MasterTable(settings, ownTable, own);
-        restores = new RestoreWatch(settings, regionCache, own, wake);
-        start = new AgentStart(settings, own, regionCache, ownTable, restores, wake);
+        rebuild = new Rebuild(settings, regionCache, own, ownTable, wake);
         check = new RegionCheck(settings, own, ownTable, wake);
         drain = new DrainWatch(settings, wake);
         gate = new MaintenanceGate(settings, drain, wake);
-        follower = new MasterFollower(settings, regionCache, own, ledger, ownTable, restores);
+        start = new AgentStart(settings, own, regionCache, ownTable, rebuild, gate, wake);
+        follower = new MasterFollower(settings, regionCache, own, ledger, ownTable, rebuild);
         master = new MasterRole(settings, rules, planner, regionCache, own, ledger, masterTable, probes, wake);
     }
 
@@ -138,9 +138,9 @@ public final class TableRecovery implements VmRecovery {
         wake.clear();
         own.limitTo(view.room(settings));
         if (start.isTaken()) {
-            restores.advance(view, ownTable, actions);
+            rebuild.advance(view, actions);
         }
-        restores.report(actions);
+        rebuild.report(actions);
         if (start.isDone()) {
             rules.hit(own.arm(view.watchdogTimeoutMillis));
             leaves = view.leaves;
@@ -155,12 +155,7 @@ public final class TableRecovery implements VmRecovery {
             hostMonitor.advance(view, actions);
             drain.follow(ledger.table().table(), view, check.isVerified(), own.hasPoolVms());
         } else if (gate.advance(view, actions)) {
-            boolean wasTaken = start.isTaken();
             rules.hit(start.advance(view, actions));
-            if (!wasTaken && start.isTaken()) {
-                restores.recoverTable(gate.newestSequence(), ownTable);
-                restores.reclaimGoneVms();
-            }
         }
         if (!master.awaitsPlacement()) {
             masterTable.pump(view, actions);
@@ -180,7 +175,7 @@ public final class TableRecovery implements VmRecovery {
         } else if (start.isTaken()) {
             rules.hit(check.onManifest(status, manifest));
         } else {
-            rules.hit(start.onManifest(status, status.isValid() ? restores.former(manifest) : null));
+            rules.hit(start.onManifest(status, status.isValid() ? rebuild.former(manifest) : null));
         }
     }
 
@@ -298,8 +293,7 @@ public final class TableRecovery implements VmRecovery {
 
     @Override
     public boolean isOutdated(int host, Manifest manifest) {
-        KnownManifest known = new KnownManifest(manifest);
-        return host == settings.self() ? restores.isOlderThanMark(known) : regionCache.isOlderThanTrailer(known, host);
+        return rebuild.isOutdated(host, new KnownManifest(manifest));
     }
 
     @Override
@@ -307,6 +301,9 @@ public final class TableRecovery implements VmRecovery {
         StopProof proof = regionCache.stopProof(host, table().confirmedDead(), view);
         if (proof == StopProof.UNKNOWN) {
             regionCache.wantManifest(host, view, actions);
+        }
+        if (proof != StopProof.CONFIRMED_OFF && rebuild.awaits(host)) {
+            return StopProof.UNKNOWN;
         }
         if (proof != StopProof.LEFT && proof != StopProof.UNARMED) {
             return proof;

@@ -210,12 +210,14 @@ class AgentStartTest {
     }
 
     @Test
-    void shouldNotStartWhenNoEpochOfItIsKnownAnyMore() {
+    void aHostWithoutRegionsLearnsFromTheOthersThatItWasTheLastMaster() {
         RecoveryFixture fixture = rebooted();
         fixture.own = null;
+        fixture.peer(0, 5, 1, true, Permit.epoch(3, 1), List.of(), List.of());
         fixture.pass(3000);
-        assertFalse(fixture.recovery.readyToJoin());
-        assertEquals(1, fixture.warnings.size());
+
+        assertEquals(Permit.epoch(3, 1), fixture.own.promisedEpoch());
+        assertEquals(null, fixture.ownTable, "an empty table would hide the loss");
     }
 
     private static RecoveryFixture rebooted() {

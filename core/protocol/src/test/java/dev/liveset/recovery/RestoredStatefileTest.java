@@ -19,6 +19,7 @@ class RestoredStatefileTest {
     }
 
     private static void becomeMaster(RecoveryFixture fixture, long liveset, int other) {
+        fixture.view.writing = liveset;
         fixture.join(liveset);
         fixture.view.lockHolder = 0;
         fixture.pass(1000);
@@ -52,15 +53,13 @@ class RestoredStatefileTest {
     }
 
     @Test
-    void shouldStartWithoutRegionsOrMemoryOnceAnotherHostIsMaster() {
+    void aRebootedHostWithoutRegionsOrMemoryStartsAndWarns() {
         RecoveryFixture fixture = new RecoveryFixture(1, 2, false, RecoveryRules.ALL, true);
         fixture.own = null;
         fixture.pass(5000);
-        assertFalse(fixture.recovery.readyToJoin());
-        fixture.peer(0, 5, 1, true, Permit.epoch(3, 0), List.of(), List.of());
-        fixture.view.writing = 0b01;
-        fixture.pass(2000);
+
         assertTrue(fixture.recovery.readyToJoin());
+        assertTrue(warns(fixture));
     }
 
     @Test

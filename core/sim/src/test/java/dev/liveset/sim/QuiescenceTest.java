@@ -84,7 +84,7 @@ class QuiescenceTest {
                 "nobody did what is told");
     }
 
-    /** Faults spoil all that a host had noted: it joins once another host is master. */
+    /** Faults spoil all that a host had noted. */
     @Test
     void shouldTakeBackAHostOfWhichNothingIsLeftOnTheDisk() {
         RunReport report = run(2, 500072335, 60.7, allSpoiltOfH1("22.307213012 rot-region h1"));

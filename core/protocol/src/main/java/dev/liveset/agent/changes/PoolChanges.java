@@ -258,7 +258,7 @@ public final class PoolChanges {
         SlotHandover handover = new SlotHandover(running, facts.hasTable(), this::owedFates);
         String refusal = PoolSteps.refusal(running, next, running.allHosts() & ~liveset);
         refusal = refusal == null ? handover.refusal(next, read) : refusal;
-        RemovalCheck removal = new RemovalCheck(running, fates.fates, proofs);
+        RemovalCheck removal = new RemovalCheck(running, fates.fates(), proofs);
         refusal = refusal == null ? removal.refusal(next) : refusal;
         if (refusal == null && !facts.watchdogRuns()) {
             refusal = vote.refusalOfRestart(next, liveset);
@@ -275,7 +275,7 @@ public final class PoolChanges {
         if (!facts.hasScheduler()) {
             return Fates.NONE;
         }
-        return nowNanos - fates.validUntilNanos < 0 ? fates.fates : fates.fates.outdated();
+        return nowNanos - fates.validUntilNanos() < 0 ? fates.fates() : fates.fates().outdated();
     }
 
     /** Only one dry run is in progress at a time. Repeated calls with the same object share one. */

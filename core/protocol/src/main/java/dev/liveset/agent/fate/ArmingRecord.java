@@ -24,6 +24,7 @@ public final class ArmingRecord {
     /** The last successful write that said <i>armed</i>, or 0. */
     private long armedSequence;
 
+    private long durableSequence;
     private boolean isWriting;
     private boolean saidArmed;
     private boolean isDurable;
@@ -39,6 +40,7 @@ public final class ArmingRecord {
         if (note != null) {
             sequence = note.regionSequence;
             armedSequence = note.said.regionSequence % 2 == 1 ? note.said.regionSequence : 0;
+            durableSequence = note.said.regionSequence;
             isDurable = armedSequence != 0 && armedSequence == sequence;
             saidArmed = true;
             hasBeenDurable = true;
@@ -87,6 +89,7 @@ public final class ArmingRecord {
         isDurable = ok;
         mayWrite = ok;
         hasBeenDurable |= ok;
+        durableSequence = ok ? sequence : durableSequence;
         armedSequence = ok && saidArmed ? sequence : armedSequence;
         return true;
     }
@@ -96,8 +99,8 @@ public final class ArmingRecord {
     }
 
     /** Returns the sequence number for this host's section and heartbeats. */
-    public long armedSequence() {
-        return armedSequence;
+    public long durableSequence() {
+        return durableSequence;
     }
 
     /** Whether the manifest has named this incarnation. */

@@ -38,26 +38,13 @@ public final class AgentStart {
     private static final String OLD_KEY =
             "If you have just changed the pool key, list the old key second in the key file again.";
 
-    private static final String REGIONS_LOST =
-            "Both the manifest and the pool table of this host on the statefile have no valid slot,"
-                    + " so no epoch is known that it has not used. It waits until another host is master;"
-                    + " check the disk, and that this host's key file still has the key with which it last ran.";
-
-    private static final String TABLE_LOST = "This host's pool table on the statefile is unreadable, so the copy that"
-            + " the host remembers replaces it. Check with 'liveset status' that the latest commands still hold.";
-
-    private enum Phase {
-        READING,
-        /** This host's regions are lost, so it waits until another host is master. */
-        AWAITING_EPOCH,
-        /** The previous claims have been taken over or discarded in memory. */
-        TAKEN
-    }
 
     private final RecoverySettings settings;
     private final OwnManifest own;
     private final RegionCache regionCache;
     private final OwnTable ownTable;
+    private final Rebuild rebuild;
+    private final MaintenanceGate gate;
     private final WakeTime wake;
     private final UnmanagedVms strangers;
     private final ClaimTakeover takeover;
@@ -77,7 +64,7 @@ public final class AgentStart {
 
     private boolean listUnderWay;
     private long askedNanos = RecoveryView.NEVER;
-    private Phase phase = Phase.READING;
+    private boolean isTaken;
     private String refusal;
     private boolean told;
 
@@ -86,25 +73,26 @@ public final class AgentStart {
             OwnManifest own,
             RegionCache regionCache,
             OwnTable ownTable,
-            RestoreWatch restores,
-            WakeTime wake) {
+            Rebuild rebuild, MaintenanceGate gate, WakeTime wake) {
         this.settings = settings;
         this.own = own;
         this.regionCache = regionCache;
         this.ownTable = ownTable;
+        this.rebuild = rebuild;
+        this.gate = gate;
         this.wake = wake;
         this.takeover = new ClaimTakeover(settings, own);
         this.strangers = new UnmanagedVms(settings, regionCache, ownTable, wake);
-        this.previousMachine = new PreviousMachine(settings, regionCache, restores);
+        this.previousMachine = new PreviousMachine(settings, regionCache, rebuild);
     }
 
     public boolean isDone() {
-        return isTaken() && own.durable() != null && !ownTable.isInitialWanted();
+        return isTaken() && own.durable() != null && !ownTable.isBeingCreated();
     }
 
     /** Whether the previous claims have been taken over or discarded in memory. The manifest may not be durable yet. */
     public boolean isTaken() {
-        return phase == Phase.TAKEN;
+        return isTaken;
     }
 
     /**
@@ -123,9 +111,6 @@ public final class AgentStart {
      * string.
      */
     public String whyNotReady() {
-        if (phase == Phase.AWAITING_EPOCH) {
-            return REGIONS_LOST;
-        }
         if (!isTaken() && refusal == null && staleReads >= MOST_STALE_READS && !formerIsLost) {
             return "The statefile has lost this host's last manifest, so it is unknown which VMs may run here. Check"
                     + " the disk, and reboot this machine.";
@@ -188,7 +173,8 @@ public final class AgentStart {
             strangers.lookAgain(); // The wait may last until an operator comes, and the master restarts VMs meanwhile.
             return null;
         }
-        return take(view, actions);
+        boolean knowsNoEpoch = formerIsLost && tableStatus == RegionStatus.NO_VALID_SLOT;
+        return knowsNoEpoch && !learnEpoch(view, actions) ? null : take(view);
     }
 
     private void askIfDue(RecoveryView view, RecoveryActions actions) {
@@ -275,7 +261,7 @@ public final class AgentStart {
         return formerIsLost;
     }
 
-    private RuleBranch take(RecoveryView view, RecoveryActions actions) {
+    private RuleBranch take(RecoveryView view) {
         Manifest last = former.manifest();
         if (settings.goesOn() && last.incarnation() != settings.incarnation()) {
             refusal = "The manifest of this host on the statefile is not that of the agent whose incarnation"
@@ -288,34 +274,15 @@ public final class AgentStart {
                     + "; an incarnation is never used again, check the agent's state folder.";
             return null;
         }
-        boolean tableMissing = tableStatus == RegionStatus.NO_VALID_SLOT;
-        Manifest remembered = settings.highWater().manifest();
-        if (formerIsLost && tableMissing && remembered != null) {
-            ownEpoch = remembered.promisedEpoch();
-            if (ownEpoch > 0 && Permit.epochMaster(ownEpoch) == settings.self()) {
-                RestoreWatch.rewrite(settings.highWater().table(), ownTable);
-            }
-        } else if (formerIsLost && tableMissing && !mayStartWithoutRegions(view, actions)) {
-            return null;
-        }
         boolean sameBoot = last.incarnation() > 0 && last.sameBoot(settings.bootIdHigh(), settings.bootIdLow());
         if (sameBoot && last.armed() && !settings.goesOn()) {
             refusal = "The former agent of this host ended with the watchdog armed and the machine has not been reset"
                     + " since; nobody may feed that watchdog now, so let it reset the machine, or reboot it.";
             return RuleBranch.E8_REFUSED_DIED_ARMED;
         }
-        long promised = promised(last);
-        if (promised > 0) {
-            own.promise(promised);
-            if (Permit.epochMaster(promised) != settings.self()) {
-                ownTable.outlived();
-            } else if (tableMissing && settings.highWater().table().epoch() == promised) {
-                RestoreWatch.rewrite(settings.highWater().table(), ownTable); // No master can act without it.
-                actions.tell(new PoolNews.StatefileRestored(TABLE_LOST));
-            }
-        } else if (tableMissing) {
-            ownTable.writeInitial();
-        }
+        Manifest remembered = settings.highWater().manifest();
+        Manifest bestKnown = formerIsLost && remembered != null ? remembered : last;
+        own.promise(promised(last, bestKnown));
         if (tableStatus == RegionStatus.VALID_IN_ONE_SLOT) {
             ownTable.writeAgain();
         }
@@ -327,46 +294,29 @@ public final class AgentStart {
         }
         // HA may have been switched on in the meantime, so only a pool table may disarm a running watchdog.
         own.noteHa(last.haOff() && !settings.goesOn());
-        phase = Phase.TAKEN;
-        takeover.take(former, formerIsLost && remembered != null ? remembered : last, sameBoot, view);
+        isTaken = true;
+        takeover.take(former, bestKnown, sameBoot, view);
+        rebuild.begin(bestKnown, formerIsLost, gate.newestSequence(), view);
         RuleBranch ofOldBoot =
                 last.claims().isEmpty() ? RuleBranch.E8_NOTHING_CLAIMED : RuleBranch.E8_CLAIMS_OF_AN_OLD_BOOT_VOID;
         return sameBoot ? RuleBranch.E8_CLAIMS_OF_THIS_BOOT_TAKEN_OVER : ofOldBoot;
     }
 
-    /**
-     * Whether this host may start although its manifest and table are lost. It may if a running host follows another
-     * master, whose epoch then replaces the lost promise. It also may if the pool has never had a master: this host has
-     * announced no region, and all other hosts are running and have promised nothing. Finally, it may if its whole slot
-     * still belongs to the previous owner. A restore has then undone the handover, which would have left the slot empty.
-     */
-    private boolean mayStartWithoutRegions(RecoveryView view, RecoveryActions actions) {
-        if (view.hasFormerOwner) {
-            return true;
-        }
-        long withoutPromise = HostSet.EMPTY;
-        for (long rest = HostSet.without(view.writing, settings.self()); rest != 0; rest &= rest - 1) {
+
+    /** Takes the other hosts' highest promise in place of the lost one. Returns whether all have been tried. */
+    private boolean learnEpoch(RecoveryView view, RecoveryActions actions) {
+        boolean areTried = true;
+        for (long rest = HostSet.without(view.countedHosts(), settings.self()); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            long epoch = regionCache.manifest(host) == null
-                    ? -1
-                    : regionCache.manifest(host).manifest().promisedEpoch();
-            if (epoch > 0 && Permit.epochMaster(epoch) != settings.self()) {
-                ownEpoch = epoch;
-                return true;
+            KnownManifest other = regionCache.anyManifest(host);
+            if (other != null) {
+                ownEpoch = Math.max(ownEpoch, other.manifest().promisedEpoch());
+            } else if (!regionCache.isManifestAnswered(host, RecoveryView.NEVER + 1)) {
+                regionCache.wantManifest(host, view, actions);
+                areTried = false;
             }
-            withoutPromise = epoch == 0 ? HostSet.with(withoutPromise, host) : withoutPromise;
-            regionCache.wantManifest(host, view, actions);
         }
-        if (withoutPromise != HostSet.EMPTY
-                && HostSet.with(withoutPromise, settings.self()) == view.countedHosts()
-                && view.regionSequence[settings.self()] == 0) {
-            return true;
-        }
-        if (phase == Phase.READING) {
-            phase = Phase.AWAITING_EPOCH;
-            actions.warn(REGIONS_LOST);
-        }
-        return false;
+        return areTried;
     }
 
     /**
@@ -374,7 +324,7 @@ public final class AgentStart {
      * used, because the promise was at least that high. Without a promise, the next master would treat this host's
      * table as empty (E1).
      */
-    private long promised(Manifest last) {
-        return formerIsLost ? Math.max(last.promisedEpoch(), ownEpoch) : last.promisedEpoch();
+    private long promised(Manifest last, Manifest bestKnown) {
+        return Math.max(last.promisedEpoch(), formerIsLost ? Math.max(bestKnown.promisedEpoch(), ownEpoch) : 0);
     }
 }

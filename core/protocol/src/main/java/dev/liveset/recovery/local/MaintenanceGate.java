@@ -45,7 +45,7 @@ public final class MaintenanceGate {
     private Manifest former;
     private long tablesUnderWay;
     private long manifestsUnderWay;
-    /** Whether the master has seen a newer manifest of this host than the one on the statefile. */
+    /** Whether a running host distrusts this host's manifest on the statefile. */
     private boolean isRolledBack;
     /** Whether the writer of the newest table has started again since, and is not in a liveset with a master yet. */
     private boolean hasMasterRestarted;
@@ -114,7 +114,7 @@ public final class MaintenanceGate {
     }
 
     /** Returns the highest sequence number among the stored tables, or Long.MAX_VALUE unless all were read. */
-    public long newestSequence() {
+    long newestSequence() {
         return newestSequence;
     }
 
@@ -124,9 +124,7 @@ public final class MaintenanceGate {
         if (listUnderWay) {
             actions.listVms();
         }
-        int master = Permit.epochMaster(newest.epoch());
-        boolean asksMaster = waits() && master < settings.hostCount();
-        manifestsUnderWay = HostSet.of(settings.self()) | (asksMaster ? HostSet.of(master) : HostSet.EMPTY);
+        manifestsUnderWay = HostSet.with(waits() ? view.writing : HostSet.EMPTY, settings.self());
         for (long rest = manifestsUnderWay; rest != 0; rest &= rest - 1) {
             actions.readRegion(HostSet.lowest(rest), RegionKind.MANIFEST);
         }
@@ -213,8 +211,10 @@ public final class MaintenanceGate {
         if (host == settings.self()) {
             former = manifest;
         } else if (HostSet.contains(manifestsUnderWay, host)) {
-            isRolledBack = manifest != null && HostSet.contains(manifest.rolledBack(), settings.self());
-            hasMasterRestarted = manifest != null && !manifest.followed();
+            isRolledBack |= manifest != null && HostSet.contains(manifest.rolledBack(), settings.self());
+            if (host == Permit.epochMaster(newest.epoch())) {
+ hasMasterRestarted = manifest != null && !manifest.followed();
+}
         }
         manifestsUnderWay = HostSet.without(manifestsUnderWay, host);
     }

@@ -17,7 +17,7 @@ public final class MasterFollower {
     private final OwnManifest own;
     private final ClaimLedger ledger;
     private final OwnTable ownTable;
-    private final RestoreWatch restores;
+    private final Rebuild rebuild;
     private int followed = -1;
 
     public MasterFollower(
@@ -26,8 +26,8 @@ public final class MasterFollower {
             OwnManifest own,
             ClaimLedger ledger,
             OwnTable ownTable,
-            RestoreWatch restores) {
-        this.restores = restores;
+            Rebuild rebuild) {
+        this.rebuild = rebuild;
         this.settings = settings;
         this.regionCache = regionCache;
         this.own = own;
@@ -52,12 +52,11 @@ public final class MasterFollower {
         }
         boolean promises = table.epoch() > own.promisedEpoch()
                 && Permit.epochMaster(table.epoch()) == master
-                && restores.isSettled()
+                && rebuild.isSettled()
                 && !mayBeAbandoned(table, master, view, actions);
         if (promises) {
             own.promise(table.epoch());
-            ownTable.outlived();
-            restores.compare(table, ownTable);
+            rebuild.compare(table);
         }
         PoolTable last = ledger.table().table();
         if (table.epoch() == own.promisedEpoch() && table.newerThan(last) && !isOutdated(table)) {

@@ -1,5 +1,6 @@
 package dev.liveset.recovery.local;
 
+import dev.liveset.recovery.StopProof;
 import dev.liveset.HostSet;
 import dev.liveset.ShellWords;
 import dev.liveset.recovery.ConfirmedDead;
@@ -20,13 +21,13 @@ import dev.liveset.recovery.regions.RegionCache;
 final class PreviousMachine {
     private final RecoverySettings settings;
     private final RegionCache regionCache;
-    private final RestoreWatch restores;
+    private final Rebuild rebuild;
     private long waitsSinceNanos = RecoveryView.NEVER;
     private boolean isConfirmedHere;
     private boolean needsPerson;
 
-    PreviousMachine(RecoverySettings settings, RegionCache regionCache, RestoreWatch restores) {
-        this.restores = restores;
+    PreviousMachine(RecoverySettings settings, RegionCache regionCache, Rebuild rebuild) {
+        this.rebuild = rebuild;
         this.settings = settings;
         this.regionCache = regionCache;
     }
@@ -42,14 +43,16 @@ final class PreviousMachine {
             return true;
         }
         waitsSinceNanos = waitsSinceNanos == RecoveryView.NEVER ? view.nowNanos : waitsSinceNanos;
+        // A dead host's list may be outdated, so it holds up only a machine that is known to be another.
+        long witnesses = HostSet.without(isOtherMachine(last) ? view.countedHosts() : view.writing, settings.self());
         // After a restore, a clone has only the mark, which the original may not have updated when it disarmed.
-        boolean isDoubtful = isLost || restores.wasRolledBack() && isOtherMachine(last) || isRolledBackForOthers(view);
+        boolean isDoubtful = isLost || rebuild.wasRolledBack() && isOtherMachine(last) || isRolledBackFor(witnesses);
         if (last.armed() && !isDoubtful) {
             long watchdogNanos =
                     Math.max(view.timings.watchdogTimeoutNanos(), last.watchdogTimeoutMillis() * 1_000_000L);
             long endNanos = waitsSinceNanos + watchdogNanos + view.timings.marginNanos(watchdogNanos);
-            // The members list a rollback only once they have removed the previous machine, so read at the end.
-            return view.nowNanos - endNanos >= 0 && areOthersReadSince(endNanos, view, actions);
+            // The others may notice a rollback during the wait, so read at the end.
+            return view.nowNanos - endNanos >= 0 && areReadSince(witnesses, endNanos, view, actions);
         }
         long incarnation = Math.max(last.incarnation(), view.incarnation[settings.self()]);
         for (int host = 0; host < view.hostCount; host++) {
@@ -71,8 +74,8 @@ final class PreviousMachine {
     }
 
     /** Whether another host has seen a newer manifest of this one, which may have said <i>not armed</i>. */
-    private boolean isRolledBackForOthers(RecoveryView view) {
-        for (long rest = HostSet.without(view.writing, settings.self()); rest != 0; rest &= rest - 1) {
+    private boolean isRolledBackFor(long witnesses) {
+        for (long rest = witnesses; rest != 0; rest &= rest - 1) {
             KnownManifest other = regionCache.anyManifest(HostSet.lowest(rest));
             if (other != null && HostSet.contains(other.manifest().rolledBack(), settings.self())) {
                 return true;
@@ -81,9 +84,9 @@ final class PreviousMachine {
         return false;
     }
 
-    private boolean areOthersReadSince(long sinceNanos, RecoveryView view, RecoveryActions actions) {
+    private boolean areReadSince(long witnesses, long sinceNanos, RecoveryView view, RecoveryActions actions) {
         boolean areRead = true;
-        for (long rest = HostSet.without(view.writing, settings.self()); rest != 0; rest &= rest - 1) {
+        for (long rest = witnesses; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             if (!regionCache.isManifestAnswered(host, sinceNanos)) {
                 regionCache.wantManifest(host, view, actions);
@@ -158,13 +161,6 @@ final class PreviousMachine {
     }
 
     private boolean isConfirmed(PoolTable table, long incarnation) {
-        if (table != null) {
-            for (ConfirmedDead word : table.confirmedDead()) {
-                if (word.host() == settings.self() && word.incarnation() >= incarnation) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return table != null && StopProof.isConfirmed(table.confirmedDead(), settings.self(), incarnation);
     }
 }

@@ -347,10 +347,8 @@ final class AssignmentFacts {
             return AssignmentRule.ofMember(
                     promised, promised && (current.claim(vm) != null || self && own.claim(vm) != null));
         }
-        StopProof proof = stopProof(host, view);
-        boolean isOutdated = proof != StopProof.CONFIRMED_OFF && isRolledBackForOthers(host, view);
         KnownManifest last = regionCache.anyManifest(host);
-        return AssignmentRule.ofAbsentHost(isOutdated ? StopProof.UNKNOWN : proof, last != null && mayRun(last, vm));
+        return AssignmentRule.ofAbsentHost(stopProof(host, view), last != null && mayRun(last, vm));
     }
 
     /** A claim that only carries over an earlier agent's record of a migration does not block the VM. */
@@ -362,7 +360,7 @@ final class AssignmentFacts {
                         || claim.permit().incarnation() >= last.manifest().incarnation());
     }
 
-    /** Whether the host is outside the liveset, is not confirmed off, and its last manifest has not been read (E4). */
+    /** Whether the host is outside the liveset, is not confirmed off, and its last manifest is unknown (E4). */
     boolean isUnknown(int host, RecoveryView view) {
         return host != settings.self()
                 && !HostSet.contains(view.liveset, host)
@@ -371,9 +369,10 @@ final class AssignmentFacts {
 
     /** A vacant slot counts as confirmed off, because the pool removes only a host that has stopped. */
     private StopProof stopProof(int host, RecoveryView view) {
-        return HostSet.contains(view.vacant, host)
+        StopProof proof = HostSet.contains(view.vacant, host)
                 ? StopProof.CONFIRMED_OFF
                 : regionCache.stopProof(host, table.confirmedDead(), view);
+        return proof != StopProof.CONFIRMED_OFF && isRolledBackForOthers(host, view) ? StopProof.UNKNOWN : proof;
     }
 
     /** Whether the VM's host has lost its slot without proof that it has stopped, as in a restore of the statefile. */

@@ -19,7 +19,7 @@ public final class OwnTable {
     /** Whether an earlier incarnation of this host wrote the durable table. */
     private boolean resting;
 
-    private boolean initialWanted;
+    private PoolTable replacement;
     private boolean againWanted;
     private boolean inFlightAgain;
 
@@ -37,25 +37,14 @@ public final class OwnTable {
         resting = true;
     }
 
-    /**
-     * Called when another host has become master after this one. That master has copied this host's table, or an
-     * operator let it start without the table (E1). If this host's table is lost, it therefore counts as empty from now
-     * on. Otherwise no later master could act.
-     */
-    public void outlived() {
-        if (durable == null && inFlight == null && !initialWanted) {
-            keep(PoolTable.EMPTY);
-            againWanted = true;
-        }
-    }
 
     public boolean isResting() {
         return resting;
     }
 
-    /** Writes the empty table into a region that was never written, so that the region is known from then on. */
-    public void writeInitial() {
-        initialWanted = true;
+    /** Writes a copy of a table that a master has written before, unless this host edits a newer one first. */
+    public void replace(PoolTable copy) {
+        replacement = copy;
     }
 
     /**
@@ -77,8 +66,10 @@ public final class OwnTable {
         againWanted = true;
     }
 
-    public boolean isInitialWanted() {
-        return initialWanted;
+
+    /** Whether a region without a valid slot is about to get a table. */
+    public boolean isBeingCreated() {
+        return durable == null && replacement != null;
     }
 
     public PoolTable durable() {
@@ -90,13 +81,13 @@ public final class OwnTable {
     }
 
     public boolean isWriteDue(boolean hasEdits, long nowNanos) {
-        return (hasEdits || initialWanted || againWanted) && inFlight == null && retry.isDue(nowNanos, wake);
+        return (hasEdits || replacement != null || againWanted) && inFlight == null && retry.isDue(nowNanos, wake);
     }
 
     /** @param edited null if the master has no newer table */
     public void write(PoolTable edited, RecoveryActions actions) {
-        inFlightAgain = edited == null && !initialWanted;
-        inFlight = initialWanted ? PoolTable.EMPTY : inFlightAgain ? durable : edited;
+        inFlightAgain = edited == null;
+        inFlight = edited != null ? edited : replacement != null ? replacement : durable;
         againWanted = false;
         inFlightSequence = regionSequence.next();
         actions.writeTable(inFlight, inFlightSequence);
@@ -109,7 +100,7 @@ public final class OwnTable {
         }
         if (ok) {
             durable = inFlight;
-            initialWanted = false;
+            replacement = inFlightAgain && !inFlight.equals(replacement) ? replacement : null;
             resting = false;
         } else {
             retry.onFailed();

@@ -96,6 +96,11 @@ public final class RegionCache {
         }
     }
 
+    /** Returns the hosts of which a previous agent has seen more than this one. */
+    public long onlyRemembered() {
+        return remembered;
+    }
+
     /** Records the newest manifest that the host is known to have written. */
     public void noteNewest(int host, HighWaterMark mark) {
         KnownManifest known = manifest(host);

@@ -1,5 +1,6 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.sim.world.Departures;
 import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
@@ -81,7 +82,7 @@ public final class CommandsKept extends Checker {
                 .filter(host -> !host.isOff() || HostSet.contains(followers, host.index()))
                 .filter(host -> HostSet.contains(witnesses & ~forgetful, host.index()))
                 .anyMatch(host -> host.config().idOf(host.index()).equals(witnessIds[host.index()]));
-        return pool.tally().exempts(Exemption.RESTORE_WITHOUT_A_WITNESS, isRestored && !canWarn) ? null : lostInSilence;
+        return pool.tally().exempts(Exemption.LOSS_WITHOUT_A_WITNESS, isRestored && !canWarn) ? null : lostInSilence;
     }
 
     @Override
@@ -134,7 +135,10 @@ public final class CommandsKept extends Checker {
             stoodStill =
                     false; // Such a master cannot know that it was deposed, and acknowledges one more write (README).
             ledger.forget();
-        } else if (pool.tally().exempts(Exemption.NEWEST_TABLE_DESTROYED, isAnyTableDestroyed())) {
+        } else if (isAnyTableDestroyed()) {
+            boolean isForgotten = pool.hosts().stream()
+                    .noneMatch(member -> member.isOnline() && ledger.lostIn(Departures.rememberedTable(member)) == null);
+            lostInSilence = pool.tally().exempts(Exemption.LOSS_WITHOUT_A_WITNESS, isForgotten) ? lostInSilence : lost;
             ledger.forget();
         } else if (pool.statefileSwap().wasRestored() || host.isWronglyConfigured()) {
             lostInSilence = lost;

@@ -13,8 +13,7 @@ import dev.liveset.statefile.StatefileSnapshot;
 
 /**
  * Checks whether a pool has settled, given the hosts that it has at that moment. Every host that should be running must
- * be online in one liveset with one master, and the master must accept commands. A host is not expected if faults have
- * destroyed every slot of its manifest and pool table, because it can join only once another host is master.
+ * be online in one liveset with one master, and the master must accept commands.
  */
 public final class Convergence {
     private final SimPool pool;
@@ -36,19 +35,19 @@ public final class Convergence {
         if (pool.changes().isShuttingDown()) {
             return "a machine is still shutting down";
         }
-        long able = able();
+        long expected = meantToRun();
         for (SimHost host : pool.hosts()) {
             boolean isDraining = pool.changes().table().intent().isDraining(host.index());
             if (isDraining && host.isOnline() && host.hypervisor().running().isEmpty()) {
                 return host.name() + " has no VMs and does not leave";
             }
-            if (HostSet.contains(able, host.index()) && !atRest(host, able)) {
+            if (HostSet.contains(expected, host.index()) && !atRest(host, expected)) {
                 return host.name() + " is not at rest in the liveset "
-                        + HostSet.format(able, pool.hosts().size());
+                        + HostSet.format(expected, pool.hosts().size());
             }
         }
         pool.configs().followOnlineHosts();
-        int master = pool.diskView().lockHolder(able);
+        int master = pool.diskView().lockHolder(expected);
         if (master < 0) {
             return master == -1 ? "there is no master" : "several hosts hold the master lock";
         }
@@ -57,8 +56,8 @@ public final class Convergence {
 
     /** Returns whether every expected host is online, and none is in fault handling or under rule 2. */
     public boolean allAtRest() {
-        long able = able();
-        return pool.hosts().stream().allMatch(host -> !HostSet.contains(able, host.index()) || atRest(host, able));
+        long expected = meantToRun();
+        return pool.hosts().stream().allMatch(host -> !HostSet.contains(expected, host.index()) || atRest(host, expected));
     }
 
     /** Whether no host of the pool is switched off or has left. */
@@ -68,7 +67,7 @@ public final class Convergence {
 
     /** Returns whether the hosts that should be running are enough to form a liveset, according to the manual. */
     public boolean hasEnoughHosts() {
-        int left = HostSet.size(able());
+        int left = HostSet.size(meantToRun());
         if (left == 0 || isComplete()) {
             return left > 0;
         }
@@ -88,37 +87,20 @@ public final class Convergence {
                 && (lacksMajority() || isKeptOutBy(host.index()));
     }
 
-    /** Whether a restore has left the pool without any host that is out of maintenance. */
-    public boolean isRestoredToMaintenance() {
-        return pool.statefileSwap().wasRestored()
-                && pool.hosts().stream()
-                        .filter(host -> HostSet.contains(pool.configs().hosts(), host.index()))
-                        .allMatch(host -> host.waitsInMaintenance()
-                                && (pool.changes().isInMaintenance(host) || hasForgottenHostOn(host)));
-    }
 
     /** Only its state directory can tell a host that the maintenance on a restored statefile has ended. */
-    private boolean hasForgottenHostOn(SimHost host) {
-        return host.wasReinstalled() && pool.diskView().newestTable().intent().isInMaintenance(host.index());
+    public boolean isInMaintenance(SimHost host) {
+        return pool.changes().isInMaintenance(host)
+                || pool.statefileSwap().wasRestored()
+                        && host.wasReinstalled()
+                        && pool.diskView().newestTable().intent().isInMaintenance(host.index());
     }
 
-    /** Whether the statefile was damaged before any host used it. It holds nothing, and must be formatted again. */
-    public boolean isUnformatted() {
-        if (pool.changes().table().epoch() > 0 || pool.hosts().stream().anyMatch(SimHost::isOnline)) {
-            return false;
-        }
-        StatefileSnapshot disk = pool.diskView().read();
-        return !disk.globalStatus.usable()
-                && pool.hosts().stream()
-                        .map(SimHost::index)
-                        .noneMatch(host -> HostSet.contains(pool.configs().hosts(), host)
-                                && disk.status[host] == SectionStatus.VALID);
-    }
 
     /** Returns whether the pool needs a majority, but at most half of its hosts should be running. */
     public boolean lacksMajority() {
         return pool.configs().policy() == PoolConfig.Policy.MAJORITY
-                && 2 * HostSet.size(able()) <= pool.configs().hostCount();
+                && 2 * HostSet.size(meantToRun()) <= pool.configs().hostCount();
     }
 
     /**
@@ -126,31 +108,18 @@ public final class Convergence {
      * surviving under rule 2.
      */
     public boolean isKeptOutBy(int host) {
-        return HostSet.isSubset(able(), pool.diskView().keptOutBy(host));
+        return HostSet.isSubset(meantToRun(), pool.diskView().keptOutBy(host));
     }
 
     private long meantToRun() {
         long hosts = 0;
         for (SimHost host : pool.hosts()) {
-            boolean isOut = !host.isOnline() && pool.changes().isInMaintenance(host);
+            boolean isOut = !host.isOnline() && isInMaintenance(host);
             hosts |= host.isMeantToRun() && !isOut ? HostSet.of(host.index()) : 0;
         }
         return hosts & pool.configs().hosts();
     }
 
-    private long able() {
-        long able = meantToRun();
-        for (SimHost host : pool.hosts()) {
-            boolean unable = !host.isOnline()
-                    && (pool.bitRot().hasSpoilt(host.index())
-                            || pool.statefileSwap().wasRestored())
-                    && pool.diskView().hasLostManifestAndTable(host.index());
-            able = pool.tally().exempts(Exemption.HOST_WITHOUT_MANIFEST_AND_TABLE, unable)
-                    ? HostSet.without(able, host.index())
-                    : able;
-        }
-        return able;
-    }
 
     private boolean atRest(SimHost host, long liveset) {
         PublishedState published = host.published();

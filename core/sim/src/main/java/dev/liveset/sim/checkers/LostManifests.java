@@ -44,7 +44,16 @@ final class LostManifests extends Checker {
         return pool.hosts().stream()
                 .filter(host -> !host.isMeantToRun() && !host.agentRuns())
                 .map(SimHost::index)
-                .anyMatch(host -> pool.reports().hasAskedToConfirm(host) && !isConfirmed(host) && isLost(host));
+                .anyMatch(host -> pool.reports().hasAskedToConfirm(host) && !isConfirmed(host) && (isLost(host) || isAwaited(host)));
+    }
+
+    /** A host that was away during a restore cannot know whose manifests were lost. */
+    private boolean isAwaited(int host) {
+        return pool.statefileSwap().wasRestored()
+                && pool.hosts().stream()
+                        .filter(SimHost::isOnline)
+                        .map(SimHost::durableManifest)
+                        .anyMatch(manifest -> manifest != null && HostSet.contains(manifest.rolledBack(), host));
     }
 
     private boolean isConfirmed(int host) {

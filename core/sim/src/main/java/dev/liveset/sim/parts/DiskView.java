@@ -224,10 +224,6 @@ public final class DiskView implements AutoCloseable {
         return hasLost(host, RegionKind.MASTER);
     }
 
-    /** Returns whether all slots of the host's manifest and pool table are unreadable. */
-    public boolean hasLostManifestAndTable(int host) {
-        return hasLost(host, RegionKind.MANIFEST) && hasLostTable(host);
-    }
 
     private boolean hasLost(int host, RegionKind kind) {
         vdi.begin(-1);

@@ -32,8 +32,6 @@ public final class FinalCheck {
     private final long boundNanos;
     private final long joinAttemptNanos;
     private int probes;
-    /** Whether bringing the hosts back has included a {@code host on}. */
-    private boolean hasEndedMaintenance;
 
     public FinalCheck(Schedule schedule, SimPool pool, Checkers checkers) {
         this.pool = pool;
@@ -60,9 +58,8 @@ public final class FinalCheck {
         pool.tally().count("pools judged while hosts were missing");
         for (SimHost host : pool.hosts()) {
             host.powerOn();
-            if (pool.changes().isInMaintenance(host)) {
+            if (hosts.isInMaintenance(host)) {
                 pool.operator().giveAside(PoolCommand.hostOn(host.index()), Long.MAX_VALUE);
-                hasEndedMaintenance = true;
             }
         }
         long second = awaitRest(true);
@@ -88,11 +85,6 @@ public final class FinalCheck {
             watch.extend((interventions.confirmedHosts() - confirmed) * joinAttemptNanos);
             if (!complete && !hosts.hasEnoughHosts()) {
                 pool.tally().note(Exemption.TOO_FEW_HOSTS);
-                return -1;
-            }
-            if (hosts.isUnformatted()) {
-                pool.tally().note(Exemption.STATEFILE_DAMAGED_BEFORE_USE);
-                pool.claims().claimNothing("the statefile was destroyed before its first use");
                 return -1;
             }
             if (changes && pool.editions().isDone()) {
@@ -128,11 +120,6 @@ public final class FinalCheck {
         if (!isAboutVm && pool.keys().isDroppedUnread() && pool.reports().hasAskedForOldKey()) {
             pool.tally().note(Exemption.OLD_KEY_DROPPED_EARLY);
             pool.claims().claimNothing("the old key was dropped before a host could re-sign its data");
-            return;
-        }
-        if (!hasEndedMaintenance && hosts.isRestoredToMaintenance()) {
-            pool.tally().note(Exemption.ALL_RESTORED_TO_MAINTENANCE);
-            pool.claims().claimNothing("a restore has put every host back into maintenance");
             return;
         }
         String since = complete ? " so long after all hosts came back" : " so long after the last fault";

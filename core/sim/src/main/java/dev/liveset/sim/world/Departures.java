@@ -107,7 +107,12 @@ public final class Departures {
     private static boolean remembers(SimHost host, VmId vm) {
         Manifest manifest = mark(host, "high-water").manifest();
         return manifest != null && notes(manifest, vm)
-                || isGone(mark(host, "high-water-table").table(), vm);
+                || isGone(rememberedTable(host), vm);
+    }
+
+    /** Returns the pool table in the host's state directory. */
+    public static PoolTable rememberedTable(SimHost host) {
+        return mark(host, "high-water-table").table();
     }
 
     private static boolean isGone(PoolTable table, VmId vm) {

@@ -78,7 +78,8 @@ final class AssignmentMapping {
         readSinceLeft &= ~liveset;
         tellChanges();
         for (Effect effect : effects) {
-            if (effect instanceof Effect.WriteTable write) {
+            if (effect instanceof Effect.WriteTable write
+ && Permit.epochMaster(write.table().epoch()) == config.self()) {
                 onTable(write.table());
             }
         }

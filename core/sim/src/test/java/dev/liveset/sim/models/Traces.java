@@ -47,6 +47,7 @@ public final class Traces {
             RecoveryView view =
                     part(part(part(agent, "parts", Object.class), "link", Object.class), "view", RecoveryView.class);
             mappings.add(new MovesMapping(config, view, recovery));
+            mappings.add(new RebuildMapping(config, settings.highWater(), quorum));
         }
         return mappings;
     }

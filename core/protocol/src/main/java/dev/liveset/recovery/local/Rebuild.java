@@ -16,11 +16,11 @@ import dev.liveset.recovery.regions.RegionCache;
 import dev.liveset.recovery.support.WakeTime;
 
 /**
- * Detects a statefile restored from a snapshot, by comparing it with this host's {@link HighWaterMark}. Live hosts
- * rewrite their regions. Anything that a host outside the liveset wrote after the snapshot is lost, so its manifest
- * counts as unknown. This host records that in its own manifest, because the master may never have seen the lost one.
+ * Rebuilds this host's part of a statefile that was restored from a snapshot or has lost data (RECOVERY.md, "Restored
+ * statefile"). However the loss shows, the host writes the table from its {@link HighWaterMark}, and then a manifest
+ * that lists the hosts whose data may be outdated. No master assigns a VM until those are back or confirmed off.
  */
-public final class RestoreWatch {
+public final class Rebuild {
     private static final long READ_AGAIN_NANOS = 2_000_000_000L;
 
     private static final String RESTORED = "The statefile holds older content than this host has seen on it: it was"
@@ -34,6 +34,7 @@ public final class RestoreWatch {
     private final HighWaterMark mark;
     private final RegionCache regionCache;
     private final OwnManifest own;
+    private final OwnTable region;
     private final WakeTime wake;
     /** When each host's section was found to be outdated, or when the master last changed. */
     private final long[] doubtedNanos = new long[HostSet.MAX_HOSTS];
@@ -41,25 +42,31 @@ public final class RestoreWatch {
     /** Whether the statefile had an older manifest of this host than the mark when this agent started. */
     private boolean wasRolledBack;
 
-    private boolean begun;
+    /** The hosts that may have written after the snapshot while this host was away, and have not been seen since. */
+    private long awaited;
+
+    /** The hosts whose rollback is no sign of another restore, because this or the previous agent has acted on it. */
+    private long explained;
+
     private long doubted;
     private long unread;
     private int lockHolder = -1;
     private long notedSequence;
     private String news;
 
-    public RestoreWatch(RecoverySettings settings, RegionCache regionCache, OwnManifest own, WakeTime wake) {
+    public Rebuild(RecoverySettings settings, RegionCache regionCache, OwnManifest own, OwnTable region, WakeTime wake) {
         this.settings = settings;
         this.mark = settings.highWater();
         this.regionCache = regionCache;
         this.own = own;
+        this.region = region;
         this.wake = wake;
     }
 
     /** Returns the previous agent's last manifest: the one on the statefile, unless this host remembers a newer one. */
     public Manifest former(Manifest found) {
         Manifest kept = mark.manifest();
-        if (!isOlderThanMark(new KnownManifest(found))) {
+        if (!isOutdated(settings.self(), new KnownManifest(found))) {
             return found;
         }
         if (found.incarnation() == 0 && !showsEarlierUse()) {
@@ -79,8 +86,16 @@ public final class RestoreWatch {
         return wasRolledBack;
     }
 
-    /** Whether this host remembers a newer manifest of its own. */
-    public boolean isOlderThanMark(KnownManifest found) {
+    /** Whether the host's manifest proves nothing, although this host has seen no newer one. */
+    public boolean awaits(int host) {
+        return HostSet.contains(awaited, host);
+    }
+
+    /** Whether a newer manifest of the host exists, or may have existed. */
+    public boolean isOutdated(int host, KnownManifest found) {
+        if (host != settings.self()) {
+            return awaits(host) || regionCache.isOlderThanTrailer(found, host);
+        }
         Manifest kept = mark.manifest();
         return kept != null && found.isBefore(kept.incarnation(), kept.sequence());
     }
@@ -96,37 +111,81 @@ public final class RestoreWatch {
         return false;
     }
 
-    /** Writes the table that this host last followed to its master region, if it is newer than all stored tables. */
-    public void recoverTable(long newestSequence, OwnTable region) {
-        if (mark.table().sequence() > newestSequence) {
-            rewrite(mark.table(), region);
-            news = RESTORED;
-        } else if (hasLostOwnTable(region)) {
-            news = RESTORED; // A later master may have continued without it.
-            if (region.durable().epoch() == mark.table().epoch()) {
-                rewrite(mark.table(), region); // Members that have promised this epoch would follow the old table.
+    /**
+     * Compares the statefile with the mark, before this agent's first write.
+     *
+     * @param isLost whether the previous agent's last manifest is lost
+     * @param newestSequence the highest sequence number among the stored tables
+     */
+    void begin(Manifest former, boolean isLost, long newestSequence, RecoveryView view) {
+        int self = settings.self();
+        awaited = former.rolledBack();
+        for (int host = 0; host < view.hostCount; host++) {
+            if (host != self) {
+                regionCache.remember(host, mark.incarnation(host), mark.sequence(host));
             }
+            if (view.regionSequence[host] > 0 && mark.isBefore(host, view.incarnation[host], view.regionSequence[host])) {
+                awaited = HostSet.without(awaited, host); // It was back while this host was away.
+            }
+        }
+        explained = awaited;
+        if (wasRolledBack) {
+            claimGoneVms();
+            Manifest kept = mark.manifest();
+            // Late writes can set back a manifest or a section, but hardly both.
+            if (view.incarnation[self] < kept.incarnation() || view.regionSequence[self] < kept.sequence()) {
+                awaited = view.countedHosts();
+            }
+        }
+        list(HostSet.EMPTY, view);
+        if (wasRolledBack || mark.table().sequence() > newestSequence || hasLostOwnTable(isLost)) {
+            rebuild();
+        } else if (region.durable() == null) {
+            writeTable();
         }
     }
 
-    private boolean hasLostOwnTable(OwnTable region) {
+    /** The table precedes the manifest, because a new master trusts it once it has read the manifest. */
+    private void rebuild() {
+        news = RESTORED;
+        writeTable();
+    }
+
+    private void writeTable() {
         PoolTable stored = region.durable();
+        // A last master that has forgotten its table must not hide the loss: its successor may remember it (E1).
+        boolean isForgotten = isOwn(own.promisedEpoch()) && mark.table().epoch() < own.promisedEpoch();
+        if (stored == null ? !isForgotten : stored.sequence() < mark.table().sequence()) {
+            region.replace(mark.table());
+        } else if (stored != null) {
+            region.writeAgain();
+        }
+    }
+
+    /** Whether this host may have been the last master, and its region lacks its last table. */
+    private boolean hasLostOwnTable(boolean isManifestLost) {
+        PoolTable stored = region.durable();
+        if (stored == null) {
+            return isOwn(own.promisedEpoch()) || isManifestLost;
+        }
         // A master promises its own epoch only after it has written a table of that epoch.
-        return stored != null
-                && (isOwn(mark.table().epoch())
-                                && stored.sequence() < mark.table().sequence()
-                        || isOwn(own.promisedEpoch()) && stored.epoch() < own.promisedEpoch());
+        return isOwn(mark.table().epoch()) && stored.sequence() < mark.table().sequence()
+                || isOwn(own.promisedEpoch()) && stored.epoch() < own.promisedEpoch();
     }
 
     private boolean isOwn(long epoch) {
-        return Permit.epochMaster(epoch) == settings.self();
+        return epoch > 0 && Permit.epochMaster(epoch) == settings.self();
     }
 
     /** Checks a new master's table. The statefile may have been restored after this agent had read the tables. */
-    void compare(PoolTable ofMaster, OwnTable region) {
-        boolean isOwnNewer = region.durable() != null && region.durable().sequence() > ofMaster.sequence();
+    void compare(PoolTable ofMaster) {
+        if (region.durable() == null) {
+            region.keep(PoolTable.EMPTY); // That master has copied the lost table, or was allowed to go without it.
+            region.writeAgain();
+        }
+        boolean isOwnNewer = region.durable().sequence() > ofMaster.sequence();
         if (isOwnNewer) {
-            rewrite(ofMaster, region); // The pool has continued without that table. No later master may go back to it.
+            region.replace(ofMaster); // The pool has continued without that table. No later master may go back to it.
         }
         // A master that had copied the remembered table, or a newer one, would have added its leap to that number.
         boolean isMissed = mark.table().epoch() > 0
@@ -138,55 +197,40 @@ public final class RestoreWatch {
         }
     }
 
-    /** Writes a table to this host's master region, where the next master finds it. */
-    static void rewrite(PoolTable remembered, OwnTable region) {
-        region.keep(remembered);
-        region.writeAgain();
-    }
 
-    /** Runs one pass. Called only after the previous manifest has been dealt with. */
-    public void advance(RecoveryView view, OwnTable region, RecoveryActions actions) {
+    /** Runs one pass, after {@link #begin}. */
+    public void advance(RecoveryView view, RecoveryActions actions) {
         for (int host = 0; host < view.hostCount; host++) {
             if (host != settings.self()) {
-                if (!begun) {
-                    regionCache.remember(host, mark.incarnation(host), mark.sequence(host));
-                }
                 regionCache.noteNewest(host, mark);
             }
         }
-        begun = true;
         if (notedSequence != own.durableSequence()) {
             notedSequence = own.durableSequence();
             mark.note(own.durable().manifest());
         }
-        // A starting host checks too, because a host that starts on another machine relies on the result (E8).
-        long absent = view.countedHosts() & ~(view.online ? view.liveset : view.writing);
-        if (view.statefileUsable && own.noteRolledBack(findRolledBack(absent, view, actions))) {
-            news = RESTORED;
-            if (!view.holdsLock() && isFollowedTableLost(absent, region)) {
-                rewrite(mark.table(), region);
-            } else if (region.durable() != null && region.durable().epoch() > 0) {
-                region.writeAgain(); // A new master trusts this host's table once it has read the new manifest.
+        // A clone relies on the list (E8), so it waits neither for this host to join nor for the end of a round.
+        if (view.statefileUsable || view.handlesFault) {
+            long absent = ~(view.online ? view.liveset : view.writing);
+            long found = findRolledBack(view.countedHosts() & (absent | view.rolledBack), view, actions);
+            long missed = found & regionCache.onlyRemembered() & ~explained;
+            explained |= missed;
+            awaited = missed == HostSet.EMPTY ? awaited : view.countedHosts();
+            if (list(found, view)) {
+                rebuild();
             }
         }
     }
 
-    /** Whether the writer of the table that this host has followed is gone, and its regions were rolled back. */
-    private boolean isFollowedTableLost(long absent, OwnTable region) {
-        int writer = Permit.epochMaster(mark.table().epoch());
-        return HostSet.contains(absent, writer)
-                && regionCache.isRolledBack(writer)
-                && region.durable() != null
-                && region.durable().sequence() < mark.table().sequence();
+    /** Updates the list in this host's manifest, and returns whether it has grown. */
+    private boolean list(long rolledBack, RecoveryView view) {
+        awaited &= HostSet.without(view.countedHosts() & ~view.writing, settings.self());
+        return own.noteRolledBack(rolledBack | awaited);
     }
 
-    /** After a restore, the master may be using a table in which the VMs that left the pool from here still run here. */
-    public void reclaimGoneVms() {
-        if (wasRolledBack) {
-            claimGoneVms();
-        }
-    }
 
+
+    /** The master may be using a table in which the VMs that left the pool from here still run here. */
     private void claimGoneVms() {
         for (VmRecord record : mark.table().vms()) {
             Permit permit = record.assignment();
@@ -210,13 +254,13 @@ public final class RestoreWatch {
     }
 
     /** An outdated section is only a hint, because its host may have died before writing the next one. */
-    private long findRolledBack(long absent, RecoveryView view, RecoveryActions actions) {
+    private long findRolledBack(long hosts, RecoveryView view, RecoveryActions actions) {
         long before = view.lockHolder == lockHolder ? doubted : 0;
         lockHolder = view.lockHolder;
         doubted = 0;
         unread = 0;
         long rolledBack = 0;
-        for (long rest = HostSet.without(absent, settings.self()); rest != 0; rest &= rest - 1) {
+        for (long rest = HostSet.without(hosts, settings.self()); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             if (!regionCache.isSectionBehind(host, view)) {
                 continue;
