@@ -1,5 +1,6 @@
 package dev.liveset.recovery;
 
+import org.jspecify.annotations.NullMarked;
 import dev.liveset.HostSet;
 import dev.liveset.Timings;
 import java.util.Arrays;
@@ -8,6 +9,7 @@ import java.util.Arrays;
  * The current state of the host and the liveset, as a {@link VmRecovery} sees it. The agent updates the fields before
  * every call. Sets of hosts are {@link HostSet} bit masks, and arrays are indexed by host.
  */
+@NullMarked
 public final class RecoveryView {
     /** The timestamp of an event that has never happened. */
     public static final long NEVER = Long.MIN_VALUE / 4;

@@ -44,7 +44,6 @@ class PlantedBugTest {
                 Arguments.of(PlantedBug.DISARMED_WHILE_VMS_RUN, 3, 10, 20, "ArmedTruthfully"),
                 Arguments.of(PlantedBug.DISARMED_BEFORE_IT_IS_DURABLE, 3, 1, 20, "ArmedTruthfully"),
                 Arguments.of(PlantedBug.UNARMED_HOSTS_VMS_RESTARTED, 3, 1278, 20, "AssignedUnclaimed"),
-                Arguments.of(PlantedBug.CLAIMS_NOT_TAKEN_OVER, 3, 740, 20, "ClaimBeforeStart"),
                 Arguments.of(PlantedBug.MOVED_BEFORE_THE_SOURCE_LETS_GO, 3, 1, 20, "AssignedUnclaimed"),
                 Arguments.of(PlantedBug.MAJORITY_NOT_ASKED, 3, 107, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.RULE_2_EXCUSES_ALL, 3, 1, 20, "FedByWrites"),
@@ -204,7 +203,8 @@ class PlantedBugTest {
                                 "20 freeze h3 for 30",
                                 "20 start-vm 3 h3",
                                 "30 enable-ha")),
-                Arguments.of(PlantedBug.OLD_MANIFEST_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST),
+                Arguments.of(PlantedBug.CLAIMS_NOT_TAKEN_OVER, 1, 1, "ClaimBeforeStart", List.of("20 restart-agent h2 for 0.1")),
+ Arguments.of(PlantedBug.OLD_MANIFEST_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST),
                 Arguments.of(PlantedBug.LATE_WRITE_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST));
     }
 
