@@ -84,8 +84,9 @@ public final class LivesetOnlyRecovery implements VmRecovery {
     @Override
     public boolean isOutdated(int host, Manifest found) {
         HighWaterMark mark = settings == null ? null : settings.highWater();
-        return mark != null && (found.incarnation() < mark.incarnation(host)
-                || found.incarnation() == mark.incarnation(host) && found.sequence() < mark.sequence(host));
+        return mark != null
+                && (found.incarnation() < mark.incarnation(host)
+                        || found.incarnation() == mark.incarnation(host) && found.sequence() < mark.sequence(host));
     }
 
     @Override

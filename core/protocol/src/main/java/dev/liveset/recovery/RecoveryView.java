@@ -1,9 +1,9 @@
 package dev.liveset.recovery;
 
-import org.jspecify.annotations.NullMarked;
 import dev.liveset.HostSet;
 import dev.liveset.Timings;
 import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The current state of the host and the liveset, as a {@link VmRecovery} sees it. The agent updates the fields before

@@ -73,9 +73,17 @@ class ConformanceTest {
 
     @Test
     void aHostThatFindsARestoreMustListTheAbsentHosts() throws Exception {
-        List<String> timeline = List.of("0 power-on h1", "0 power-on h2", "10 snapshot-statefile", "11 define-vm 1",
-                "11 start-vm 1 h1", "15 power-off h1 for 3", "15 lose-host h2", "16 restore-statefile");
-        String trace = traceOf(Schedule.random(SimPools.fast(2), SimSettings.rough(), 1).withActions(Timeline.parse(timeline, 2)));
+        List<String> timeline = List.of(
+                "0 power-on h1",
+                "0 power-on h2",
+                "10 snapshot-statefile",
+                "11 define-vm 1",
+                "11 start-vm 1 h1",
+                "15 power-off h1 for 3",
+                "15 lose-host h2",
+                "16 restore-statefile");
+        String trace = traceOf(
+                Schedule.random(SimPools.fast(2), SimSettings.rough(), 1).withActions(Timeline.parse(timeline, 2)));
 
         String verdict = spin.replay(trace);
         assertTrue(verdict.startsWith("accepted"), verdict);

@@ -202,9 +202,27 @@ class PlantedBugTest {
                                 "20 freeze h3 for 30",
                                 "20 start-vm 3 h3",
                                 "30 enable-ha")),
-                Arguments.of(PlantedBug.CLAIMS_NOT_TAKEN_OVER, 1, 1, "ClaimBeforeStart", List.of("15 disable-ha", "20 restart-agent h2 for 0.1")),
- Arguments.of(PlantedBug.ONE_MASTER_REGION, 3, 1, "OneMaster", List.of("8 yield-master h2", "8 yield-master h3", "15 ask-for-master h2", "15 yield-master h1", "25 rot-region h1", "25 restart-agent h3 for 0.1", "35 rot-region h1", "35 restart-agent h3 for 0.1")),
- Arguments.of(PlantedBug.OLD_MANIFEST_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST),
+                Arguments.of(
+                        PlantedBug.CLAIMS_NOT_TAKEN_OVER,
+                        1,
+                        1,
+                        "ClaimBeforeStart",
+                        List.of("15 disable-ha", "20 restart-agent h2 for 0.1")),
+                Arguments.of(
+                        PlantedBug.ONE_MASTER_REGION,
+                        3,
+                        1,
+                        "OneMaster",
+                        List.of(
+                                "8 yield-master h2",
+                                "8 yield-master h3",
+                                "15 ask-for-master h2",
+                                "15 yield-master h1",
+                                "25 rot-region h1",
+                                "25 restart-agent h3 for 0.1",
+                                "35 rot-region h1",
+                                "35 restart-agent h3 for 0.1")),
+                Arguments.of(PlantedBug.OLD_MANIFEST_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST),
                 Arguments.of(PlantedBug.LATE_WRITE_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST));
     }
 

@@ -31,7 +31,7 @@ import java.util.function.IntFunction;
 @SuppressWarnings("ReferenceEquality") // As in EditionVote, a configuration is recognized by its identity.
 public final class PoolChanges {
     private static final String NOT_READY = "The statefile could not be made ready: ";
-    private static final String ANOTHER = "Another change of the pool is under way; try again.";
+    private static final String ANOTHER = CommandResult.ANOTHER_CHANGE.sentence();
     private static final long DRY_RUN_NANOS = 10_000_000_000L;
     private static final String HANGS =
             "The check of its addresses, watchdog and disks has not finished within 10 s; one of them hangs.";
@@ -275,7 +275,9 @@ public final class PoolChanges {
         if (!facts.hasScheduler()) {
             return Fates.NONE;
         }
-        return nowNanos - fates.validUntilNanos() < 0 ? fates.fates() : fates.fates().outdated();
+        return nowNanos - fates.validUntilNanos() < 0
+                ? fates.fates()
+                : fates.fates().outdated();
     }
 
     /** Only one dry run is in progress at a time. Repeated calls with the same object share one. */

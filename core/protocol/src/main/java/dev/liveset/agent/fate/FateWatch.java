@@ -275,9 +275,11 @@ public final class FateWatch {
     @SuppressWarnings("ReferenceEquality")
     private void publish(long nowNanos) {
         FateLink link = config.fates();
-        link.renew(arming.runs()
-                ? arming.deadMan().deadlineNanos()
-                : Math.min(nowNanos, quorum.movedNanos(self)) + pool.timings().statefileTimeoutNanos());
+        link.renew(
+                arming.runs()
+                        ? arming.deadMan().deadlineNanos()
+                        : Math.min(nowNanos, quorum.movedNanos(self))
+                                + pool.timings().statefileTimeoutNanos());
         long live = quorum.online() ? present & (quorum.hbdomain() | quorum.sfdomain()) : 0;
         live = proof.awaitsFirstSection() ? HostSet.without(live, self) : live;
         long gone = quorum.gone();

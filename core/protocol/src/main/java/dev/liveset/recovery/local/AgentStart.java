@@ -5,9 +5,7 @@ import dev.liveset.RuleBranch;
 import dev.liveset.VmId;
 import dev.liveset.recovery.CallOutcome;
 import dev.liveset.recovery.Manifest;
-import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolCommand;
-import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
@@ -37,7 +35,6 @@ public final class AgentStart {
 
     private static final String OLD_KEY =
             "If you have just changed the pool key, list the old key second in the key file again.";
-
 
     private final RecoverySettings settings;
     private final OwnManifest own;
@@ -73,7 +70,9 @@ public final class AgentStart {
             OwnManifest own,
             RegionCache regionCache,
             OwnTable ownTable,
-            Rebuild rebuild, MaintenanceGate gate, WakeTime wake) {
+            Rebuild rebuild,
+            MaintenanceGate gate,
+            WakeTime wake) {
         this.settings = settings;
         this.own = own;
         this.regionCache = regionCache;
@@ -301,7 +300,6 @@ public final class AgentStart {
                 last.claims().isEmpty() ? RuleBranch.E8_NOTHING_CLAIMED : RuleBranch.E8_CLAIMS_OF_AN_OLD_BOOT_VOID;
         return sameBoot ? RuleBranch.E8_CLAIMS_OF_THIS_BOOT_TAKEN_OVER : ofOldBoot;
     }
-
 
     /** Takes the other hosts' highest promise in place of the lost one. Returns whether all have been tried. */
     private boolean learnEpoch(RecoveryView view, RecoveryActions actions) {

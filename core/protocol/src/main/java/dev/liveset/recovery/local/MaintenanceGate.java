@@ -213,8 +213,8 @@ public final class MaintenanceGate {
         } else if (HostSet.contains(manifestsUnderWay, host)) {
             isRolledBack |= manifest != null && HostSet.contains(manifest.rolledBack(), settings.self());
             if (host == Permit.epochMaster(newest.epoch())) {
- hasMasterRestarted = manifest != null && !manifest.followed();
-}
+                hasMasterRestarted = manifest != null && !manifest.followed();
+            }
         }
         manifestsUnderWay = HostSet.without(manifestsUnderWay, host);
     }

@@ -1,15 +1,14 @@
 package dev.liveset.recovery.local;
 
-import dev.liveset.recovery.StopProof;
 import dev.liveset.HostSet;
 import dev.liveset.ShellWords;
-import dev.liveset.recovery.ConfirmedDead;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
 

@@ -54,7 +54,8 @@ public final class Rebuild {
     private long notedSequence;
     private String news;
 
-    public Rebuild(RecoverySettings settings, RegionCache regionCache, OwnManifest own, OwnTable region, WakeTime wake) {
+    public Rebuild(
+            RecoverySettings settings, RegionCache regionCache, OwnManifest own, OwnTable region, WakeTime wake) {
         this.settings = settings;
         this.mark = settings.highWater();
         this.regionCache = regionCache;
@@ -124,7 +125,8 @@ public final class Rebuild {
             if (host != self) {
                 regionCache.remember(host, mark.incarnation(host), mark.sequence(host));
             }
-            if (view.regionSequence[host] > 0 && mark.isBefore(host, view.incarnation[host], view.regionSequence[host])) {
+            if (view.regionSequence[host] > 0
+                    && mark.isBefore(host, view.incarnation[host], view.regionSequence[host])) {
                 awaited = HostSet.without(awaited, host); // It was back while this host was away.
             }
         }
@@ -197,7 +199,6 @@ public final class Rebuild {
         }
     }
 
-
     /** Runs one pass, after {@link #begin}. */
     public void advance(RecoveryView view, RecoveryActions actions) {
         for (int host = 0; host < view.hostCount; host++) {
@@ -227,8 +228,6 @@ public final class Rebuild {
         awaited &= HostSet.without(view.countedHosts() & ~view.writing, settings.self());
         return own.noteRolledBack(rolledBack | awaited);
     }
-
-
 
     /** The master may be using a table in which the VMs that left the pool from here still run here. */
     private void claimGoneVms() {

@@ -37,7 +37,6 @@ public final class OwnTable {
         resting = true;
     }
 
-
     public boolean isResting() {
         return resting;
     }
@@ -65,7 +64,6 @@ public final class OwnTable {
     public void writeAgain() {
         againWanted = true;
     }
-
 
     /** Whether a region without a valid slot is about to get a table. */
     public boolean isBeingCreated() {

@@ -1,6 +1,5 @@
 package dev.liveset.sim.checkers;
 
-import dev.liveset.sim.world.Departures;
 import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.agent.Effect;
@@ -11,6 +10,7 @@ import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
 import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.CommandLedger;
+import dev.liveset.sim.world.Departures;
 import dev.liveset.sim.world.Exemption;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
@@ -137,7 +137,8 @@ public final class CommandsKept extends Checker {
             ledger.forget();
         } else if (isAnyTableDestroyed()) {
             boolean isForgotten = pool.hosts().stream()
-                    .noneMatch(member -> member.isOnline() && ledger.lostIn(Departures.rememberedTable(member)) == null);
+                    .noneMatch(
+                            member -> member.isOnline() && ledger.lostIn(Departures.rememberedTable(member)) == null);
             lostInSilence = pool.tally().exempts(Exemption.LOSS_WITHOUT_A_WITNESS, isForgotten) ? lostInSilence : lost;
             ledger.forget();
         } else if (pool.statefileSwap().wasRestored() || host.isWronglyConfigured()) {

@@ -4,12 +4,9 @@ import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
-import dev.liveset.sim.world.Exemption;
 import dev.liveset.sim.world.PublishedState;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
-import dev.liveset.statefile.SectionStatus;
-import dev.liveset.statefile.StatefileSnapshot;
 
 /**
  * Checks whether a pool has settled, given the hosts that it has at that moment. Every host that should be running must
@@ -57,7 +54,8 @@ public final class Convergence {
     /** Returns whether every expected host is online, and none is in fault handling or under rule 2. */
     public boolean allAtRest() {
         long expected = meantToRun();
-        return pool.hosts().stream().allMatch(host -> !HostSet.contains(expected, host.index()) || atRest(host, expected));
+        return pool.hosts().stream()
+                .allMatch(host -> !HostSet.contains(expected, host.index()) || atRest(host, expected));
     }
 
     /** Whether no host of the pool is switched off or has left. */
@@ -87,7 +85,6 @@ public final class Convergence {
                 && (lacksMajority() || isKeptOutBy(host.index()));
     }
 
-
     /** Only its state directory can tell a host that the maintenance on a restored statefile has ended. */
     public boolean isInMaintenance(SimHost host) {
         return pool.changes().isInMaintenance(host)
@@ -95,7 +92,6 @@ public final class Convergence {
                         && host.wasReinstalled()
                         && pool.diskView().newestTable().intent().isInMaintenance(host.index());
     }
-
 
     /** Returns whether the pool needs a majority, but at most half of its hosts should be running. */
     public boolean lacksMajority() {
@@ -119,7 +115,6 @@ public final class Convergence {
         }
         return hosts & pool.configs().hosts();
     }
-
 
     private boolean atRest(SimHost host, long liveset) {
         PublishedState published = host.published();

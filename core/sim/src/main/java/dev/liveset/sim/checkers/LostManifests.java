@@ -44,7 +44,9 @@ final class LostManifests extends Checker {
         return pool.hosts().stream()
                 .filter(host -> !host.isMeantToRun() && !host.agentRuns())
                 .map(SimHost::index)
-                .anyMatch(host -> pool.reports().hasAskedToConfirm(host) && !isConfirmed(host) && (isLost(host) || isAwaited(host)));
+                .anyMatch(host -> pool.reports().hasAskedToConfirm(host)
+                        && !isConfirmed(host)
+                        && (isLost(host) || isAwaited(host)));
     }
 
     /** A host that was away during a restore cannot know whose manifests were lost. */

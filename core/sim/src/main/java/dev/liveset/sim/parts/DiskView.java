@@ -224,7 +224,6 @@ public final class DiskView implements AutoCloseable {
         return hasLost(host, RegionKind.MASTER);
     }
 
-
     private boolean hasLost(int host, RegionKind kind) {
         vdi.begin(-1);
         return store.readRegion(host, kind).status() == RegionStatus.NO_VALID_SLOT;

@@ -106,8 +106,7 @@ public final class Departures {
 
     private static boolean remembers(SimHost host, VmId vm) {
         Manifest manifest = mark(host, "high-water").manifest();
-        return manifest != null && notes(manifest, vm)
-                || isGone(rememberedTable(host), vm);
+        return manifest != null && notes(manifest, vm) || isGone(rememberedTable(host), vm);
     }
 
     /** Returns the pool table in the host's state directory. */

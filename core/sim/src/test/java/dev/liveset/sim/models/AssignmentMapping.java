@@ -79,7 +79,7 @@ final class AssignmentMapping {
         tellChanges();
         for (Effect effect : effects) {
             if (effect instanceof Effect.WriteTable write
- && Permit.epochMaster(write.table().epoch()) == config.self()) {
+                    && Permit.epochMaster(write.table().epoch()) == config.self()) {
                 onTable(write.table());
             }
         }

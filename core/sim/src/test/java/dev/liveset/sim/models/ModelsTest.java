@@ -26,7 +26,8 @@ class ModelsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"silence", "lock", "claims", "moves", "removal", "editions", "rebuild", "departure", "majority"})
+    @ValueSource(
+            strings = {"silence", "lock", "claims", "moves", "removal", "editions", "rebuild", "departure", "majority"})
     void shouldExpectACounterExampleForEveryRule(String model) throws IOException {
         Matcher rules =
                 Pattern.compile("mtype = \\{([^}]*)}").matcher(Files.readString(Spin.MODELS.resolve(model + ".pml")));

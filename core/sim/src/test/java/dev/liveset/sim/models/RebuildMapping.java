@@ -32,11 +32,14 @@ final class RebuildMapping implements Mapping {
     @Override
     public void onStep(long nowNanos, Event event, List<Effect> effects) {
         int self = config.self();
-        if (event instanceof Event.StatefileRead read && read.snapshot().status[self].usable()) {
+        if (event instanceof Event.StatefileRead read
+                && read.snapshot().status[self].usable()) {
             HostSection own = read.snapshot().section[self];
             Wide shown = new Wide(own.incarnation, own.regionSequence);
             section = shown.compareTo(section) > 0 ? shown : section;
-        } else if (event instanceof Event.RegionRead read && read.host() == self && read.content() instanceof Manifest manifest) {
+        } else if (event instanceof Event.RegionRead read
+                && read.host() == self
+                && read.content() instanceof Manifest manifest) {
             found = manifest;
         }
         for (var effect : effects) {
@@ -49,7 +52,12 @@ final class RebuildMapping implements Mapping {
     private void onWrite(Manifest manifest) {
         // A blank manifest may come from formatting, which the model does not have.
         if (!hasWritten && remembered != null && found != null && found.incarnation() > 0) {
-            lines.add("compare", section, version(found), version(remembered), config.pool().countedHosts());
+            lines.add(
+                    "compare",
+                    section,
+                    version(found),
+                    version(remembered),
+                    config.pool().countedHosts());
         }
         hasWritten = true;
         long seen = HostSet.EMPTY;
