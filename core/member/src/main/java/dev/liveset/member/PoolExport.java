@@ -5,6 +5,7 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmList;
 
 /** Writes every setting of a pool as text (FORMATS.md, "Attributes"). Unset values are written too, so they are restored. */
+@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
 final class PoolExport {
     private PoolExport() {}
 

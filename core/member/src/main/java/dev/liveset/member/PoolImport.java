@@ -30,6 +30,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Checks a whole export against the pool, and only then applies it. */
+@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
 final class PoolImport {
     /** Commands that are under way together share a write to the statefile. The master's queue must hold them all. */
     private static final int BATCH = 125;

@@ -28,6 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Converts between the text of each {@link Setting} and what the pool stores. Invalid text is refused by an exception. */
+@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
 final class SettingValues {
     private static final Pattern AMOUNT = Pattern.compile("(\\d{1,10})[\\s\\p{Z}]*([a-z]+)");
     private static final Map<String, Long> MIB = Map.of("mib", 1L, "gib", 1L << 10, "tib", 1L << 20);

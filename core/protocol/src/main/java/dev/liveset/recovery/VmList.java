@@ -27,7 +27,11 @@ import org.jspecify.annotations.NullMarked;
  * <p>Each line describes one VM: its id, followed by {@code key=value} pairs, with the VM's name last. Hosts are given
  * by name. Blank lines and lines that start with {@code #} are ignored. A line that starts with {@code host NAME} or
  * {@code pool} holds the {@link Attributes} of that host or of the pool.
+ *
+ * @deprecated Use {@code export} and {@code restore} of {@code Member.operations()}, which cover every setting of the
+ *     pool, and also read these lists.
  */
+@Deprecated(since = "0.3.0")
 @NullMarked
 public final class VmList {
     /**

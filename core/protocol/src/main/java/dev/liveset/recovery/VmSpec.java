@@ -33,6 +33,7 @@ import org.jspecify.annotations.NullMarked;
  * @param attributes the optional settings, written as for {@code liveset vm set}; hosts are given by id or name
  */
 @NullMarked
+@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
 public record VmSpec(
         VmId vm,
         String name,

@@ -20,6 +20,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What a VM is, and the list of all VMs as text. */
+@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
 class VmListTest {
     private static final PoolConfig POOL = new PoolConfig(
             "P",

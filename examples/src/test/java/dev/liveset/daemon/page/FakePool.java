@@ -38,6 +38,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A pool on paper, told by its master h1: what a page shows of it can be changed at will. */
+@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
 final class FakePool implements PageSource {
     volatile PoolConfig config;
     final List<PageJson.Item> news = new ArrayList<>();

@@ -42,6 +42,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What a person reads of a pool of three hosts with 1 GiB each. */
+@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
 class StatusFormatterTest {
     private static final PoolConfig POOL = SimPools.fast(3);
     private static final long MINUTE = 60_000;
