@@ -458,6 +458,21 @@ class ArchitectureTest {
                 undocumented);
     }
 
+    /** An application that embeds the library has no {@code liveset} command. */
+    @Test
+    void shouldNameNoCommandOfTheDaemonInTheLibrarysMessages() throws Exception {
+        Pattern command = Pattern.compile("(: |')liveset [a-z]");
+        Set<String> naming = new TreeSet<>();
+        forEachClass((name, references) -> {
+            if (!packageOf(name).startsWith("sim")
+                            && references.texts().stream().anyMatch(command.asPredicate())
+                    || references.methods().contains("dev.liveset.ShellWords.command")) {
+                naming.add(name);
+            }
+        });
+        assertEquals(Set.of(), naming);
+    }
+
     /** Returns the classes that use one of the types, other than pure classes and codecs. */
     private static Set<String> impureUsersOf(String... types) throws Exception {
         Set<String> users = new TreeSet<>();

@@ -5,16 +5,20 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What one compiled class refers to, read from its constant pool: names of classes ({@code java.util.List}) and of
- * methods ({@code java.lang.System.nanoTime}). Unlike imports it also shows fully qualified uses.
+ * methods ({@code java.lang.System.nanoTime}). Unlike imports it also shows fully qualified uses. The
+ * texts are all of its strings.
  */
-record ClassReferences(Set<String> classes, Set<String> methods) {
+record ClassReferences(Set<String> classes, Set<String> methods, List<String> texts) {
     private static final Pattern IN_DESCRIPTOR = Pattern.compile("L([\\w/$]+)[;<]");
     private static final int MAGIC = 0xCAFEBABE;
 
@@ -64,7 +68,8 @@ record ClassReferences(Set<String> classes, Set<String> methods) {
                 methods.add(owner + "." + texts[numbers[numbers[i][1]][0]]);
             }
         }
-        return new ClassReferences(classes, methods);
+        return new ClassReferences(
+                classes, methods, Stream.of(texts).filter(Objects::nonNull).toList());
     }
 
     private static void addClass(String name, Set<String> classes) {

@@ -303,7 +303,7 @@ class CommandStoriesTest {
     void shouldCommandNothingWithoutTheStatefile() {
         RecoveryFixture fixture = MasterFixture.acting(2);
         fixture.view.statefileUsable = false;
-        assertSays("heartbeat disk is away", refused(fixture, new PoolCommand.EnableHa(false)));
+        assertSays("the statefile is unavailable", refused(fixture, new PoolCommand.EnableHa(false)));
         assertTrue(fixture.ownTable.haEnabled());
     }
 

@@ -44,7 +44,7 @@ class ForeignDomainsTest {
         MasterFixture.start(fixture, MasterFixture.vm(TWO, 512, Protection.RESTART), 0);
         fixture.pass(10_000);
         assertNull(assignment(fixture, TWO));
-        assertTrue(fixture.failures.get(0).contains("confirm-dead host2"), fixture.failures.get(0));
+        assertTrue(fixture.failures.get(0).contains("confirm that host2"), fixture.failures.get(0));
         done(fixture, new PoolCommand.ConfirmHostDead(2));
         assertEquals(0, assignment(fixture, TWO).host());
     }

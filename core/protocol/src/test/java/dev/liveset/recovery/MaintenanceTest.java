@@ -177,7 +177,7 @@ class MaintenanceTest {
     void shouldStayOutWithoutWritingUntilAnotherHostSaysOn() {
         RecoveryFixture fixture = startingInMaintenance();
         assertEquals(0, fixture.own.incarnation());
-        assertTrue(fixture.recovery.whyNotReady().contains("liveset host on host1"));
+        assertTrue(fixture.recovery.whyNotReady().contains("host1 is in maintenance"));
         fixture.tables.put(2, table(8, PoolIntent.NONE));
         fixture.pass(3_000);
         assertTrue(fixture.recovery.readyToJoin());

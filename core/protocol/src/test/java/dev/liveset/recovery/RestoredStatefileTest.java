@@ -93,7 +93,7 @@ class RestoredStatefileTest {
         becomeMaster(fixture, 0b101, 2);
         assertEquals(1, assignment(fixture, ONE).host());
         assertTrue(warns(fixture));
-        assertTrue(fixture.failures.get(0).contains("confirm-dead host1"), fixture.failures.get(0));
+        assertTrue(fixture.failures.get(0).contains("confirm that host1"), fixture.failures.get(0));
         assertEquals(0b010, fixture.own.rolledBack());
 
         done(fixture, new PoolCommand.ConfirmHostDead(1));

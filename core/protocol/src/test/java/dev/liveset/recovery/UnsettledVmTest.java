@@ -127,7 +127,7 @@ class UnsettledVmTest {
         fixture.pass(2000);
         assertEquals(source.permit(), assignment(fixture, ONE));
         assertEquals(1, fixture.failures.size());
-        assertTrue(fixture.failures.get(0).contains("confirm-dead host2"), fixture.failures::toString);
+        assertTrue(fixture.failures.get(0).contains("confirm that host2"), fixture.failures::toString);
     }
 
     @Test

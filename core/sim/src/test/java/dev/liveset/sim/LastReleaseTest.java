@@ -51,6 +51,6 @@ class LastReleaseTest {
         String story = String.join("\n", report.story());
         return String.valueOf(report.violation()).matches("Convergence .*: " + name + " is not at rest .*")
                 && story.contains("# wipe-manifest " + name)
-                && story.contains("on the master: 'liveset confirm-dead " + name + "'");
+                && story.contains("on the master that " + name + " is dead");
     }
 }

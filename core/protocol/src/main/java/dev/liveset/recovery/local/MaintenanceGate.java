@@ -1,7 +1,6 @@
 package dev.liveset.recovery.local;
 
 import dev.liveset.HostSet;
-import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
@@ -82,7 +81,7 @@ public final class MaintenanceGate {
     public String whyNotReady() {
         String name = settings.name(settings.self());
         return waits()
-                ? "Host " + name + " is in maintenance; " + ShellWords.cited("host", "on", name) + " brings it back."
+                ? "Host " + name + " is in maintenance until it is let in again."
                 : "Host " + name + " has not read the pool table yet.";
     }
 

@@ -1,7 +1,6 @@
 package dev.liveset.recovery.local;
 
 import dev.liveset.HostSet;
-import dev.liveset.ShellWords;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
@@ -102,8 +101,8 @@ final class PreviousMachine {
 
     private String askForConfirmation() {
         return "This host may have last run on another machine, without a watchdog, and VMs may still run there. Make"
-                + " sure that such a machine is off, and then confirm it here or on the master: "
-                + ShellWords.cited("confirm-dead", settings.name(settings.self())) + ".";
+                + " sure that such a machine is off, and then confirm here or on the master that "
+                + settings.name(settings.self()) + " is dead.";
     }
 
     /**

@@ -25,9 +25,9 @@ public final class Rebuild {
 
     private static final String RESTORED = "The statefile holds older content than this host has seen on it: it was"
             + " restored from a snapshot, or has lost writes. The pool continues from the newest pool table that its"
-            + " master remembers. Check with 'liveset status' that the latest commands still hold.";
+            + " master remembers. Check that the latest commands still hold.";
     private static final String EMPTY = "The statefile has no trace of this host, although the host has used it: it was"
-            + " formatted again, or restored from a very early snapshot. Check with 'liveset status' that the pool"
+            + " formatted again, or restored from a very early snapshot. Check that the pool"
             + " knows its VMs.";
 
     private final RecoverySettings settings;

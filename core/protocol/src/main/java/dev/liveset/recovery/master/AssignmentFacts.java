@@ -2,7 +2,6 @@ package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
 import dev.liveset.RuleBranch;
-import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Claim;
@@ -87,14 +86,12 @@ final class AssignmentFacts {
             String name = settings.name(host);
             if (judgement == Judgement.UNARMED) {
                 return "host " + name + " was last seen without an armed watchdog, so it may still run there; start"
-                        + " that host's agent, or confirm that the host is off ("
-                        + ShellWords.cited("confirm-dead", name) + ")";
+                        + " that host's agent, or confirm that " + name + " is off";
             }
             if (judgement == Judgement.UNKNOWN
                     && (regionCache.isRolledBack(host) || isRolledBackForOthers(host, view))) {
                 return "the statefile was restored or has lost writes, so it is unknown what runs on host " + name
-                        + "; start that host's agent, or confirm that the host is off ("
-                        + ShellWords.cited("confirm-dead", name) + ")";
+                        + "; start that host's agent, or confirm that " + name + " is off";
             }
         }
         return null;
