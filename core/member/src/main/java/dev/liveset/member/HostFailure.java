@@ -127,7 +127,7 @@ public record HostFailure(String host, VerdictCode code, long atMillis, String d
             case WATCHDOG_STARVED, TIME_JUMPED ->
                 "Check " + host + " for overload, hung storage, or a snapshot or suspend of the machine.";
             case STATEFILE_REPLACED -> "Find out who changed the statefile's disk.";
-            case HEALTH_CHECK_FAILED -> "Check the management agent and the VM storage on  " + host + ".";
+            case HEALTH_CHECK_FAILED -> "Check the management agent and the VM storage on " + host + ".";
             case AGENT_FAILED -> "Please report this as a bug, with the log of " + host + ".";
             case OPERATOR, LEFT -> "Start Liveset on " + host + ".";
             case START_REFUSED -> "For the reason, check the status on " + host + ".";

@@ -51,6 +51,11 @@ record Disk(Xml xml) {
                 || xml.attribute("device").equals("floppy");
     }
 
+    /** Whether the domain may run without this disk. */
+    boolean isOptional() {
+        return List.of("optional", "requisite").contains(xml.child(SOURCE).attribute("startupPolicy"));
+    }
+
     /** Whether libvirt sends writes to a temporary overlay and discards it when the domain stops. */
     boolean isTransient() {
         return xml.has("transient");

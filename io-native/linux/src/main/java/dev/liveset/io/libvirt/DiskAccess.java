@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
+import java.net.SocketOption;
+import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
@@ -25,6 +27,7 @@ final class DiskAccess {
             "nbd", 10809, "iscsi", 3260, "rbd", 6789, "gluster", 24007, "nfs", 2049, "http", 80, "https", 443, "ssh",
             22, "ftp", 21);
 
+    private static final int KEEPALIVE_SECONDS = 1;
     private static final int PAGE = 4096;
     private static final int NBD_GREETING_BYTES = 18;
     /** The client's flags, and the option that ends a negotiation. */
@@ -40,9 +43,7 @@ final class DiskAccess {
     /** Throws unless every disk is known to be within reach. */
     static void check(Xml domain) throws IOException {
         for (Disk disk : Disk.of(domain)) {
-            boolean isOptional =
-                    !disk.xml().child("source").attribute("startupPolicy").isEmpty();
-            if (disk.image().isEmpty() && disk.isRemovable() || isOptional) {
+            if (disk.image().isEmpty() && disk.isRemovable() || disk.isOptional()) {
                 continue;
             }
             for (Xml layer = disk.xml(); layer.has("source"); layer = layer.child("backingStore")) {
@@ -118,7 +119,21 @@ final class DiskAccess {
         open(protocol, server).close();
     }
 
-    private static SocketChannel open(String protocol, Xml server) throws IOException {
+    /**
+     * A server that hung and was power-cycled never closes its old connections, so a wait for its greeting would look like
+     * a hang for ever. The options are found by name, because a small runtime may lack the module {@code jdk.net}.
+     */
+    @SuppressWarnings("unchecked")
+    private static void keepAlive(SocketChannel channel) throws IOException {
+        channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+        for (SocketOption<?> option : channel.supportedOptions()) {
+            if (List.of("TCP_KEEPIDLE", "TCP_KEEPINTERVAL").contains(option.name())) {
+                channel.setOption((SocketOption<Integer>) option, KEEPALIVE_SECONDS);
+            }
+        }
+    }
+
+    static SocketChannel open(String protocol, Xml server) throws IOException {
         if (!server.attribute("socket").isEmpty()) {
             return SocketChannel.open(UnixDomainSocketAddress.of(server.attribute("socket")));
         }
@@ -129,6 +144,7 @@ final class DiskAccess {
         }
         SocketChannel channel = SocketChannel.open();
         try {
+            keepAlive(channel);
             channel.socket().connect(new InetSocketAddress(server.attribute("name"), port), CONNECT_MILLIS);
             return channel;
         } catch (IOException e) {

@@ -95,7 +95,8 @@ final class HangWatch {
             Map<String, Probe> now = new HashMap<>();
             for (Disk disk : Disk.of(Xml.parse("its state", definitions.of(vm).orElse("<domain/>")))) {
                 Xml source = disk.xml().child("source");
-                if (!disk.isRemovable() && Set.of("", "nbd").contains(source.attribute("protocol"))) {
+                // No other host checks an optional disk, so its hang would always seem to be this host's fault.
+                if (!disk.isRemovable() && !disk.isOptional() && Set.of("", "nbd").contains(source.attribute("protocol"))) {
                     now.computeIfAbsent(
                                     disk.target() + " " + disk.image(), key -> before.getOrDefault(key, new Probe()))
                             .begin(source);

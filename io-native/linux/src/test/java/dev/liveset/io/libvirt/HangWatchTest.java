@@ -7,9 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketOption;
 import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -28,9 +32,10 @@ class HangWatchTest {
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private long now;
+    private String policy = "mandatory";
     private final HangWatch watch = new HangWatch(
             vm -> Optional.of("<domain><devices><disk type='file' device='disk'><source file='" + directory
-                    + "/image'/><target dev='vda'/></disk></devices></domain>"),
+                    + "/image' startupPolicy='" + policy + "'/><target dev='vda'/></disk></devices></domain>"),
             tasks::add,
             () -> now);
 
@@ -54,6 +59,28 @@ class HangWatchTest {
         Files.delete(image);
         tasks.remove().run();
         assertFalse(watch.hangs(VM));
+    }
+
+    @Test
+    void shouldNotProbeADiskThatNoRescuerChecks() {
+        policy = "optional";
+        look();
+        assertEquals(0, tasks.size());
+    }
+
+    @Test
+    void shouldLetTheKernelNoticeAServerThatHasForgottenTheConnection() throws IOException {
+        try (ServerSocketChannel server = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0))) {
+            Xml host = Xml.parse("host", "<host name='127.0.0.1' port='" + server.socket().getLocalPort() + "'/>");
+            try (SocketChannel channel = DiskAccess.open("nbd", host)) {
+                assertTrue(channel.getOption(StandardSocketOptions.SO_KEEPALIVE));
+                for (SocketOption<?> option : channel.supportedOptions()) {
+                    if (option.name().equals("TCP_KEEPIDLE")) {
+                        assertEquals(1, channel.getOption(option));
+                    }
+                }
+            }
+        }
     }
 
     @Test
