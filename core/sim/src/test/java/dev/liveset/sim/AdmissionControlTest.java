@@ -10,6 +10,7 @@ import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmRecord.Protection;
 import dev.liveset.recovery.VmSetting;
 import dev.liveset.recovery.VmSpec;
@@ -104,6 +105,9 @@ class AdmissionControlTest {
                 Status.REFUSED,
                 "after a loss of",
                 member.orders().edit(spec(4, 3, Protection.RESTART), Set.of(VmSetting.MEMORY)));
+        VmRecord copied = VmRecord.agile(new VmId(0, 4), "vm4", 3 << 10, Protection.RESTART)
+                .withAttributes(Attributes.NONE.with(Attribute.CANNOT_START_ON, "0"));
+        assertBreaks(Status.REFUSED, "after a loss of", pool.member("h1").submit(PoolCommand.edit(copied, Set.of(VmSetting.MEMORY))));
         done(member.orders().edit(spec(4, 2, Protection.RESTART), Set.of(VmSetting.MEMORY)));
         done(start(extra, 0));
         pool.run(Duration.ofSeconds(3));
