@@ -8,6 +8,7 @@ import dev.liveset.Phase;
 import dev.liveset.PoolState;
 import dev.liveset.agent.HostReport;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.member.FailoverTime;
 import dev.liveset.member.PoolView;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
@@ -59,6 +60,12 @@ class PageAlertsTest {
     private void assertOne(String part) {
         List<String> alerts = alerts();
         assertTrue(alerts.size() == 1 && alerts.get(0).contains(part), alerts::toString);
+    }
+
+    @Test
+    void shouldStateTheFailoverTime() {
+        String json = pool.picture("");
+        assertTrue(json.contains(FailoverTime.of(pool.config).largestPart() + ". Disk locks"), json);
     }
 
     @Test

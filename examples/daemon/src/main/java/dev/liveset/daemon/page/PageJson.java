@@ -6,6 +6,7 @@ import dev.liveset.Timings;
 import dev.liveset.daemon.status.ProblemText;
 import dev.liveset.daemon.status.StatusFormatter;
 import dev.liveset.daemon.support.JsonText;
+import dev.liveset.member.FailoverTime;
 import dev.liveset.member.HostView;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
@@ -25,7 +26,7 @@ import java.util.UUID;
  * <pre>
  * {"pool": "Lab", "by": "h1", "master": "h1", "ha": true, "tolerate": 1, "tolerates": 1, "timeouts": [2000, 2000],
  *  "hosts": [["h1", "online", 210, 180, "online", 4096, 16384, 1, "rack1"], …],
- *  "statefile": "/srv/statefile", "statefileAccess": true, "urgencies": ["critical"],
+ *  "statefile": "/srv/statefile", "statefileAccess": true, "failoverTime": "…", "urgencies": ["critical"],
  *  "alerts": ["…"], "failovers": [[1767225600000, "…", "…"], …], "news": [[1767225600000, "…"], …],
  *  "table": "1.5", "vms": [["ID", "db1", "restart", 0, "runs", 4096, "running", 0, 1, 30000], …]}
  * </pre>
@@ -39,6 +40,9 @@ import java.util.UUID;
 final class PageJson {
     /** The page describes at most this many problems of one kind, because thousands of VMs may be down. */
     private static final int OF_A_KIND = 5;
+
+    /** The page does not examine the VMs' storage, which may hang. */
+    private static final String LOCKS = " Disk locks on NFS add to this time; 'liveset doctor' includes them.";
 
     record Alert(Severity severity, String sentence) {}
 
@@ -88,6 +92,8 @@ final class PageJson {
         all.put(
                 "news",
                 news.stream().map(item -> List.of(item.atMillis, item.sentence)).toList());
+        boolean restarts = view.isOnline() && view.haEnabled() && !view.isLivesetOnly();
+        all.put("failoverTime", restarts ? FailoverTime.of(pool).sentence() + LOCKS : "");
         all.put("table", version);
         withoutVms = JsonText.of(all);
     }

@@ -250,6 +250,7 @@ function drawState() {
   text($("state"), !isKnown ? "This host is offline, so it does not know the state of the pool."
     : `${online} of ${many(pool.hosts.filter(host => host[1] !== "vacant").length, "host")} online. Master: ${pool.master || "none"}. HA is ${pool.ha ? "on" : "off"}.${tolerates}`);
   text($("ha"), pool.ha ? "Turn HA off" : "Turn HA on");
+  text($("failover-time"), pool.failoverTime || "");
   text($("statefile"), pool.statefile ? `Statefile: ${pool.statefile} (${pool.statefileAccess ? "accessible" : "not accessible"})` : "");
   if (!isTolerateEdited && document.activeElement !== $("tolerate")) $("tolerate").value = pool.tolerate;
 }
