@@ -107,7 +107,10 @@ class AdmissionControlTest {
                 member.orders().edit(spec(4, 3, Protection.RESTART), Set.of(VmSetting.MEMORY)));
         VmRecord copied = VmRecord.agile(new VmId(0, 4), "vm4", 3 << 10, Protection.RESTART)
                 .withAttributes(Attributes.NONE.with(Attribute.CANNOT_START_ON, "0"));
-        assertBreaks(Status.REFUSED, "after a loss of", pool.member("h1").submit(PoolCommand.edit(copied, Set.of(VmSetting.MEMORY))));
+        assertBreaks(
+                Status.REFUSED,
+                "after a loss of",
+                pool.member("h1").submit(PoolCommand.edit(copied, Set.of(VmSetting.MEMORY))));
         done(member.orders().edit(spec(4, 2, Protection.RESTART), Set.of(VmSetting.MEMORY)));
         done(start(extra, 0));
         pool.run(Duration.ofSeconds(3));

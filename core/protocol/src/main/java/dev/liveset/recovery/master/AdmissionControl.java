@@ -65,7 +65,8 @@ record AdmissionControl(
         }
         // With this attribute, a host reports what is already true.
         return operation instanceof Operation.EditVm edit
-                        && !(edit.settings().contains(VmSetting.ATTRIBUTES) && edit.values().attributes().keys().contains(Attribute.CANNOT_START_ON.key()))
+                        && !(edit.settings().contains(VmSetting.ATTRIBUTES)
+                                && edit.values().attributes().keys().contains(Attribute.CANNOT_START_ON.key()))
                 ? edit(edit.values(), edit.settings(), view)
                 : null;
     }

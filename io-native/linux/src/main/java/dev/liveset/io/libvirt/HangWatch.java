@@ -96,7 +96,9 @@ final class HangWatch {
             for (Disk disk : Disk.of(Xml.parse("its state", definitions.of(vm).orElse("<domain/>")))) {
                 Xml source = disk.xml().child("source");
                 // No other host checks an optional disk, so its hang would always seem to be this host's fault.
-                if (!disk.isRemovable() && !disk.isOptional() && Set.of("", "nbd").contains(source.attribute("protocol"))) {
+                if (!disk.isRemovable()
+                        && !disk.isOptional()
+                        && Set.of("", "nbd").contains(source.attribute("protocol"))) {
                     now.computeIfAbsent(
                                     disk.target() + " " + disk.image(), key -> before.getOrDefault(key, new Probe()))
                             .begin(source);

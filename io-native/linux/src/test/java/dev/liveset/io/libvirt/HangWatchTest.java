@@ -71,7 +71,8 @@ class HangWatchTest {
     @Test
     void shouldLetTheKernelNoticeAServerThatHasForgottenTheConnection() throws IOException {
         try (ServerSocketChannel server = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0))) {
-            Xml host = Xml.parse("host", "<host name='127.0.0.1' port='" + server.socket().getLocalPort() + "'/>");
+            Xml host = Xml.parse(
+                    "host", "<host name='127.0.0.1' port='" + server.socket().getLocalPort() + "'/>");
             try (SocketChannel channel = DiskAccess.open("nbd", host)) {
                 assertTrue(channel.getOption(StandardSocketOptions.SO_KEEPALIVE));
                 for (SocketOption<?> option : channel.supportedOptions()) {
