@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketOption;
 import java.net.StandardProtocolFamily;
@@ -70,7 +71,8 @@ class HangWatchTest {
 
     @Test
     void shouldLetTheKernelNoticeAServerThatHasForgottenTheConnection() throws IOException {
-        try (ServerSocketChannel server = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0))) {
+        try (ServerSocketChannel server =
+                ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
             Xml host = Xml.parse(
                     "host", "<host name='127.0.0.1' port='" + server.socket().getLocalPort() + "'/>");
             try (SocketChannel channel = DiskAccess.open("nbd", host)) {
