@@ -23,13 +23,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Asks whether commands to start, edit or move VMs break the pool's targets (RECOVERY.md, "Admission control"). */
-record AdmissionControl(
-        Planning planning,
-        MasterTable table,
-        AssignmentFacts facts,
-        PendingStarts needs,
-        RestartPlanner restarts,
-        PoolModel model) {
+final class AdmissionControl {
+    private final Planning planning;
+    private final MasterTable table;
+    private final AssignmentFacts facts;
+    private final PendingStarts needs;
+    private final RestartPlanner restarts;
+    private final PoolModel model;
+
+    AdmissionControl(Planning planning, MasterTable table, AssignmentFacts facts, PendingStarts needs, RestartPlanner restarts, PoolModel model) {
+this.planning = planning;
+this.table = table;
+this.facts = facts;
+this.needs = needs;
+this.restarts = restarts;
+this.model = model;
+}
+
     private record Question(VmChanges changes) implements Planning.Question<Map<Integer, Optional<Breach>>> {
         @Override
         public Map<Integer, Optional<Breach>> answer(FailoverPlanner planner) {
