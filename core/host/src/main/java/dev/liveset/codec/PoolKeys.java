@@ -116,7 +116,7 @@ public final class PoolKeys {
         return of(key);
     }
 
-    /** Returns the secret content of a {@linkplain #read key file}. */
+    /** Returns the content of a {@linkplain #read key file}, to store keys that were made or received. Never log it. */
     public String text() {
         return keys.stream().map(key -> HexFormat.of().formatHex(key) + "\n").collect(Collectors.joining());
     }

@@ -70,13 +70,13 @@ class PoolKeysTest {
         }
     }
 
-    /** So no key gets into a log: the codec writes none, and nobody else can ask for its bytes. */
+    /** So no key gets into a log: the codec writes none, and no other method reveals its bytes. */
     @Test
     void shouldKeepTheBytesOfAKeyOutOfTheApi() {
         for (Method method : PoolKeys.class.getMethods()) {
-            // Only the internal secrets() has them: the observer and the join token sign without the codec.
+            // The observer and invitations sign with secrets(), and a host that has joined must store text().
             boolean own = method.getDeclaringClass() == PoolKeys.class
-                    && !List.of("toString", "secrets").contains(method.getName());
+                    && !List.of("toString", "secrets", "text").contains(method.getName());
             assertTrue(
                     !own || List.of(PoolKeys.class, boolean.class).contains(method.getReturnType()), method::toString);
         }
