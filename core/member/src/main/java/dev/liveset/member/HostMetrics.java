@@ -115,7 +115,7 @@ public final class HostMetrics {
         long waiting = 0;
         for (VmRecord vm : picture.table().vms()) {
             down += vm.shouldRun() ? 0 : 1;
-            waiting += picture.isWaiting(vm) ? 1 : 0;
+            waiting += picture.status().isWaiting(vm) ? 1 : 0;
         }
         out.family(
                         "liveset_vms",

@@ -190,12 +190,6 @@ final class PoolPicture {
         return vm.assignment() == null ? NOWHERE : vm.assignment().host();
     }
 
-    /** Whether the VM should run but is not assigned to a host of the liveset. Needs no manifests. */
-    boolean isWaiting(VmRecord vm) {
-        int host = assignedHost(vm);
-        return vm.shouldRun() && (host < 0 || !isIn(host));
-    }
-
     /** Whether the pool has a master and is not handling a fault. */
     boolean isSettled() {
         return status.master() >= 0 && status.phase() == Phase.STARTED;

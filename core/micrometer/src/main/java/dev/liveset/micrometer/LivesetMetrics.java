@@ -5,7 +5,6 @@ import dev.liveset.agent.PoolStatus;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.JournalListener;
 import dev.liveset.member.Member;
-import dev.liveset.member.PoolPicture;
 import dev.liveset.member.Problem;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -112,10 +111,9 @@ public final class LivesetMetrics implements MeterBinder, AutoCloseable {
         member.journal().addListener(listener);
     }
 
-    private double vms(PoolStatus status, String state) {
-        PoolPicture picture = new PoolPicture(member.config(), status, List.of());
+    private static double vms(PoolStatus status, String state) {
         return (double) status.table().vms().stream()
-                .map(vm -> !vm.shouldRun() ? "down" : picture.isWaiting(vm) ? "waits" : "runs")
+                .map(vm -> !vm.shouldRun() ? "down" : status.isWaiting(vm) ? "waits" : "runs")
                 .filter(state::equals)
                 .count();
     }

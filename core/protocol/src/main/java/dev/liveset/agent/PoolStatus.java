@@ -1,10 +1,12 @@
 package dev.liveset.agent;
 
+import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.PoolState;
 import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecord;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -54,6 +56,13 @@ public record PoolStatus(
         boolean online) {
     public PoolStatus {
         claims = List.copyOf(claims);
+    }
+
+    /** Whether the VM should run but is not assigned to a host of the liveset. */
+    public boolean isWaiting(VmRecord vm) {
+        return vm.shouldRun()
+                && (vm.assignment() == null
+                        || !HostSet.contains(liveset, vm.assignment().host()));
     }
 
     /**

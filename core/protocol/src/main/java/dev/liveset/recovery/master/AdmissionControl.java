@@ -31,14 +31,20 @@ final class AdmissionControl {
     private final RestartPlanner restarts;
     private final PoolModel model;
 
-    AdmissionControl(Planning planning, MasterTable table, AssignmentFacts facts, PendingStarts needs, RestartPlanner restarts, PoolModel model) {
-this.planning = planning;
-this.table = table;
-this.facts = facts;
-this.needs = needs;
-this.restarts = restarts;
-this.model = model;
-}
+    AdmissionControl(
+            Planning planning,
+            MasterTable table,
+            AssignmentFacts facts,
+            PendingStarts needs,
+            RestartPlanner restarts,
+            PoolModel model) {
+        this.planning = planning;
+        this.table = table;
+        this.facts = facts;
+        this.needs = needs;
+        this.restarts = restarts;
+        this.model = model;
+    }
 
     private record Question(VmChanges changes) implements Planning.Question<Map<Integer, Optional<Breach>>> {
         @Override
