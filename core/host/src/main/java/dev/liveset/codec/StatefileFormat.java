@@ -1,5 +1,6 @@
 package dev.liveset.codec;
 
+import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
@@ -241,10 +242,22 @@ public final class StatefileFormat {
 
     /** A starting host repairs the global section of a disk that its pool has provably used. */
     private static boolean canBeRepaired(StatefileVdi vdi, PoolConfig pool, PoolKeys keys) throws IOException {
+        StatefileSnapshot snapshot = read(vdi, pool, keys);
+        return snapshot.maxVms != 0 && Arrays.asList(snapshot.status).contains(SectionStatus.VALID);
+    }
+
+    /** Returns the hardware id that the host last published, or 0 if there is none. The pool may be running. */
+    public static int machineId(StatefileVdi vdi, PoolConfig pool, PoolKeys keys, HostId host) throws IOException {
+        StatefileSnapshot snapshot = read(vdi, pool, keys);
+        int index = pool.indexOf(host);
+        return index >= 0 && snapshot.status[index].usable() ? snapshot.section[index].machine : 0;
+    }
+
+    private static StatefileSnapshot read(StatefileVdi vdi, PoolConfig pool, PoolKeys keys) throws IOException {
         try (StatefileStore store = new StatefileStore(new PoolCodec(pool, 0, keys), 0, vdi)) {
             StatefileSnapshot snapshot = new StatefileSnapshot(pool.hostCount());
             store.read(snapshot, 0);
-            return snapshot.maxVms != 0 && Arrays.asList(snapshot.status).contains(SectionStatus.VALID);
+            return snapshot;
         }
     }
 

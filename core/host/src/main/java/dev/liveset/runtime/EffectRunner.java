@@ -273,7 +273,7 @@ final class EffectRunner implements Effect.Taker {
     @Override
     public void take(Effect.PowerOff off) {
         log.warn("The power fencer is asked to cut the power of " + power.name(off.host()) + ".");
-        power.powerOff(off.host(), off.callId());
+        power.powerOff(off.host(), hostContext.machine().numberOf(off.host()), off.callId());
     }
 
     @Override

@@ -94,4 +94,9 @@ interface Machine {
 
     /** Runs {@code last} as the agent's last task, once all latches are open or the clock reaches the limit. */
     void finish(List<CountDownLatch> latches, long limitNanos, Runnable last);
+
+    /** Returns another host's machine id as the agent knows it, or 0. Call this on the agent's thread. */
+    default int numberOf(int host) {
+        return 0;
+    }
 }

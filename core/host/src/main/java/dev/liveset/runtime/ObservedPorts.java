@@ -29,7 +29,12 @@ record ObservedPorts(HostSpec spec, ApplicationErrors errors) implements HealthP
 
     @Override
     public PowerReport powerOff(HostId host) throws Exception {
-        return errors.call("The power fencer", () -> spec.powerFencer().powerOff(host));
+        return powerOff(host, 0);
+    }
+
+    @Override
+    public PowerReport powerOff(HostId host, int machineId) throws Exception {
+        return errors.call("The power fencer", () -> spec.powerFencer().powerOff(host, machineId));
     }
 
     void restartVmsOf(Fate fenced) throws Exception {

@@ -40,6 +40,7 @@ final class RealMachine implements Machine {
     private final List<ThreadPoolExecutor> pools = new CopyOnWriteArrayList<>();
     private StateDirectory directory;
     private BoundedLog log;
+    private HostAgent agent;
     /** Null if the host does not record. */
     private HostRecorder recorder;
 
@@ -144,7 +145,7 @@ final class RealMachine implements Machine {
     @Override
     public AgentSteps agent(AgentConfig config, RecoverySettings settings, ReplacedModules modules) {
         VmRecovery recovery = recovery(config, settings, modules.planner);
-        HostAgent agent = new HostAgent(config, recovery, QuorumRules.OURS, modules.policy);
+        agent = new HostAgent(config, recovery, QuorumRules.OURS, modules.policy);
         boolean keepsVms = recovery instanceof TableRecovery;
         if (spec.recorder() == HostRecorder.Mode.NOTHING || !keepsVms && !(recovery instanceof LivesetOnlyRecovery)) {
             return agent::step;
@@ -157,6 +158,11 @@ final class RealMachine implements Machine {
         recorder = new HostRecorder(spec.stateDirectory(), subject, spec.recorder(), this::wallClockMillis, log::warn);
         directory.beforeClose(recorder::close);
         return recorder::step;
+    }
+
+    @Override
+    public int numberOf(int host) {
+        return agent == null ? 0 : agent.machineId(host);
     }
 
     private VmRecovery recovery(AgentConfig config, RecoverySettings settings, FailoverPlanner planner) {

@@ -104,6 +104,21 @@ class StatefileStoreTest {
     }
 
     @Test
+    void shouldFindTheMachineIdThatAHostHasPublished() throws IOException {
+        HostSection section = section(1);
+        section.machine = 77;
+        store(1, 5).writeSection(section);
+        assertEquals(
+                77,
+                StatefileFormat.machineId(
+                        disk, POOL, PoolKeys.none(), POOL.host(1).id()));
+        assertEquals(
+                0,
+                StatefileFormat.machineId(
+                        disk, POOL, PoolKeys.none(), POOL.host(2).id()));
+    }
+
+    @Test
     void shouldReadAFreshlyFormattedStatefile() throws IOException {
         store(0, 1).read(snapshot, 42);
         assertEquals(MAX_VMS, snapshot.maxVms);

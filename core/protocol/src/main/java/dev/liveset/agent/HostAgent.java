@@ -123,6 +123,11 @@ public final class HostAgent {
         return status.picture();
     }
 
+    /** Returns the machine id of the host's newest incarnation, or 0 if it is unknown. */
+    public int machineId(int host) {
+        return quorum.machineId(host);
+    }
+
     /** Returns whether the agent has ended, by fencing itself or by stopping. */
     public boolean ended() {
         return lifecycle.is(AgentState.ENDED);

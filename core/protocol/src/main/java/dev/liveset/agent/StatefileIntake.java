@@ -10,6 +10,7 @@ import dev.liveset.agent.checks.SectionHistory;
 import dev.liveset.agent.fate.FateWatch;
 import dev.liveset.agent.fate.FenceProof;
 import dev.liveset.quorum.LivesetQuorum;
+import dev.liveset.quorum.NetworkSigns;
 import dev.liveset.quorum.Sightings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.statefile.BootRecord;
@@ -202,6 +203,9 @@ final class StatefileIntake {
             fates.onSection(nowNanos, host, section);
             view.incarnation[host] = section.incarnation;
             view.regionSequence[host] = section.regionSequence;
+            view.blindToHangs = (section.networkSigns & NetworkSigns.KNOWS_GOODBYE) == 0
+                    ? HostSet.with(view.blindToHangs, host)
+                    : HostSet.without(view.blindToHangs, host);
             if (section.livesAtMostMillis > 0) {
                 quorum.onLastFeed(nowNanos, host, section.incarnation, section.livesAtMostMillis * 1_000_000L);
             }

@@ -43,4 +43,14 @@ public interface PowerFencer {
      * {@link PowerReport.Status#FAILED}.
      */
     PowerReport powerOff(HostId host) throws Exception;
+
+    /**
+     * Like {@link #powerOff(HostId)}, and the method that Liveset calls. A replacement machine can inherit a host's id, so
+     * override this to confirm nothing about a machine with which the device was not tested. A wrapper must forward it.
+     *
+     * @param machineId the hardware id that the silent run of the host has published, or 0 if it has none
+     */
+    default PowerReport powerOff(HostId host, int machineId) throws Exception {
+        return powerOff(host);
+    }
 }

@@ -319,4 +319,9 @@ public interface LivesetQuorum extends QuorumInput, QuorumView {
 
     @Override
     long incarnation(int host);
+
+    @Override
+    default int machineId(int host) {
+        return 0;
+    }
 }

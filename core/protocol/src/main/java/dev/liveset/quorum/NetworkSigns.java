@@ -50,8 +50,11 @@ public final class NetworkSigns {
     /**
      * The host says goodbye when it leaves. Before it forms a liveset, it allows for survival rule 2 under either
      * policy, and for members that list a host because it was confirmed off.
+     *
+     * @hidden
      */
-    static final int KNOWS_GOODBYE = 1 << 5;
+    @Internal
+    public static final int KNOWS_GOODBYE = 1 << 5;
     /** This incarnation has left, and will never act as a member again. */
     static final int GOODBYE = 1 << 6;
 

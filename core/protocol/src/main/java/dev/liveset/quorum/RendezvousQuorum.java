@@ -497,6 +497,11 @@ public final class RendezvousQuorum implements LivesetQuorum {
     }
 
     @Override
+    public int machineId(int host) {
+        return seen.machineId(host);
+    }
+
+    @Override
     public boolean isNewest(int host, HostSection section) {
         return seen.isNewest(host, section);
     }

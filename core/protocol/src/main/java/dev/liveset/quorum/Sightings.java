@@ -391,6 +391,10 @@ public final class Sightings {
         return incarnation[host];
     }
 
+    int machineId(int host) {
+        return machine[host];
+    }
+
     boolean isNewest(int host, HostSection section) {
         return section.incarnation == incarnation[host] && section.longSequence >= longSequence[host];
     }

@@ -101,6 +101,9 @@ public final class RecoveryView {
     /** The hosts whose sections of the statefile contain older data than this agent has already read. */
     public long rolledBack;
 
+    /** The hosts that run a release before 0.3.0, whose check of a VM's disks may pass although they hang. */
+    public long blindToHangs;
+
     /** The pool's timings. */
     public Timings timings = Timings.builder().build();
 

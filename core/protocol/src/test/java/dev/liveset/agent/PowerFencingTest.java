@@ -35,6 +35,7 @@ class PowerFencingTest {
             pool.run(AgentPool.TICK);
         }
         assertEquals(LOST, asked(0).get(0).host());
+        assertEquals(LOST + 1, pool.agents[0].machineId(LOST));
         return asked(0).get(0).callId();
     }
 

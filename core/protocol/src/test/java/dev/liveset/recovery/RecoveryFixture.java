@@ -35,6 +35,7 @@ final class RecoveryFixture implements RecoveryActions {
     final List<Call> starts = new ArrayList<>();
     final List<Call> stops = new ArrayList<>();
     final List<VmStop.Reason> stopReasons = new ArrayList<>();
+    final Set<VmId> resetsFor = new HashSet<>();
     final List<String> warnings = new ArrayList<>();
     final List<String> failures = new ArrayList<>();
     final List<Boolean> overcommitted = new ArrayList<>();
@@ -464,5 +465,15 @@ final class RecoveryFixture implements RecoveryActions {
         if (probe.kind() == Probe.Kind.PLAN) {
             plans.add(callId);
         }
+    }
+
+    @Override
+    public boolean mayResetHost() {
+        return true;
+    }
+
+    @Override
+    public void resetHost(VmId hung) {
+        resetsFor.add(hung);
     }
 }

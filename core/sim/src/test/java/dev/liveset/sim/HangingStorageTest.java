@@ -45,14 +45,10 @@ class HangingStorageTest {
         @Override
         public Collection<VmSight> look() throws Exception {
             return running().stream()
-                    .map(vm -> new VmSight(
-                            vm,
-                            VmState.RUNNING,
-                            "",
-                            0,
-                            vm.uuid().equals(db) && hanging.contains(host.name())
-                                    ? VmSight.DiskError.HUNG
-                                    : VmSight.DiskError.NONE))
+                    .map(vm -> new VmSight(vm, VmState.RUNNING, ""))
+                    .map(sight -> sight.vm().uuid().equals(db) && hanging.contains(host.name())
+                            ? sight.withHangingDisk()
+                            : sight)
                     .toList();
         }
 
@@ -130,5 +126,29 @@ class HangingStorageTest {
         pool.run(LIMIT.multipliedBy(3));
         assertEquals("h2", hostOf(db));
         assertEquals(incarnation, pool.member("h2").protectedIncarnation().orElseThrow());
+    }
+
+    @Test
+    void shouldSpareAHostThatRecoversLaterThanItsRescuer() {
+        start(host -> Monitoring.DEFAULTS);
+        hanging.addAll(Set.of("h1", "h2"));
+        pool.run(LIMIT.plusSeconds(50));
+        hanging.remove("h1");
+        pool.run(Duration.ofSeconds(40));
+        hanging.clear();
+        pool.run(Duration.ofSeconds(10));
+        assertEquals("h2", hostOf(db));
+    }
+
+    @Test
+    void shouldSpareAHostWhoseRescuerLosesTheDiskWhileItWaits() {
+        start(host -> Monitoring.DEFAULTS);
+        hanging.addAll(Set.of("h1", "h2"));
+        pool.run(LIMIT.plusSeconds(50));
+        hanging.remove("h1");
+        pool.run(Duration.ofSeconds(25));
+        hanging.add("h1");
+        pool.run(LIMIT.plusSeconds(10));
+        assertEquals("h2", hostOf(db));
     }
 }

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A {@link PowerFencer} that runs the standard fence agents, such as {@code fence_ipmilan}; see
  * <a href="{@docRoot}/manual/WATCHDOG.html">WATCHDOG</a>. A directory has one file {@code NAME.conf} for each host, with
- * the agent and its options. A host is skipped until that file has passed the {@link #drill}. Thread-safe.
+ * the agent and its options. A host is skipped until that file has passed the {@link #drill} with its current
+ * machine. Thread-safe.
  *
  * <pre>{@code
  * builder.powerFencer(FenceAgents.in(directory), FenceAgents.DEADLINE);
@@ -68,14 +69,21 @@ public final class FenceAgents implements PowerFencer {
                         task -> new Thread(task, "liveset-power-on").start()));
     }
 
-    /** Confirms only if {@code off} succeeds and {@code status} then says off. A host that was on is switched on a minute later. */
+    /** Skips the host, because its machine is unknown. */
     @Override
     public PowerReport powerOff(HostId host) throws InterruptedException {
+        return powerOff(host, 0);
+    }
+
+    /** Confirms only if {@code off} succeeds and {@code status} then says off. A host that was on is switched on a minute later. */
+    @Override
+    public PowerReport powerOff(HostId host, int machineId) throws InterruptedException {
         long untilNanos = untilNanos();
         try {
-            FenceDevice device = drilled(host);
+            FenceDevice device = drilled(host, machineId);
             if (device == null) {
-                return new PowerReport(Status.SKIPPED, "its options in " + directory + " have not passed a drill");
+                return new PowerReport(
+                        Status.SKIPPED, "its options in " + directory + " have not passed a drill with this machine");
             }
             boolean wasOff = device.isOff(untilNanos);
             if (!wasOff) {
@@ -91,14 +99,16 @@ public final class FenceAgents implements PowerFencer {
         }
     }
 
-    /** Returns whether the host's current options have passed the drill. Throws if they cannot be read. */
-    public boolean isDrilled(HostId host) throws IOException {
-        return drilled(host) != null;
+    /** Returns whether the host's current options have passed the drill with this machine. Throws if they cannot be read. */
+    public boolean isDrilled(HostId host, int machineId) throws IOException {
+        return drilled(host, machineId) != null;
     }
 
-    private @Nullable FenceDevice drilled(HostId host) throws IOException {
+    private @Nullable FenceDevice drilled(HostId host, int machineId) throws IOException {
         List<String> record = Files.exists(drillRecord(host)) ? Files.readAllLines(drillRecord(host)) : List.of();
-        FenceDevice device = record.size() == 2 ? device(record.get(0)) : null;
+        FenceDevice device = record.size() == 3 && record.get(2).equals(Integer.toHexString(machineId))
+                ? device(record.get(0))
+                : null;
         return device != null && device.digest().equals(record.get(1)) ? device : null;
     }
 
@@ -115,10 +125,15 @@ public final class FenceAgents implements PowerFencer {
      * <b>Cuts the power of another host</b> and restores it, to prove that its options reach the right machine. Records the
      * result in the directory, which you can then copy to the other hosts.
      *
+     * @param machineId from {@link dev.liveset.codec.StatefileFormat#machineId}; the drill holds only for this machine
      * @param life must be present before the power is cut, and absent afterwards
      * @throws IOException with the reason, if the drill fails
      */
-    public void drill(HostConfig host, SignOfLife life) throws IOException, InterruptedException {
+    public void drill(HostConfig host, int machineId, SignOfLife life) throws IOException, InterruptedException {
+        if (machineId == 0) {
+            throw new IOException(
+                    host.name() + " has published no hardware id; it needs one, and must have joined the pool");
+        }
         FenceDevice device = device(host.name());
         if (!life.isPresent() || device.isOff(untilNanos())) {
             throw new IOException(host.name() + " must answer, and its device must say on, before the drill");
@@ -135,7 +150,8 @@ public final class FenceAgents implements PowerFencer {
         }
         AtomicFiles.publish(
                 drillRecord(host.id()),
-                (host.name() + "\n" + device.digest() + "\n").getBytes(StandardCharsets.UTF_8),
+                (host.name() + "\n" + device.digest() + "\n" + Integer.toHexString(machineId) + "\n")
+                        .getBytes(StandardCharsets.UTF_8),
                 "rw-------");
     }
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FenceAgentsTest {
+    private static final int MACHINE = -7;
     private static final HostConfig BETA = new HostConfig(
             HostId.of(new UUID(1, 2)), "beta", List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)));
 
@@ -52,7 +53,7 @@ class FenceAgentsTest {
     }
 
     private Status powerOff() throws InterruptedException {
-        return agents.powerOff(BETA.id()).status();
+        return agents.powerOff(BETA.id(), MACHINE).status();
     }
 
     @BeforeEach
@@ -67,18 +68,28 @@ class FenceAgentsTest {
 
     @Test
     void shouldUseOnlyOptionsThatHaveStoppedTheRightMachine() throws Exception {
-        assertThrows(IOException.class, () -> agents.drill(BETA, () -> true));
+        assertThrows(IOException.class, () -> agents.drill(BETA, MACHINE, () -> true));
         assertEquals(Status.SKIPPED, powerOff());
-        agents.drill(BETA, this::isOn);
+        agents.drill(BETA, MACHINE, this::isOn);
         Files.writeString(directory.resolve("beta.conf"), "plug = 2\n", StandardOpenOption.APPEND);
-        assertFalse(agents.isDrilled(BETA.id()));
+        assertFalse(agents.isDrilled(BETA.id(), MACHINE));
         assertEquals(Status.SKIPPED, powerOff());
         assertTrue(isOn());
     }
 
     @Test
+    void shouldNotPassADrillOnToAnotherOrAnUnknownMachine() throws Exception {
+        assertThrows(IOException.class, () -> agents.drill(BETA, 0, this::isOn));
+        agents.drill(BETA, MACHINE, this::isOn);
+        write("power", "0");
+        assertEquals(Status.SKIPPED, agents.powerOff(BETA.id(), MACHINE + 2).status());
+        assertEquals(Status.SKIPPED, agents.powerOff(BETA.id()).status());
+        assertEquals(Status.ALREADY_OFF, powerOff());
+    }
+
+    @Test
     void shouldSwitchOnOnlyAHostThatItSwitchedOff() throws Exception {
-        agents.drill(BETA, this::isOn);
+        agents.drill(BETA, MACHINE, this::isOn);
         assertEquals(Status.CONFIRMED_OFF, powerOff());
         assertEquals(Status.ALREADY_OFF, powerOff());
         assertEquals(1, later.size());
@@ -88,11 +99,11 @@ class FenceAgentsTest {
 
     @Test
     void shouldConfirmNothingByAFaultyAgentAndHideThePassword() throws Exception {
-        agents.drill(BETA, this::isOn);
+        agents.drill(BETA, MACHINE, this::isOn);
         script("agent", "cat");
         assertEquals(Status.UNCONFIRMED, powerOff());
         script("agent", "echo $# arguments, $(cat); exit 2");
-        PowerReport report = agents.powerOff(BETA.id());
+        PowerReport report = agents.powerOff(BETA.id(), MACHINE);
         assertEquals(Status.FAILED, report.status());
         assertTrue(report.evidence().endsWith("0 arguments, password=*** action=off"), report::evidence);
         script("agent", "exec sleep 600");
@@ -149,7 +160,7 @@ class FenceAgentsTest {
                 .redirectOutput(directory.resolve("log").toFile())
                 .start();
         try {
-            agents.drill(BETA, this::isOn); // ipmitool repeats its first packet until the simulator listens.
+            agents.drill(BETA, MACHINE, this::isOn); // ipmitool repeats its first packet until the simulator listens.
             assertTrue(isOn());
             assertEquals(Status.CONFIRMED_OFF, powerOff());
             assertFalse(isOn());

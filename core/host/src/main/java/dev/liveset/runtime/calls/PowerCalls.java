@@ -36,14 +36,14 @@ public final class PowerCalls implements AutoCloseable {
     }
 
     /** Powers off the host with the given index. Never blocks. */
-    public synchronized void powerOff(int host, long callId) {
+    public synchronized void powerOff(int host, int machineId, long callId) {
         if (HostSet.contains(busy, host)) {
             PowerReport hangs = new PowerReport(PowerReport.Status.FAILED, "an earlier call still hangs");
             answers.accept(new Event.PowerReported(host, callId, hangs));
             return;
         }
         busy = HostSet.with(busy, host);
-        threads.execute(() -> call(host, callId));
+        threads.execute(() -> call(host, machineId, callId));
     }
 
     /** Stops accepting calls. Calls in progress continue. */
@@ -52,10 +52,10 @@ public final class PowerCalls implements AutoCloseable {
         threads.shutdown();
     }
 
-    private void call(int host, long callId) {
+    private void call(int host, int machineId, long callId) {
         PowerReport report;
         try {
-            report = fencer.powerOff(hosts.get(host).id());
+            report = fencer.powerOff(hosts.get(host).id(), machineId);
             if (report == null) {
                 report = new PowerReport(PowerReport.Status.FAILED, "the power fencer returned nothing");
             }

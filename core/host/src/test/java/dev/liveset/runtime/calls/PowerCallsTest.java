@@ -32,9 +32,9 @@ class PowerCallsTest {
     void shouldTellWhatWasSeenOfTheHostThatWasAskedFor() throws InterruptedException {
         PowerReport off = new PowerReport(Status.CONFIRMED_OFF, "chassis power is off");
         try (PowerCalls calls = calls(host -> host.equals(hosts.get(1).id()) ? off : null)) {
-            calls.powerOff(1, 7);
+            calls.powerOff(1, 0, 7);
             assertEquals(new Event.PowerReported(1, 7, off), next());
-            calls.powerOff(0, 8);
+            calls.powerOff(0, 0, 8);
             assertEquals(failed(0, 8, "the power fencer returned nothing"), next());
         }
     }
@@ -44,7 +44,7 @@ class PowerCallsTest {
         try (PowerCalls calls = calls(host -> {
             throw new NoClassDefFoundError("Ipmi");
         })) {
-            calls.powerOff(1, 7);
+            calls.powerOff(1, 0, 7);
             assertEquals(failed(1, 7, "Ipmi"), next());
         }
     }
@@ -59,13 +59,31 @@ class PowerCallsTest {
             }
             return off;
         })) {
-            calls.powerOff(1, 1);
-            calls.powerOff(1, 2);
+            calls.powerOff(1, 0, 1);
+            calls.powerOff(1, 0, 2);
             assertEquals(failed(1, 2, "an earlier call still hangs"), next());
-            calls.powerOff(0, 3);
+            calls.powerOff(0, 0, 3);
             assertEquals(new Event.PowerReported(0, 3, off), next());
             release.countDown();
             assertEquals(new Event.PowerReported(1, 1, off), next());
+        }
+    }
+
+    @Test
+    void shouldNameTheMachine() throws InterruptedException {
+        try (PowerCalls calls = calls(new PowerFencer() {
+            @Override
+            public PowerReport powerOff(HostId host) {
+                return powerOff(host, 0);
+            }
+
+            @Override
+            public PowerReport powerOff(HostId host, int machineId) {
+                return new PowerReport(Status.FAILED, "machine " + machineId);
+            }
+        })) {
+            calls.powerOff(1, 5, 7);
+            assertEquals(failed(1, 7, "machine 5"), next());
         }
     }
 

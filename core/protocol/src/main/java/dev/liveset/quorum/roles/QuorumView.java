@@ -159,4 +159,7 @@ public interface QuorumView {
 
     /** Returns the host's newest incarnation that has been seen, or 0 if none has. */
     long incarnation(int host);
+
+    /** Returns the machine id of the host's newest incarnation, or 0 if it is unknown. */
+    int machineId(int host);
 }

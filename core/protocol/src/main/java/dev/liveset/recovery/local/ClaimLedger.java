@@ -355,7 +355,8 @@ public final class ClaimLedger {
     /** Stops a VM for a host that has its disk, unless a last attempt shows that the disk is back here too. */
     private void rescue(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
         if (claim.listing.diskHangs()) {
-            if (!monitor.resetsHostFor(claim, record, table, view, actions)) {
+            if (!locator.vouchesForDisks(record.move(), claim, view, actions)
+                    || !monitor.resetsHostFor(claim, record, table, view, actions)) {
                 claim.refuseMove(record.move());
             }
         } else if (claim.listing.diskError() == VmSight.DiskError.NONE) {

@@ -2,6 +2,7 @@ package dev.liveset.recovery.local;
 
 import dev.liveset.VmId;
 import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.Probe;
@@ -26,6 +27,8 @@ final class DiskMonitor {
 
     /** How long the last attempt to resume a VM may take to show in a listing. */
     private static final long LAST_TRY_NANOS = 2_000_000_000L;
+
+    private static final long RECHECK_NANOS = 10_000_000_000L;
 
     /** What this class knows about one claim. */
     static final class Watch {
@@ -121,12 +124,16 @@ final class DiskMonitor {
         if (!claim.listing.diskHangs() || claim.disk.answeredNanos == RecoveryView.NEVER) {
             claim.disk.answeredNanos = list.takenNanos();
         }
+        if (claim.listing.diskHangs()) {
+            return list.takenNanos() - limitReachedNanos(claim) >= 0
+                    ? Claim.Problem.DISK_LOST_TOO_LONG
+                    : Claim.Problem.DISK_LOST;
+        }
+        Check check = claim.state() == ClaimState.INCOMING ? checks.get(claim.vm) : null;
+        if (check != null && check.result != null && check.result.outcome() != Probe.Outcome.PASSED) {
+            return Claim.Problem.DISK_LOST;
+        }
         return switch (claim.listing.diskError()) {
-            case HUNG ->
-                list.takenNanos() - claim.disk.answeredNanos
-                                >= settings.monitoring().storageLimitNanos()
-                        ? Claim.Problem.DISK_LOST_TOO_LONG
-                        : Claim.Problem.DISK_LOST;
             case NONE -> Claim.Problem.NONE;
             case FULL -> Claim.Problem.DISK_FULL;
             case LOST ->
@@ -136,6 +143,11 @@ final class DiskMonitor {
                         ? Claim.Problem.DISK_LOST_TOO_LONG
                         : Claim.Problem.DISK_LOST;
         };
+    }
+
+    /** Returns when the current hang reaches the storage limit. */
+    long limitReachedNanos(LocalClaim claim) {
+        return claim.disk.answeredNanos + settings.monitoring().storageLimitNanos();
     }
 
     private void report(LocalClaim claim, VmRecord record, RecoveryActions actions) {
@@ -159,9 +171,17 @@ final class DiskMonitor {
             checks.put(record.vm(), check);
             probes.send(check.slot, new Probe(Probe.Kind.DISKS, record), view, actions);
         }
-        if (check.result == null) {
-            check.result = check.slot.take();
-        }
+        Probe.Result latest = check.slot.take();
+        check.result = latest == null ? check.result : latest;
         return check.result;
+    }
+
+    /** Repeats the check while this host waits for the VM. Its claim shows a failure, which spares the source a reset. */
+    void recheck(VmRecord record, RecoveryView view, RecoveryActions actions) {
+        check(record, view, actions);
+        Probes.Slot slot = checks.get(record.vm()).slot;
+        if (slot.isDue(RECHECK_NANOS, view)) {
+            probes.send(slot, new Probe(Probe.Kind.DISKS, record), view, actions);
+        }
     }
 }

@@ -64,7 +64,8 @@ public final class HostMonitor {
      * Call this in every pass while another host waits for a VM whose disk hangs here. Only a reset withdraws the writes
      * that this host has queued. The host is degraded first, so that its other VMs can move away.
      */
-    void resetFor(VmRecord record, TableIndex table, RecoveryView view, RecoveryActions actions) {
+    void resetFor(
+            VmRecord record, long limitReachedNanos, TableIndex table, RecoveryView view, RecoveryActions actions) {
         hungSinceNanos = isHung(view) ? hungSinceNanos : view.nowNanos;
         hungNanos = view.nowNanos;
         boolean othersLeave = false;
@@ -76,7 +77,11 @@ public final class HostMonitor {
                     && !other.hold().isStuck();
         }
         // Storage that returns for all hosts may reach the destination first, so a later listing must confirm the hang.
-        if (list.takenNanos() - hungSinceNanos >= (othersLeave ? EVACUATION_NANOS : INTERVAL_NANOS)) {
+        // A destination that comes late has probably had the hang too, so this host gets as long again to recover.
+        long lateNanos = Math.min(
+                hungSinceNanos - limitReachedNanos, settings.monitoring().storageLimitNanos());
+        if (list.takenNanos() - hungSinceNanos
+                >= Math.max(lateNanos, othersLeave ? EVACUATION_NANOS : INTERVAL_NANOS)) {
             actions.resetHost(record.vm());
         }
     }

@@ -21,6 +21,7 @@ final class LastListing {
     private long arrivalFloor;
 
     private boolean isHere;
+    private boolean diskHangs;
     private VmState state = VmState.RUNNING;
     private long memoryMib;
     private VmSight.DiskError diskError = VmSight.DiskError.NONE;
@@ -44,8 +45,8 @@ final class LastListing {
         isHere = true;
         state = sight == null ? VmState.RUNNING : sight.state();
         memoryMib = sight == null ? 0 : Math.max(0, sight.memoryMib());
-        boolean hangs = sight != null && sight.diskError() == VmSight.DiskError.HUNG;
-        diskError = hangs || state == VmState.PAUSED ? sight.diskError() : VmSight.DiskError.NONE;
+        diskHangs = sight != null && sight.diskHangs();
+        diskError = diskHangs || state == VmState.PAUSED ? sight.diskError() : VmSight.DiskError.NONE;
     }
 
     void onFoundArriving() {
@@ -55,6 +56,7 @@ final class LastListing {
 
     void onAbsent() {
         isHere = false;
+        diskHangs = false;
         memoryMib = 0;
         diskError = VmSight.DiskError.NONE;
     }
@@ -95,7 +97,7 @@ final class LastListing {
     }
 
     boolean diskHangs() {
-        return diskError == VmSight.DiskError.HUNG;
+        return diskHangs;
     }
 
     VmSight.DiskError diskError() {

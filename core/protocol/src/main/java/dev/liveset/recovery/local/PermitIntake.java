@@ -73,7 +73,11 @@ final class PermitIntake {
 
     /** The source stops a VM that has lost its disk only after this host has claimed it, so the check comes first. */
     private boolean hasCheckedDisks(VmRecord record, RecoveryView view, RecoveryActions actions) {
-        if (record.hold() != VmRecord.Hold.RESCUE || own.claim(record.vm()) != null) {
+        if (record.hold() != VmRecord.Hold.RESCUE) {
+            return true;
+        }
+        if (own.claim(record.vm()) != null) {
+            monitor.recheckDisks(record, view, actions);
             return true;
         }
         Probe.Result result = monitor.checkDisks(record, view, actions);

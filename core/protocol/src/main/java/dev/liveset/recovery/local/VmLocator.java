@@ -87,6 +87,19 @@ public final class VmLocator {
         return there == NOWHERE ? OUTSIDE : there;
     }
 
+    /** Whether a host that has accepted a rescue would notice a hang, and has not reported losing the disks since. */
+    boolean vouchesForDisks(Permit move, LocalClaim claim, RecoveryView view, RecoveryActions actions) {
+        int host = move.host();
+        if (regionCache.isManifestBehind(host)) {
+            regionCache.wantManifest(host, view, actions);
+        }
+        KnownManifest last = regionCache.anyManifest(host);
+        Claim there = last == null ? null : last.claim(claim.vm);
+        boolean hasLostThem =
+                there != null && there.permit().equals(move) && there.problem() == Claim.Problem.DISK_LOST;
+        return !hasLostThem && !HostSet.contains(view.blindToHangs, host);
+    }
+
     /** Whether the VM has run under this permit of a move. The destination answers for the VM from then on. */
     boolean hasRunUnder(Permit move, LocalClaim claim) {
         KnownManifest last = regionCache.anyManifest(move.host());

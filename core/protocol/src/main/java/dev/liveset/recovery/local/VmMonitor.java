@@ -44,7 +44,7 @@ public final class VmMonitor {
             LocalClaim claim, VmRecord record, TableIndex table, RecoveryView view, RecoveryActions actions) {
         boolean resets = actions.mayResetHost() && disks.problem(claim) == Claim.Problem.DISK_LOST_TOO_LONG;
         if (resets) {
-            host.resetFor(record, table, view, actions);
+            host.resetFor(record, disks.limitReachedNanos(claim), table, view, actions);
         }
         return resets;
     }
@@ -52,6 +52,11 @@ public final class VmMonitor {
     /** See {@link DiskMonitor#check}. */
     Probe.Result checkDisks(VmRecord record, RecoveryView view, RecoveryActions actions) {
         return disks.check(record, view, actions);
+    }
+
+    /** See {@link DiskMonitor#recheck}. */
+    void recheckDisks(VmRecord record, RecoveryView view, RecoveryActions actions) {
+        disks.recheck(record, view, actions);
     }
 
     /** Updates what the claim tells the other hosts about the VM's problem and size. */

@@ -183,9 +183,13 @@ public final class Checkup {
         findings.addAll(WatchdogCheck.driver(root));
         FenceAgents agents = settings.path("fence-agents").map(FenceAgents::in).orElse(null);
         for (HostConfig host : pool.hosts()) {
-            if (agents != null && !host.isVacant() && !host.name().equals(name) && !agents.isDrilled(host.id())) {
+            if (agents != null
+                    && !host.isVacant()
+                    && !host.name().equals(name)
+                    && !agents.isDrilled(host.id(), PowerDrillCommand.machineId(file.with(pool), settings, host))) {
                 findings.add(Finding.warning(
-                        "The fence agent for " + host.name() + " is not used, because it has passed no drill.",
+                        "The fence agent for " + host.name()
+                                + " is not used, because it has passed no drill with that machine.",
                         "Run it: " + ShellWords.command("power-drill", host.name())));
             }
         }

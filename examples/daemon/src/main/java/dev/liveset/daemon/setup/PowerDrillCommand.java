@@ -1,8 +1,13 @@
 package dev.liveset.daemon.setup;
 
 import dev.liveset.HostConfig;
+import dev.liveset.PoolConfig;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.daemon.config.HostFile;
+import dev.liveset.daemon.config.PoolFile;
+import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.io.FenceAgents;
+import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -36,7 +41,9 @@ public final class PowerDrillCommand implements Callable<Integer> {
         Path directory = settings.path("fence-agents")
                 .orElseThrow(() -> Settings.invalid("Set fence-agents in " + config + "."));
         try {
-            HostConfig host = PoolJoinCommand.current(HostFile.pool(config), settings.keys()).hosts().stream()
+            PoolFile file = HostFile.pool(config);
+            PoolConfig pool = PoolJoinCommand.current(file, settings.keys());
+            HostConfig host = pool.hosts().stream()
                     .filter(one -> !one.isVacant() && one.name().equals(name))
                     .findFirst()
                     .orElseThrow(() -> Settings.invalid("There is no host '" + name + "'; see 'liveset host list'."));
@@ -45,11 +52,18 @@ public final class PowerDrillCommand implements Callable<Integer> {
                 throw Settings.invalid(
                         "Move all VMs off " + name + ", then run this on another host with --cut-its-power.");
             }
-            FenceAgents.in(directory).drill(host, () -> address.isReachable(PING_MILLIS));
+            FenceAgents.in(directory)
+                    .drill(host, machineId(file.with(pool), settings, host), () -> address.isReachable(PING_MILLIS));
         } catch (IOException e) {
             throw HostSetup.failed("The drill failed: " + e.getMessage() + ".");
         }
         System.out.println("PASSED. Copy " + directory + " to the other hosts.");
         return 0;
+    }
+
+    static int machineId(PoolFile file, Settings settings, HostConfig host) throws IOException {
+        try (StatefileVdi disk = StatefileDisk.open(file.statefile())) {
+            return StatefileFormat.machineId(disk, file.pool(), settings.keys(), host.id());
+        }
     }
 }

@@ -3,6 +3,7 @@ package dev.liveset.io.libvirt;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import dev.liveset.VmId;
+import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmSight.DiskError;
 import dev.liveset.recovery.VmState;
 import java.io.IOException;
@@ -48,11 +49,13 @@ final class GuestCare {
                 .collect(Collectors.toSet()));
     }
 
-    DiskError diskError(VmId vm, DomainState state) {
+    VmSight sight(VmId vm, VmState seen, DomainState state) {
         if (!state.isPausedByDiskError()) {
-            return disks.hangs(vm) ? DiskError.HUNG : DiskError.NONE;
+            VmSight sight = new VmSight(vm, seen, state.words(), state.memoryMib(), DiskError.NONE);
+            return disks.hangs(vm) ? sight.withHangingDisk() : sight;
         }
-        return full.contains(vm) ? DiskError.FULL : DiskError.LOST;
+        DiskError error = full.contains(vm) ? DiskError.FULL : DiskError.LOST;
+        return new VmSight(vm, seen, state.words(), state.memoryMib(), error);
     }
 
     void resume(VmId vm) throws LibvirtException, InterruptedException {

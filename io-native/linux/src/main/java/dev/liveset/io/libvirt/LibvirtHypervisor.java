@@ -254,9 +254,7 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
             DomainState state = domain.getValue();
             if (!start.clearIfLeftover(vm, state, !known.containsKey(vm))) {
                 here.put(vm, state.vmState(known.get(vm)));
-                sights.put(
-                        vm,
-                        new VmSight(vm, here.get(vm), state.words(), state.memoryMib(), guests.diskError(vm, state)));
+                sights.put(vm, guests.sight(vm, here.get(vm), state));
             }
         }
         for (VmId vm : starting) {
