@@ -13,7 +13,7 @@ import java.util.Map;
 /** Finds the VMs that have ended and started again on this host so quickly that the master has not noticed. No clock. */
 final class LocalRestarts {
     /** @param state what the journal said about the VM when it stopped running */
-    private record Break(JournalEntry state, long millis) {}
+    private record Break(JournalEntry state, long millis, boolean wasOrdered) {}
 
     private final Map<VmId, Break> breaks = new HashMap<>();
     private Map<VmId, ClaimState> before = Map.of();
@@ -31,7 +31,7 @@ final class LocalRestarts {
                 VmRecord record = status.table().find(vm);
                 boolean isMoving = record == null || record.move() != null;
                 if (!isMoving && state != null && StateChanges.RUNNING.contains(state.type())) {
-                    breaks.put(vm, new Break(state, nowMillis));
+                    breaks.put(vm, new Break(state, nowMillis, !record.isToRunNow()));
                 }
             } else if (was == ClaimState.STOPPING && runs) {
                 breaks.remove(vm); // It has never stopped.
@@ -40,7 +40,11 @@ final class LocalRestarts {
                 JournalEntry last = ended.state.with(Field.FROM, null);
                 String name = Notices.nameOf(vm, status);
                 String where = " on " + last.get(Field.HOST_NAME) + ".";
-                found.add(last.followedBy(JournalEvent.Type.VM_DOWN, ended.millis, name + " went down" + where));
+                found.add(
+                        ended.wasOrdered
+                                ? last.followedBy(JournalEvent.Type.VM_STOPPED, ended.millis, name + " was stopped.")
+                                : last.followedBy(
+                                        JournalEvent.Type.VM_DOWN, ended.millis, name + " went down" + where));
                 found.add(last.followedBy(JournalEvent.Type.VM_STARTED, nowMillis, name + " started" + where));
             }
         });

@@ -142,6 +142,20 @@ class JournalTest {
     }
 
     @Test
+    void shouldRecordTheStopOfAnOrderedRestart() {
+        for (TestHost host : List.of(follower(), master())) {
+            UUID vm = pool.startVm("on-" + host.name(), host.name());
+            pass(2);
+            pool.await(master().member().operations().restart(vm).done());
+
+            assertHostsAgree();
+            assertEquals(
+                    "[VM_ADDED, VM_STARTED, VM_STOPPED, VM_STARTED]",
+                    states(pool.journal().history(vm)).toString());
+        }
+    }
+
+    @Test
     void shouldRecordEachCommandWithItsOriginAndResult() {
         UUID vm = pool.startVm("payroll", "h1");
         Member alice = follower().member().as("alice");
