@@ -187,6 +187,21 @@ class ExternalToolsTest {
     }
 
     @Test
+    void shouldGiveTheSourceTimeToLetGoAfterALongMigration() {
+        follow(1, record(ELSEWHERE, null));
+        claims(0, ELSEWHERE, ClaimState.RUNNING);
+        sees(VmState.ARRIVING);
+        fixture.pass(60_000);
+
+        sees(VmState.RUNNING);
+        fixture.pass(1000);
+        assertEquals(List.of(), fixture.stops);
+
+        fixture.pass(8000);
+        assertEquals(1, fixture.stops.size());
+    }
+
+    @Test
     void shouldHandBackAVmThatEndsSoonAfterEveryStart() {
         runs();
         fixture.sights = List.of(new VmSight(VM, VmState.FAILED, ""));

@@ -323,6 +323,9 @@ public final class LocalClaim {
     }
 
     private void onListed(VmSight sight) {
+        if (listing.isArriving()) {
+            foundNanos = 0; // The source has the VM until the migration ends, however long that takes.
+        }
         listing.onListed(sight);
         if (listing.isArriving()) {
             return;
@@ -481,7 +484,7 @@ public final class LocalClaim {
         return wasWanted;
     }
 
-    /** Returns when the VM was found here without a permit. */
+    /** Returns when the VM was found here without a permit, or finished arriving. */
     long foundNanos() {
         return foundNanos;
     }
