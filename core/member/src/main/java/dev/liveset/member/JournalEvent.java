@@ -30,7 +30,7 @@ public class JournalEvent {
         VM_LOST,
         /** The VM is running again after its host's failure. */
         VM_RESTARTED,
-        /** The VM has ended although it should run. */
+        /** The VM has ended although it should run, as after a crash or in the middle of an ordered restart. */
         VM_DOWN,
         /** The VM was stopped on purpose. */
         VM_STOPPED,

@@ -91,9 +91,14 @@ public final class Setting {
         return SettingValues.ofVm(vm.record(), vm.picture().pool());
     }
 
-    /** Returns all settings of the pool by key. Timings that have no name are left out. */
+    /** Returns all settings of the pool by key. Timings that have no name appear only in an export. */
     public static Map<String, String> valuesOf(PoolView pool) {
-        return SettingValues.ofPool(pool.picture().table(), pool.picture().pool());
+        PoolPicture picture = pool.picture();
+        Map<String, String> values = SettingValues.ofPool(picture.table(), picture.pool());
+        if (TimingsText.nameOf(picture.pool().timings()).isEmpty()) {
+            values.remove(TIMINGS.key());
+        }
+        return values;
     }
 
     /** Returns the setting's name in operations and exports. */

@@ -2,8 +2,6 @@ package dev.liveset.member;
 
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
-import dev.liveset.PoolSteps;
-import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Attribute;
@@ -21,11 +19,9 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Converts between the text of each {@link Setting} and what the pool stores. Invalid text is refused by an exception. */
 @SuppressWarnings("deprecation") // VmList still defines the lines of an export.
@@ -53,7 +49,7 @@ final class SettingValues {
         values.put(Setting.HA.key(), table.haEnabled() ? "yes" : "no");
         values.put(Setting.TOLERATE.key(), Integer.toString(table.hostFailuresToTolerate()));
         values.put(Setting.POLICY.key(), pool.policy().name().toLowerCase(Locale.ROOT));
-        values.compute(Setting.TIMINGS.key(), (key, none) -> nameOf(pool.timings()));
+        values.put(Setting.TIMINGS.key(), TimingsText.of(pool.timings()));
         return values;
     }
 
@@ -110,7 +106,7 @@ final class SettingValues {
     static Supplier<CompletableFuture<CommandResult>> forPool(String key, String value, Member member) {
         Setting setting = Setting.named(Attribute.Scope.POOL, key);
         if (setting.equals(Setting.TIMINGS)) {
-            Timings timings = timings(value);
+            Timings timings = TimingsText.parse(value);
             return () -> result(member.change(pool -> pool.withTimings(timings)));
         } else if (setting.equals(Setting.POLICY)) {
             PoolConfig.Policy policy = PoolConfig.Policy.valueOf(
@@ -147,25 +143,6 @@ final class SettingValues {
             return new CommandResult(
                     e.isOutcomeUnknown() ? CommandResult.Status.UNKNOWN : CommandResult.Status.REFUSED, e.getMessage());
         });
-    }
-
-    private static Timings timings(String name) {
-        return name.matches("\\d{1,9}s")
-                ? TimingPresets.xenserver(Integer.parseInt(name.replace("s", "")))
-                : TimingPresets.named(name);
-    }
-
-    /** Returns null for timings that were chosen one by one. */
-    private static String nameOf(Timings timings) {
-        String timeout = TimeUnit.NANOSECONDS.toSeconds(timings.heartbeatTimeoutNanos()) + "s";
-        try {
-            return Stream.concat(TimingPresets.NAMES.stream(), Stream.of(timeout))
-                    .filter(name -> PoolSteps.isSame(timings(name), timings))
-                    .findFirst()
-                    .orElse(null);
-        } catch (LivesetException e) {
-            return null; // XenServer has no timings for that timeout.
-        }
     }
 
     static LivesetException invalid(String sentence) {

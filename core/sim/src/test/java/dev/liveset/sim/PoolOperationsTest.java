@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Edition;
 import dev.liveset.LivesetException;
+import dev.liveset.PoolSteps;
 import dev.liveset.StatefilePlace;
 import dev.liveset.TimingPresets;
+import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.PoolView;
@@ -207,6 +209,20 @@ class PoolOperationsTest {
                 done(operations().restore(backup)));
         says("Still set to run", done(operations().restore(plain)));
         assertEquals(Map.of(), view().host("h2").orElseThrow().settings());
+    }
+
+    @Test
+    void anExportRestoresTimingsThatHaveNoName() {
+        pool.close();
+        Timings own = TimingPresets.balanced().toBuilder().drift(0.0005).build();
+        pool = TestPool.of(SimPools.withTimings(2, own), SimSettings.calm());
+        List<String> backup = export();
+
+        replacePool(2);
+        done(operations().restore(backup));
+
+        assertTrue(PoolSteps.isSame(own, pool.member("h1").config().timings()));
+        invalid("are not timings", "pool timings=1,2");
     }
 
     private List<Map<String, String>> allSettings() {

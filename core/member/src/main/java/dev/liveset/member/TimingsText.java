@@ -1,0 +1,83 @@
+package dev.liveset.member;
+
+import dev.liveset.LivesetException;
+import dev.liveset.PoolSteps;
+import dev.liveset.TimingPresets;
+import dev.liveset.Timings;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** Timings as one word: a preset, XenServer's timeout, or eleven times in seconds and the drift, with commas between. */
+final class TimingsText {
+    private static final int TIMES = 11;
+
+    private TimingsText() {}
+
+    static Timings parse(String text) {
+        if (text.contains(",")) {
+            return parseNumbers(text);
+        }
+        return text.matches("\\d{1,9}s")
+                ? TimingPresets.xenserver(Integer.parseInt(text.replace("s", "")))
+                : TimingPresets.named(text);
+    }
+
+    private static Timings parseNumbers(String text) {
+        if (!text.matches("(\\d{1,9}(\\.\\d{1,9})?,){" + TIMES + "}0(\\.\\d+)?")) {
+            throw SettingValues.invalid("'" + text + "' are not timings. Copy them from an export, or name a preset.");
+        }
+        String[] numbers = text.split(",", -1);
+        List<Duration> times = Stream.of(numbers)
+                .limit(TIMES)
+                .map(seconds -> Duration.parse("PT" + seconds + "S"))
+                .toList();
+        return Timings.builder()
+                .heartbeat(times.get(0), times.get(1))
+                .statefile(times.get(2), times.get(3))
+                .watchdog(times.get(4), times.get(5))
+                .join(times.get(6), times.get(7))
+                .watchdogGranularity(times.get(8))
+                .ioBound(times.get(9))
+                .pauseBudget(times.get(10))
+                .drift(Double.parseDouble(numbers[TIMES]))
+                .build();
+    }
+
+    /** Empty for timings that were chosen one by one. */
+    static Optional<String> nameOf(Timings timings) {
+        String timeout = TimeUnit.NANOSECONDS.toSeconds(timings.heartbeatTimeoutNanos()) + "s";
+        try {
+            return Stream.concat(TimingPresets.NAMES.stream(), Stream.of(timeout))
+                    .filter(name -> PoolSteps.isSame(parse(name), timings))
+                    .findFirst();
+        } catch (LivesetException e) {
+            return Optional.empty(); // XenServer has no timings for that timeout.
+        }
+    }
+
+    static String of(Timings timings) {
+        Stream<BigDecimal> seconds = LongStream.of(
+                        timings.heartbeatIntervalNanos(),
+                        timings.heartbeatTimeoutNanos(),
+                        timings.statefileIntervalNanos(),
+                        timings.statefileTimeoutNanos(),
+                        timings.heartbeatWatchdogTimeoutNanos(),
+                        timings.statefileWatchdogTimeoutNanos(),
+                        timings.bootJoinTimeoutNanos(),
+                        timings.enableJoinTimeoutNanos(),
+                        timings.watchdogGranularityNanos(),
+                        timings.ioBoundNanos(),
+                        timings.pauseBudgetNanos())
+                .mapToObj(nanos -> BigDecimal.valueOf(nanos, 9));
+        return nameOf(timings)
+                .orElse(Stream.concat(seconds, Stream.of(BigDecimal.valueOf(timings.drift())))
+                        .map(number -> number.stripTrailingZeros().toPlainString())
+                        .collect(Collectors.joining(",")));
+    }
+}
