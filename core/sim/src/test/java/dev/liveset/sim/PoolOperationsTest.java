@@ -215,10 +215,10 @@ class PoolOperationsTest {
     void anExportRestoresTimingsThatHaveNoName() {
         pool.close();
         Timings own = TimingPresets.balanced().toBuilder().drift(0.0005).build();
-        pool = TestPool.of(SimPools.withTimings(2, own), SimSettings.calm());
+        pool = TestPool.of(SimPools.withTimings(3, own), SimSettings.calm());
         List<String> backup = export();
 
-        replacePool(2);
+        replacePool(3);
         done(operations().restore(backup));
 
         assertTrue(PoolSteps.isSame(own, pool.member("h1").config().timings()));
