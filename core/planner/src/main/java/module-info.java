@@ -4,10 +4,13 @@ module dev.liveset.planner {
     requires static org.jspecify;
 
     exports dev.liveset.failover;
-    exports dev.liveset.failover.targets to dev.liveset.protocol, dev.liveset.member;
+    exports dev.liveset.failover.targets to
+            dev.liveset.protocol,
+            dev.liveset.member;
 
     // A recording copies the agent's state by reflection, so every package must be open to the recorder.
     opens dev.liveset.failover to
             dev.liveset.host;
-    opens dev.liveset.failover.targets to dev.liveset.host;
+    opens dev.liveset.failover.targets to
+            dev.liveset.host;
 }
