@@ -453,15 +453,12 @@ class VirshTableIT {
         VmStop order = new VmStop(id, PERMIT, VmStop.Reason.SHUTDOWN, null, Duration.ofMinutes(2));
         startProtected(disk());
         await(() -> pair.host(here).sinceBoot(id).isPresent());
+        awaitBooted();
         for (String command : List.of("reset VM", "reboot VM")) {
             long before = System.nanoTime();
-            await(() -> {
-                if (pair.host(here).sinceBoot(id).orElseThrow().toNanos() < System.nanoTime() - before) {
-                    return true;
-                }
-                virsh(command); // A guest ignores the power button while it boots.
-                return false;
-            });
+            virsh(command);
+            await(() -> pair.host(here).sinceBoot(id).orElseThrow().toNanos() < System.nanoTime() - before);
+            awaitBooted();
         }
         virsh("suspend VM");
         awaitState(VmState.PAUSED);
@@ -470,6 +467,16 @@ class VirshTableIT {
 
         startThere();
         assertFalse(pair.host(here).shutDown(order, Duration.ZERO));
+    }
+
+    /** Until the guest writes, its firmware is running, which ignores the power button. */
+    private void awaitBooted() throws Exception {
+        long before = writes();
+        await(() -> writes() > before + 1);
+    }
+
+    private long writes() throws Exception {
+        return Long.parseLong(virsh("domblkstat VM vda").replaceFirst("(?s).*wr_req (\\d+).*", "$1"));
     }
 
     @Test
