@@ -106,7 +106,7 @@ final class SettingValues {
     static Supplier<CompletableFuture<CommandResult>> forPool(String key, String value, Member member) {
         Setting setting = Setting.named(Attribute.Scope.POOL, key);
         if (setting.equals(Setting.TIMINGS)) {
-            Timings timings = TimingsText.parse(value);
+            Timings timings = TimingsText.parse(value, member.config().timings());
             return () -> result(member.change(pool -> pool.withTimings(timings)));
         } else if (setting.equals(Setting.POLICY)) {
             PoolConfig.Policy policy = PoolConfig.Policy.valueOf(

@@ -13,31 +13,31 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Timings as one word: a preset, XenServer's timeout, or eleven times in seconds and the drift, with commas between. */
+/** Timings as one word: a preset, XenServer's timeout, or eleven times in seconds with commas between. */
 final class TimingsText {
     private static final int TIMES = 11;
 
     private TimingsText() {}
 
-    static Timings parse(String text) {
-        if (text.contains(",")) {
-            return parseNumbers(text);
-        }
+    /** @param current supplies the drift, which a running pool cannot change */
+    static Timings parse(String text, Timings current) {
+        return text.contains(",") ? parseTimes(text, current) : named(text);
+    }
+
+    private static Timings named(String text) {
         return text.matches("\\d{1,9}s")
                 ? TimingPresets.xenserver(Integer.parseInt(text.replace("s", "")))
                 : TimingPresets.named(text);
     }
 
-    private static Timings parseNumbers(String text) {
-        if (!text.matches("(\\d{1,9}(\\.\\d{1,9})?,){" + TIMES + "}0(\\.\\d+)?")) {
+    private static Timings parseTimes(String text, Timings current) {
+        if (!(text + ",").matches("(\\d{1,9}(\\.\\d{1,9})?,){" + TIMES + "}")) {
             throw SettingValues.invalid("'" + text + "' are not timings. Copy them from an export, or name a preset.");
         }
-        String[] numbers = text.split(",", -1);
-        List<Duration> times = Stream.of(numbers)
-                .limit(TIMES)
+        List<Duration> times = Stream.of(text.split(",", -1))
                 .map(seconds -> Duration.parse("PT" + seconds + "S"))
                 .toList();
-        return Timings.builder()
+        return current.toBuilder()
                 .heartbeat(times.get(0), times.get(1))
                 .statefile(times.get(2), times.get(3))
                 .watchdog(times.get(4), times.get(5))
@@ -45,7 +45,6 @@ final class TimingsText {
                 .watchdogGranularity(times.get(8))
                 .ioBound(times.get(9))
                 .pauseBudget(times.get(10))
-                .drift(Double.parseDouble(numbers[TIMES]))
                 .build();
     }
 
@@ -54,7 +53,7 @@ final class TimingsText {
         String timeout = TimeUnit.NANOSECONDS.toSeconds(timings.heartbeatTimeoutNanos()) + "s";
         try {
             return Stream.concat(TimingPresets.NAMES.stream(), Stream.of(timeout))
-                    .filter(name -> PoolSteps.isSame(parse(name), timings))
+                    .filter(name -> PoolSteps.isSame(named(name), timings))
                     .findFirst();
         } catch (LivesetException e) {
             return Optional.empty(); // XenServer has no timings for that timeout.
@@ -76,8 +75,7 @@ final class TimingsText {
                         timings.pauseBudgetNanos())
                 .mapToObj(nanos -> BigDecimal.valueOf(nanos, 9));
         return nameOf(timings)
-                .orElse(Stream.concat(seconds, Stream.of(BigDecimal.valueOf(timings.drift())))
-                        .map(number -> number.stripTrailingZeros().toPlainString())
+                .orElse(seconds.map(number -> number.stripTrailingZeros().toPlainString())
                         .collect(Collectors.joining(",")));
     }
 }

@@ -214,7 +214,9 @@ class PoolOperationsTest {
     @Test
     void anExportRestoresTimingsThatHaveNoName() {
         pool.close();
-        Timings own = TimingPresets.balanced().toBuilder().drift(0.0005).build();
+        Timings own = TimingPresets.balanced().toBuilder()
+                .pauseBudget(Duration.ofMillis(4321))
+                .build();
         pool = TestPool.of(SimPools.withTimings(3, own), SimSettings.calm());
         List<String> backup = export();
 
