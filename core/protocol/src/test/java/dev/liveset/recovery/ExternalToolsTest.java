@@ -202,6 +202,20 @@ class ExternalToolsTest {
     }
 
     @Test
+    void shouldRestartACrashedGuestOnlyOnAFreshListing() {
+        runs();
+        sees(VmState.CRASHED);
+        fixture.started(fixture.starts.get(1), CallOutcome.DONE);
+        sees(VmState.CRASHED);
+        assertEquals(2, fixture.starts.size(), "the second restart waits");
+
+        fixture.sights = List.of(new VmSight(VM, VmState.MIGRATED, ""));
+        fixture.pass(10_000);
+
+        assertEquals(2, fixture.starts.size());
+    }
+
+    @Test
     void shouldHandBackAVmThatEndsSoonAfterEveryStart() {
         runs();
         fixture.sights = List.of(new VmSight(VM, VmState.FAILED, ""));

@@ -108,6 +108,7 @@ public final class ClaimLedger {
             monitor.publish(claim, table.find(claim.vm));
             foreignMib += claim.isForeign() ? claim.listing.memoryMib() : 0;
         }
+        list.endPass();
         own.noteForeignMemory(foreignMib);
         if (usable) {
             for (int i = table.nextGiven(0); i >= 0; i = table.nextGiven(i + 1)) {
@@ -456,6 +457,9 @@ public final class ClaimLedger {
         if (calls.keepsEnding(claim, record, view, actions) && usable) {
             calls.giveUp(claim, view, actions);
             return RuleBranch.KEEPS_ENDING;
+        }
+        if (crashed && claim.listing.isHere() && !list.isFresh()) {
+            return null; // Its process is still there, so another tool may have migrated it since the last listing.
         }
         calls.start(claim, record, view, actions);
         RuleBranch inPlace = usable ? RuleBranch.RESTARTED_IN_PLACE : RuleBranch.E9_RESTARTED_IN_PLACE;

@@ -51,6 +51,9 @@ public final class RunningList {
 
     private long takenVersion;
     private long takenLists;
+    /** The number of the newest listing that a finished pass has seen. */
+    private long passedLists;
+
     private long shownNanos = RecoveryView.NEVER;
 
     private boolean reportedFull;
@@ -80,6 +83,15 @@ public final class RunningList {
     /** Returns when the newest listing received was requested. */
     long takenNanos() {
         return takenNanos;
+    }
+
+    /** Whether the newest listing has arrived since the last pass. */
+    boolean isFresh() {
+        return takenLists > passedLists;
+    }
+
+    void endPass() {
+        passedLists = takenLists;
     }
 
     /** Whether a listing has arrived that was requested after the first call of this method for the claim. */
