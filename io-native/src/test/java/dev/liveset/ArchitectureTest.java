@@ -466,11 +466,12 @@ class ArchitectureTest {
         forEachClass((name, references) -> {
             if (!packageOf(name).startsWith("sim")
                             && references.texts().stream().anyMatch(command.asPredicate())
-                    || references.methods().contains("dev.liveset.ShellWords.command")) {
+                    || references.methods().contains("dev.liveset.ShellWords.command")
+                    || references.methods().contains("dev.liveset.ShellWords.cited")) {
                 naming.add(name);
             }
         });
-        assertEquals(Set.of(), naming);
+        assertEquals(Set.of("dev.liveset.ShellWords"), naming); // One of its methods calls the other.
     }
 
     /** Returns the classes that use one of the types, other than pure classes and codecs. */
