@@ -81,6 +81,20 @@ watch_guest() {
 
 await_guest_restart() { await "$guest runs again" .5 has_passed "$guest" boots "$guest_boots"; }
 
+now_millis() { date +%s%3N; }
+
+# When a surviving host last logged that it starts the guest, by the real machine's clock. The answer's way back makes
+# this a little late.
+last_start_call() {
+    local host
+    for host in "${HOSTS[@]}"; do
+        [[ $host == "$home" ]] ||
+            remote "$host" "journalctl -b -u liveset -o short-unix | grep 'Starting VM $guest' | tail -1 |
+                while read at _; do echo \$((\${EPOCHREALTIME/./} - \${at/./})); done" </dev/null |
+            while read -r micros; do echo $(($(now_millis) - micros / 1000)); done
+    done | sort -n | tail -1
+}
+
 # usage: expect GUEST-BOOTS [HOST...]
 # Since watch_guest, the guest has booted that often, and just those machines have booted, once each. The guest is
 # running, and has never met a second instance.

@@ -46,7 +46,7 @@ power_off() {
 power_on() {
     local host=$1 n=${NUMBER[$1]} cards=() names=(network storage test) i
     # These options only make the emulated machine faster. With norandmaps, QEMU translates each library just once.
-    local fast="apparmor=0 audit=0 norandmaps cryptomgr.notests tsc=reliable clocksource=tsc nowatchdog preempt=none
+    local fast="audit=0 norandmaps cryptomgr.notests tsc=reliable clocksource=tsc nowatchdog preempt=none
         8250.nr_uarts=1 systemd.show_status=error init_on_alloc=0 mitigations=off no_timer_check
         modprobe.blacklist=iTCO_wdt,lpc_ich,i2c_i801,ahci,psmouse,pcspkr,drm,kvm_amd"
     for i in 0 1 2; do
@@ -85,15 +85,17 @@ start_storage() {
     mkdir -p "$RUN/nfs" "$RUN/ganesha"
     truncate -s 64M "$RUN/lun"
     cat >"$RUN/ganesha.conf" <<END
-NFS_CORE_PARAM { Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false; Enable_UDP = false; }
+NFS_CORE_PARAM { Protocols = 3, 4; Enable_NLM = false; Enable_RQUOTA = false; Mount_Path_Pseudo = true; }
 NFSv4 { Graceless = true; RecoveryRoot = "$RUN/ganesha"; Only_Numeric_Owners = true; }
 EXPORT { Export_Id = 1; Path = "$RUN/nfs"; Pseudo = /export/pool; Access_Type = RW; Squash = No_Root_Squash;
          SecType = sys; Attr_Expiration_Time = 0; FSAL { Name = VFS; } }
 END
     inside unshare --mount sh -e -s "$RUN" >"$RUN/storage.log" 2>&1 <<'END'
 mount -t tmpfs none /run
-mkdir /run/tgtd
+mkdir /run/tgtd /run/rpcbind
 cd "$1"
+setsid rpcbind -f & echo $! >rpcbind.pid
+timeout 10 sh -c 'until rpcinfo -p; do sleep .1; done'
 setsid ganesha.nfsd -F -f ganesha.conf -L "$1/ganesha.log" -p /run/ganesha.pid & echo $! >ganesha.pid
 setsid tgtd -f --iscsi portal=10.0.1.254:3260 & echo $! >tgtd.pid
 for try in 1 2 3 4 5 6 7 8 9; do
@@ -109,6 +111,7 @@ stop_everything() {
     local host
     for host in "${HOSTS[@]}"; do power_off "$host"; done
     end_process ganesha
+    end_process rpcbind
     end_process tgtd
     if [[ -e /run/netns/$NETNS ]]; then ip netns delete $NETNS; fi
 }
