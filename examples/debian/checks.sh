@@ -83,16 +83,17 @@ await_guest_restart() { await "$guest runs again" .5 has_passed "$guest" boots "
 
 now_millis() { date +%s%3N; }
 
-# When a surviving host last logged that it starts the guest, by the real machine's clock. The answer's way back makes
-# this a little late.
-last_start_call() {
+# Notes in $RUN/called when a surviving host calls libvirt to start a guest: it writes a permit for the hook just before.
+# The loop starts no program, because that would slow the host down.
+note_start_call() {
     local host
+    : >"$RUN/called"
     for host in "${HOSTS[@]}"; do
-        [[ $host == "$home" ]] ||
-            remote "$host" "journalctl -b -u liveset -o short-unix | grep 'Starting VM $guest' | tail -1 |
-                while read at _; do echo \$((\${EPOCHREALTIME/./} - \${at/./})); done" </dev/null |
-            while read -r micros; do echo $(($(now_millis) - micros / 1000)); done
-    done | sort -n | tail -1
+        [[ $host != "$home" ]] || continue
+        remote "$host" 'exec 3<> <(:)
+            while ((SECONDS < 150)) && ! compgen -G "/run/libvirt/liveset/*.starting"; do read -t .2 -u 3; done' \
+            </dev/null 2>/dev/null | { read -r _ && now_millis >>"$RUN/called"; } &
+    done
 }
 
 # usage: expect GUEST-BOOTS [HOST...]
