@@ -105,7 +105,9 @@ public final class SimPower {
         if (lies[host.index()] > 0) {
             return new PowerReport(Status.CONFIRMED_OFF, "the device says that the power is off");
         }
-        boolean wasOff = !host.hasPower();
+        // A fencer is assumed to be right, so it must not confirm while the original of a clone still runs.
+        boolean wasOff = !host.hasPower() && host.isOff();
+        host.hanging().forEach(HangingMachine::switchOff);
         host.powerOff();
         if (cycles[host.index()] > 0 || dice == 3 || dice == 4) {
             host.powerOn();
