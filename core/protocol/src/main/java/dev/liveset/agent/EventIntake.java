@@ -10,8 +10,6 @@ import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.VmRecovery;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
-import java.util.Arrays;
-import java.util.List;
 
 /** Routes each event to the part of the agent that handles it. */
 final class EventIntake implements Event.Taker {
@@ -133,22 +131,13 @@ final class EventIntake implements Event.Taker {
             }
         } else if (snapshot.globalStatus != SectionStatus.UNREADABLE) {
             reason = RuleBranch.GLOBAL_SECTION_DAMAGED;
-            if (lifecycle.is(AgentState.READING) && isOwnDiskApartFromGlobal(snapshot)) {
+            // The room for VMs is known only from an extension area with this pool's generation and key.
+            if (lifecycle.is(AgentState.READING) && snapshot.maxVms != 0) {
                 global.onDamagedAtStart();
             } else {
                 global.onDamaged(quorum.online(), quorum.master());
             }
         }
-    }
-
-    /**
-     * The room for VMs is known only from an extension area with this pool's generation and key. A written section,
-     * even a torn one, rules out an interrupted format.
-     */
-    private boolean isOwnDiskApartFromGlobal(StatefileSnapshot snapshot) {
-        List<SectionStatus> sections = Arrays.asList(snapshot.status);
-        return snapshot.maxVms != 0
-                && (sections.contains(SectionStatus.VALID) || sections.contains(SectionStatus.CORRUPT));
     }
 
     @Override
