@@ -34,7 +34,7 @@ public final class EventQueue {
 
     public void at(long time, Runnable action) {
         long when = Math.max(now, time);
-        if (EventWheel.reaches(now, when)) {
+        if (soon.hasRoom(now, when)) {
             soon.add(when, nextOrder++, action);
         } else {
             later.add(when, nextOrder++, action);

@@ -9,9 +9,13 @@ import java.util.Arrays;
 final class EventWheel {
     private static final int SPAN_BITS = 18;
     private static final int SPANS = 1024;
+    /** A list takes linear time to insert into, and a large pool sends thousands of packets within one span. */
+    private static final int MOST_IN_A_SPAN = 16;
+
     private static final int NONE = -1;
 
     private final int[] firstOfSpan = new int[SPANS];
+    private final int[] sizeOfSpan = new int[SPANS];
     private final long[] filled = new long[SPANS / Long.SIZE];
 
     // The entries, by index. The unused ones form a free list.
@@ -30,9 +34,13 @@ final class EventWheel {
         Arrays.fill(firstOfSpan, NONE);
     }
 
-    /** Returns whether the wheel covers the given time, which must not be in the past. */
-    static boolean reaches(long now, long when) {
-        return (when >>> SPAN_BITS) - (now >>> SPAN_BITS) < SPANS;
+    /** Returns whether the wheel has room at the given time, which must not be in the past. */
+    boolean hasRoom(long now, long when) {
+        return (when >>> SPAN_BITS) - (now >>> SPAN_BITS) < SPANS && sizeOfSpan[span(when)] < MOST_IN_A_SPAN;
+    }
+
+    private static int span(long when) {
+        return (int) (when >>> SPAN_BITS) & (SPANS - 1);
     }
 
     /** Returns the time of the first event, or {@link Long#MAX_VALUE} if the wheel is empty. */
@@ -48,7 +56,8 @@ final class EventWheel {
     /** Adds an event. {@code order} must increase with each call. */
     void add(long when, long order, Runnable action) {
         int entry = entry(when, order, action);
-        int span = (int) (when >>> SPAN_BITS) & (SPANS - 1);
+        int span = span(when);
+        sizeOfSpan[span]++;
         int before = NONE;
         int after = firstOfSpan[span];
         while (after != NONE && times[after] <= when) {
@@ -95,6 +104,7 @@ final class EventWheel {
         nexts[entry] = free;
         free = entry;
         size--;
+        sizeOfSpan[firstSpan]--;
         if (firstOfSpan[firstSpan] == NONE) {
             filled[firstSpan >>> 6] &= ~(1L << firstSpan);
             if (size > 0) {
