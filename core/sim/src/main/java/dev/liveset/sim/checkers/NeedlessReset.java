@@ -74,11 +74,6 @@ public final class NeedlessReset extends Checker {
     }
 
     @Override
-    public void onAbruptShutdown(SimHost host) {
-        happens(SimAction.of(0, Verb.RESET).on(host.index()));
-    }
-
-    @Override
     public void onHostDied(SimHost host, String cause) {
         boolean byItself = cause.equals("fence") || cause.equals("watchdog");
         if (!byItself || pool.config().mode() == PoolConfig.Mode.INTEROP) {

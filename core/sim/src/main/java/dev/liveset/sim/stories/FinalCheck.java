@@ -102,12 +102,13 @@ public final class FinalCheck {
                 isKillPending = false;
                 watch = new QuiescenceWatch(now + boundNanos);
             }
-            String missing = missing(complete);
+            String ofHosts = missingOfHosts(complete);
+            String missing = ofHosts.isEmpty() ? vms.missing() : ofHosts;
             switch (watch.look(now, missing.isEmpty())) {
                 case AT_REST -> {
                     return watch.sinceNanos();
                 }
-                case TOO_LATE -> reportUnsettled(missing, complete);
+                case TOO_LATE -> reportUnsettled(ofHosts.isEmpty() ? "VmsRun" : "Convergence", missing, complete);
                 case GOES_ON -> {}
             }
             pool.runUntil(now + LOOK_NANOS);
@@ -115,22 +116,16 @@ public final class FinalCheck {
         return -1;
     }
 
-    private void reportUnsettled(String missing, boolean complete) {
-        boolean isAboutVm = missing.startsWith("VM ");
-        if (!isAboutVm && pool.keys().isDroppedUnread() && pool.reports().hasAskedForOldKey()) {
-            pool.tally().note(Exemption.OLD_KEY_DROPPED_EARLY);
-            pool.claims().claimNothing("the old key was dropped before a host could re-sign its data");
-            return;
-        }
+    private void reportUnsettled(String checker, String missing, boolean complete) {
         String since = complete ? " so long after all hosts came back" : " so long after the last fault";
-        pool.claims().violated(isAboutVm ? "VmsRun" : "Convergence", missing + since);
+        pool.claims().violated(checker, missing + since);
     }
 
-    private String missing(boolean complete) {
+    private String missingOfHosts(boolean complete) {
         String missing = vms.isMasterHeldUp() ? hosts.missingApartFromCommands() : hosts.missing();
         if (missing.isEmpty() && complete && !pool.editions().isDone()) {
             return "not every host lives by the configuration that was wanted last";
         }
-        return missing.isEmpty() ? vms.missing() : missing;
+        return missing;
     }
 }

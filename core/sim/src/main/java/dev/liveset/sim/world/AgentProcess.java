@@ -467,8 +467,6 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
     private List<Effect> step(long nowNanos, Event event) {
         if (event instanceof Event.PacketReceived packet) {
             host.heard(packet.message().hostIndex);
-        } else if (event instanceof Event.StatefileRead) {
-            pool.keys().statefileReadBy(host);
         }
         if (ofLastRelease) {
             LastRelease.forget(event);

@@ -320,7 +320,7 @@ public final class ApplicationHost {
                 pool.tally().count("agents that took on a change of the pool");
             }
             pool.configs().onStart(host, builtWith, isAgreed(builtWith));
-            pool.editions().onStart(host, builtWith);
+            pool.editions().onStart(builtWith);
             switchesFrom = null;
             host.adopt(built);
             return built.started();

@@ -37,9 +37,6 @@ public abstract class Checker {
     /** Called when a machine has lost power or was reset. Nothing runs on it any more. */
     public void onHostDied(SimHost host, String cause) {}
 
-    /** Called when a machine is about to go down although its host has not left the pool. */
-    public void onAbruptShutdown(SimHost host) {}
-
     /** Called when an agent's process has ended, with or without its machine. */
     public void onAgentGone(SimHost host) {}
 

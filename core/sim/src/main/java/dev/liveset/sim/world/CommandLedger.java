@@ -112,7 +112,7 @@ public final class CommandLedger {
                                 // For a host that ignores holds, the master shuts the VM down until the pool is on.
                                 || vm.hold() == VmRecord.Hold.OFF
                                 || vm.haltedStaysDown()
-                                || vm.gone() && (pool.otherHands().mayHaveMoved(vm.vm()) || isOnRemovedHost(vm)));
+                                || vm.gone() && (pool.otherHands().hasMoved(vm.vm()) || isOnRemovedHost(vm)));
             case POOL -> note("pool", entry, table -> !table.intent().poolOff());
             default -> note("host " + host, entry, table -> !table.intent().isInMaintenance(host));
         }

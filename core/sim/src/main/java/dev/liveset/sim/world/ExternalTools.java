@@ -1,14 +1,8 @@
 package dev.liveset.sim.world;
 
 import dev.liveset.VmId;
-import dev.liveset.recovery.Claim;
-import dev.liveset.recovery.ClaimState;
-import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.VmState;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -21,13 +15,6 @@ public final class ExternalTools {
     private final SimPool pool;
     /** VMs that these tools have ever moved. */
     private final Set<VmId> moved = new HashSet<>();
-    /** The pool's own moves that are recorded as complete by neither of their hosts. */
-    private final Map<VmId, Move> unconfirmed = new HashMap<>();
-
-    /** VMs that have not been started since the destination of such a move died. */
-    private final Set<VmId> untraced = new HashSet<>();
-
-    private record Move(SimHost from, SimHost to) {}
 
     private boolean movesLive;
     private boolean remembersEnds;
@@ -112,47 +99,13 @@ public final class ExternalTools {
         }
     }
 
-    /** Whether one of these tools has moved the VM, or may have done so as far as the pool can know. */
-    public boolean mayHaveMoved(VmId vm) {
-        return moved.contains(vm) || pool.tally().exempts(Exemption.ARRIVAL_NOT_RECORDED, untraced.contains(vm));
+    /** Whether one of these tools has moved the VM. */
+    public boolean hasMoved(VmId vm) {
+        return moved.contains(vm);
     }
 
-    void manifestShown(SimHost host, Manifest manifest) {
-        unconfirmed.entrySet().removeIf(move -> confirms(host, manifest, move.getKey(), move.getValue()));
-    }
-
-    /** The destination confirms a move by recording the arrival, and the source by releasing its claim. */
-    private static boolean confirms(SimHost host, Manifest manifest, VmId vm, Move move) {
-        Optional<Claim> claim =
-                manifest.claims().stream().filter(each -> each.vm().equals(vm)).findFirst();
-        return claim.isEmpty()
-                ? host == move.from()
-                : host == move.to()
-                        && (claim.get().state() != ClaimState.INCOMING
-                                || claim.get().arrived());
-    }
-
-    /** Completes a move by the pool. */
-    void moveForPool(VmId vm, SimHost from, SimHost to) {
-        handOver(vm, from, to);
-        unconfirmed.put(vm, new Move(from, to));
-    }
-
-    void vmStarted(VmId vm) {
-        untraced.remove(vm);
-    }
-
-    /** A VM whose destination could not record its arrival looks as if another tool had migrated it (RECOVERY.md). */
-    void hostDies(SimHost host) {
-        unconfirmed.forEach((vm, move) -> {
-            if (move.to() == host) {
-                untraced.add(vm);
-            }
-        });
-        unconfirmed.values().removeIf(move -> move.to() == host);
-    }
-
-    private void handOver(VmId vm, SimHost from, SimHost to) {
+    /** Completes a live migration. */
+    void handOver(VmId vm, SimHost from, SimHost to) {
         VmInstance instance = from.hypervisor().giveAway(vm);
         if (instance != null) {
             pool.log().add(from.index(), () -> "VM " + pool.log().vmName(vm) + " goes on on " + to.name());

@@ -15,7 +15,6 @@ public final class Reports {
     private final Set<VmId> missing = new HashSet<>();
     private long toConfirm;
     private long everToConfirm;
-    private boolean hasAskedForOldKey;
 
     Reports(SimPool pool) {
         this.pool = pool;
@@ -33,7 +32,6 @@ public final class Reports {
     }
 
     void add(String sentence) {
-        hasAskedForOldKey |= sentence.contains("the old key");
         if (!sentence.toLowerCase(Locale.ROOT).contains("confirm")) {
             return;
         }
@@ -61,11 +59,6 @@ public final class Reports {
     /** Whether any report since this host's last boot has asked for the confirmation that it is off. */
     public boolean hasAskedToConfirm(int host) {
         return HostSet.contains(everToConfirm, host);
-    }
-
-    /** Whether a host has asked for the old key to be put back into its key file. */
-    public boolean hasAskedForOldKey() {
-        return hasAskedForOldKey;
     }
 
     /** Whether a host has reported that it cannot find the VM. */

@@ -71,7 +71,7 @@ public final class Shutdown {
             host.pool().queue().after(LOOK_NANOS, this::look);
             return;
         }
-        host.pool().changes().shutdownEnds(host, isSameBoot && host.watchdog().armed());
+        host.pool().changes().shutdownEnds();
         if (!bootsAgain) {
             host.powerOff();
         } else if (isSameBoot) {

@@ -55,8 +55,6 @@ public final class SimEditions {
 
     /** The configuration with which the last lost statefile was replaced; null if none was. */
     private PoolConfig replaced;
-    /** The disk that it replaced; null if there is none. */
-    private ReplacedDisk replacedDisk;
     /** The configuration in the hosts' files. */
     private PoolConfig inFiles;
 
@@ -92,26 +90,16 @@ public final class SimEditions {
         return pool.queue().now() < keepsNanos[host.index()];
     }
 
-    void onStart(SimHost host, PoolConfig given) {
+    void onStart(PoolConfig given) {
         PoolConfig before = offered.remove(given.edition().statefile());
         if (before != null) {
             replaced = before.withStatefile(given.edition().statefile());
-            replacedDisk = new ReplacedDisk(pool, before.edition().statefile().disk());
-        }
-        if (replacedDisk != null) {
-            replacedDisk.onStart(host, given);
         }
     }
 
     /** Makes the host ignore newer configurations for this long. */
     public void keepConfig(int host, long nanos) {
         keepsNanos[host] = pool.queue().now() + nanos;
-    }
-
-    void onReinstall(SimHost host) {
-        if (replacedDisk != null) {
-            replacedDisk.onReinstall(host);
-        }
     }
 
     /** Requests that this host be added to the pool. */
@@ -258,9 +246,6 @@ public final class SimEditions {
 
     /** Keeps running even when everything is done, because an earlier request may still take effect. */
     private void ask() {
-        if (replacedDisk != null) {
-            replacedDisk.onTimePassed(ASK_AGAIN_NANOS);
-        }
         SimHost host = pool.host(asked++ % pool.hosts().size());
         if (host.isOnline() && host.member() != null && (request == null || !request.isOpen())) {
             PoolConfig now = host.config();

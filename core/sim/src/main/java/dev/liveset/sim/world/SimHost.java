@@ -312,7 +312,6 @@ public final class SimHost {
     public void reinstall() {
         files.wipe();
         wasReinstalled = true;
-        pool.editions().onReinstall(this);
         boots.loseAnHour();
         die("reset");
     }
@@ -502,7 +501,6 @@ public final class SimHost {
         life++;
         clock.die();
         watchdog.disarm();
-        pool.otherHands().hostDies(this);
         pool.departures().hypervisorForgets(this);
 
         hypervisor.die();

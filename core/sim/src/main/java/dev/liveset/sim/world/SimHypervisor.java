@@ -481,7 +481,7 @@ public final class SimHypervisor implements AsyncHypervisor {
                         || host.pool().guests().refusesMigration(instance(vm));
                 giveUpMove();
                 if (!failed) {
-                    host.pool().otherHands().moveForPool(vm, host, to);
+                    host.pool().otherHands().handOver(vm, host, to);
                 }
             } else if (!start) {
                 for (Iterator<VmInstance> each = running.iterator(); each.hasNext(); ) {

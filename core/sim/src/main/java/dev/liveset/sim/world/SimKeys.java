@@ -15,17 +15,13 @@ public final class SimKeys {
     private static final byte[] NEW = key(2);
     private static final List<PoolKeys> STAGES =
             List.of(PoolKeys.of(OLD), PoolKeys.of(OLD, NEW), PoolKeys.of(NEW, OLD), PoolKeys.of(NEW));
-    private static final int SIGNING_STAGE = 2;
 
     private final SimPool pool;
     /** For each host, the stage with which its last agent started, and the last stage with which it was seen online. */
     private final int[] started;
 
     private final int[] joined;
-    /** For each host, how often its agents have read the statefile since they began to sign with the new key. */
-    private final int[] reads;
 
-    private boolean isDroppedUnread;
     private boolean used;
     private boolean changing;
     private int stage;
@@ -34,7 +30,6 @@ public final class SimKeys {
         this.pool = pool;
         started = new int[hosts];
         joined = new int[hosts];
-        reads = new int[hosts];
     }
 
     private static byte[] key(int filler) {
@@ -65,19 +60,6 @@ public final class SimKeys {
         return started[host.index()] < stage;
     }
 
-    /** Called when the host's agent has read the statefile. */
-    void statefileReadBy(SimHost host) {
-        reads[host.index()] += started[host.index()] >= SIGNING_STAGE ? 1 : 0;
-    }
-
-    /**
-     * Whether the operator dropped the old key before some host had a chance to re-sign its data. A host whose first
-     * attempt fails tries again between its first two reads.
-     */
-    public boolean isDroppedUnread() {
-        return isDroppedUnread;
-    }
-
     /** Installs the next of the three key files, and leaves it to the caller to restart the agents. */
     public void installNextFile() {
         stage++;
@@ -105,7 +87,6 @@ public final class SimKeys {
             return;
         }
         if (isStageDone) {
-            isDroppedUnread = stage == SIGNING_STAGE && Arrays.stream(reads).anyMatch(count -> count < 2);
             stage++;
             int number = stage;
             pool.log().add(-1, () -> "step " + number + " of the key change begins");

@@ -267,7 +267,6 @@ public final class SimStatefile {
                     && (host.isServedBy(SimStatefile.this) || isNewest(written.manifest()))) {
                 host.manifestShown(written.manifest());
                 if (!isOnMirror(write)) {
-                    host.pool().otherHands().manifestShown(host, written.manifest());
                     host.pool().departures().manifestShown(host, written.manifest());
                 }
             }

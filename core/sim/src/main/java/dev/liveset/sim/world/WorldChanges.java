@@ -95,14 +95,8 @@ public final class WorldChanges {
         shutdowns++;
     }
 
-    /**
-     * @param isAbrupt whether the host failed to leave in time, so that its machine goes down as in a power failure
-     */
-    void shutdownEnds(SimHost host, boolean isAbrupt) {
+    void shutdownEnds() {
         shutdowns--;
-        if (tally.exempts(Exemption.SHUTDOWN_WITHOUT_LEAVING, isAbrupt)) {
-            pool.checkers().forEach(checker -> checker.onAbruptShutdown(host));
-        }
     }
 
     /** Whether a machine is shutting down. */
@@ -167,7 +161,6 @@ public final class WorldChanges {
     /** Called when a VM has started and is in its hypervisor's list. */
     void vmStarted(VmInstance instance) {
         tally.countStart(instance.vm());
-        pool.otherHands().vmStarted(instance.vm());
         log.add(instance.host(), () -> "VM " + log.vmName(instance.vm()) + " runs");
         for (Checker checker : pool.checkers()) {
             checker.onVmStarted(instance);
