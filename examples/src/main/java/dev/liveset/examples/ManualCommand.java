@@ -41,7 +41,7 @@ final class ManualCommand implements Runnable {
         out.println(".nf");
         command.commandLine().getUsageMessage(Ansi.OFF).lines().forEach(line -> out.println(roff(line)));
         out.println(".fi");
-        command.subcommands().values().forEach(below -> section(out, below.getCommandSpec()));
+        command.subcommands().values().stream().distinct().forEach(below -> section(out, below.getCommandSpec()));
     }
 
     /** Escapes what roff would interpret: backslashes, leading dots and hyphens. */
