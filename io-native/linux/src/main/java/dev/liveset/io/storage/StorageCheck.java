@@ -140,11 +140,14 @@ public final class StorageCheck {
 
     /** Creates the file if necessary, and refuses to overwrite other data. Returns the storage's warnings. */
     private List<String> prepare(boolean overwrite) throws IOException {
-        if (isMissing()) {
-            try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-                file.write(ByteBuffer.allocate(1), BYTES - 1);
+        if (isMissing() || path != null && Files.isRegularFile(path)) {
+            // The other machine may be creating the file at the same moment.
+            try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                if (file.size() == 0) {
+                    file.write(ByteBuffer.allocate(1), BYTES - 1);
+                    return List.of();
+                }
             }
-            return List.of();
         }
         try (StatefileVdi vdi = subject.open()) {
             if (vdi.sizeBytes() < BYTES) {
