@@ -27,13 +27,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** Every Java example of the README and of the manual compiles, and runs if it needs no hypervisor. {@link EmbeddingGuideTest} covers its own page. */
+/**
+ * Compiles and runs every Java example of the manual. {@link EmbeddingGuideTest} covers its own page, and
+ * {@code ReadmeExampleE2E} runs the README's program.
+ */
 class DocumentedCodeTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\\n(.*?)^```$");
     private static final Pattern TYPE = Pattern.compile("(?m)^(?:[a-z]+ )*(?:class|interface|record|enum) (\\w+)");
@@ -73,7 +75,6 @@ class DocumentedCodeTest {
                     public void start(VmRecord vm, Permit permit) {}
                     public void stop(VmId vm, Permit permit) {}
                 };
-                long memoryMib = 1024;
                 org.slf4j.Logger log = org.slf4j.helpers.NOPLogger.NOP_LOGGER;
 
                 Path diskOf(VmId vm) { return Path.of(vm.toString()); }
@@ -85,7 +86,7 @@ class DocumentedCodeTest {
 
     static List<Path> pages() throws IOException {
         try (Stream<Path> manual = Files.list(Path.of("..", "core", "docs"))) {
-            return Stream.concat(Stream.of(Path.of("..", "README.md")), manual.sorted())
+            return manual.sorted()
                     .filter(page -> page.toString().endsWith(".md") && !page.endsWith("EMBEDDING.md"))
                     .filter(page -> BLOCK.matcher(read(page)).find())
                     .toList();
@@ -103,15 +104,14 @@ class DocumentedCodeTest {
     @ParameterizedTest
     @MethodSource("pages")
     void shouldCompile(Path page) throws IOException {
-        compile(page, read(page));
+        compile(read(page));
     }
 
     /** The examples get fewer schedules, and the observer asks a silent port of this test. */
     @Tag("slow")
     @ParameterizedTest
-    @ValueSource(strings = {"SIMULATING", "OBSERVING", "STORAGE"})
-    void shouldRun(String name) throws Exception {
-        Path page = Path.of("..", "core", "docs", name + ".md");
+    @MethodSource("pages")
+    void shouldRun(Path page) throws Exception {
         Path key = Files.writeString(directory.resolve("key"), "00".repeat(16));
         try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
                 URLClassLoader loader = new URLClassLoader(
@@ -121,9 +121,8 @@ class DocumentedCodeTest {
                             "InetSocketAddress\\([^)]*",
                             "InetSocketAddress(java.net.InetAddress.getLoopbackAddress(), " + silent.getLocalPort())
                     .replace("/etc/mystack/office.key", key.toString())
-                    .replace("seed <= 100", "seed <= 2")
                     .replace("randomSchedules(3, 20", "randomSchedules(3, 2");
-            List<String> classes = compile(page, text);
+            List<String> classes = compile(text);
             assertFalse(classes.isEmpty());
             for (String test : classes) {
                 assertPasses(loader.loadClass(test));
@@ -146,15 +145,12 @@ class DocumentedCodeTest {
     }
 
     /** Returns the class of each block. A block of statements becomes a test. */
-    private List<String> compile(Path page, String text) {
+    private List<String> compile(String text) {
         List<String> classes = new ArrayList<>();
         StringBuilder program = new StringBuilder(IMPORTS + GIVEN);
         Matcher blocks = BLOCK.matcher(text);
         for (int block = 1; blocks.find(); block++) {
             String code = blocks.group(1);
-            if (code.startsWith("import ") && page.equals(Path.of("..", "README.md"))) {
-                continue; // The consumer project compiles this program.
-            }
             Matcher type = TYPE.matcher(code);
             boolean isType = type.find();
             classes.add(isType ? type.group(1) : "Block" + block);

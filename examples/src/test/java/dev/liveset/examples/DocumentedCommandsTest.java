@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class DocumentedCommandsTest {
     private static final Pattern COMMAND = Pattern.compile("(?m)^ {4}(?:\\$ )?liveset ((?:simulate|whatif) .*)");
+    private static final Pattern STORAGE_CHECK = Pattern.compile("(?m)^ {4}liveset (storage check PATH --place \\d)");
+    private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|\\S+");
     private static final Pattern SHOWN_FILE = Pattern.compile("(?m)^ {4}\\$ cat (\\S+)\n([^$]*)\n");
 
     @ParameterizedTest
@@ -40,8 +44,29 @@ class DocumentedCommandsTest {
                     .replace("part-*", "part-0")
                     .replace("benchmarks/", "../benchmarks/")
                     .replaceAll("(--(?:pool|scenario|campaign|join|picture) )(?:/etc/)?", "$1" + directory + "/");
-            CommandRun tool = new CommandRun();
-            assertEquals(0, tool.run(words.split(" ", -1)), () -> words + "\n" + tool.out + tool.err);
+            assertSucceeds(words);
         }
+    }
+
+    @Test
+    void theTwoStorageChecksSeeEachOther(@TempDir Path directory) throws IOException {
+        List<CompletableFuture<Void>> checks = STORAGE_CHECK
+                .matcher(Files.readString(Path.of("../core/docs/STORAGE.md")))
+                .results()
+                .map(command -> command.group(1).replace("PATH", directory + "/new") + " --seconds 5")
+                .map(words ->
+                        CompletableFuture.runAsync(() -> assertSucceeds(words), check -> new Thread(check).start()))
+                .toList();
+        assertEquals(2, checks.size());
+        checks.forEach(CompletableFuture::join);
+    }
+
+    private static void assertSucceeds(String words) {
+        CommandRun tool = new CommandRun();
+        String[] arguments = WORD.matcher(words)
+                .results()
+                .map(word -> word.group().replace("\"", ""))
+                .toArray(String[]::new);
+        assertEquals(0, tool.run(arguments), () -> words + "\n" + tool.out + tool.err);
     }
 }

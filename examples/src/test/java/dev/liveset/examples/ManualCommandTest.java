@@ -13,7 +13,8 @@ class ManualCommandTest {
         assertEquals(0, tool.run("manual"));
         List<String> lines = tool.out.toString().lines().toList();
         assertTrue(lines.get(0).startsWith(".TH LIVESET 1 "), lines.get(0));
-        for (String section : List.of("LIVESET WHATIF", "LIVESET VM MIGRATE", "LIVESET STATEFILE DUMP", "LIVESET POOL\\-HOST")) {
+        for (String section :
+                List.of("LIVESET WHATIF", "LIVESET VM MIGRATE", "LIVESET STATEFILE DUMP", "LIVESET POOL\\-HOST")) {
             assertEquals(1, lines.stream().filter((".SH " + section)::equals).count(), section);
         }
         assertTrue(lines.stream().anyMatch(line -> line.contains("\\-\\-fail\\-below=N")));
