@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.daemon.admin.PackagedTool;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /** Hosts on this machine that a test works by what it types into a shell. */
-final class CliPool {
+public final class CliPool {
     private static final long PATIENCE_SECONDS = 120;
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
 
@@ -29,10 +30,16 @@ final class CliPool {
      *
      * @param shell runs the script that follows as its last argument
      */
-    CliPool(Path directory, List<String> shell) throws IOException {
+    public CliPool(Path directory, List<String> shell) throws IOException {
         this.directory = directory;
         this.shell = shell;
         program("liveset", "#!/bin/sh\nexec '" + String.join("' '", PackagedTool.command(64)) + "' \"$@\"\n");
+    }
+
+    static int freePort() throws IOException {
+        try (ServerSocket probe = new ServerSocket(0)) {
+            return probe.getLocalPort();
+        }
     }
 
     void program(String name, String text) throws IOException {
@@ -80,7 +87,7 @@ final class CliPool {
     }
 
     /** Kills the hosts whose ids stand in files {@code NAME.pid}, and waits for their VMs, which still write meanwhile. */
-    void end() throws Exception {
+    public void end() throws Exception {
         type("for pid in *.pid */*.pid; do kill -9 $(cat $pid); done");
         await("cd /; ls -l /proc/[0-9]*/cwd 2>/dev/null", text -> !text.contains(directory.toString()));
     }

@@ -33,6 +33,11 @@ final class ToolProcess implements AutoCloseable {
         return start(true, arguments);
     }
 
+    /** Follows any other program in the same way. */
+    static ToolProcess of(String... command) throws IOException {
+        return new ToolProcess(new ProcessBuilder(command).start(), true);
+    }
+
     /** Like {@link #start}, but nobody ever reads what it writes to standard error. */
     static ToolProcess startWithStoppedErrors(String... arguments) throws IOException {
         return start(false, arguments);
