@@ -49,7 +49,11 @@ final class GuestCare {
                 .collect(Collectors.toSet()));
     }
 
-    VmSight sight(VmId vm, VmState seen, DomainState state) {
+    void onStart(VmId vm) {
+ disks.onStart(vm);
+ }
+
+ VmSight sight(VmId vm, VmState seen, DomainState state) {
         if (!state.isPausedByDiskError()) {
             VmSight sight = new VmSight(vm, seen, state.words(), state.memoryMib(), DiskError.NONE);
             return disks.hangs(vm) ? sight.withHangingDisk() : sight;

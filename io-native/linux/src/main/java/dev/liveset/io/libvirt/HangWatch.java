@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  * call in progress for each. Its methods never block.
  */
 final class HangWatch {
-    static final long INTERVAL_NANOS = 5_000_000_000L;
+    static final long INTERVAL_NANOS = 3_000_000_000L;
     static final long HANGS_NANOS = 5_000_000_000L;
 
     /** Returns the live definition of a VM, if it still runs. */
@@ -25,12 +25,16 @@ final class HangWatch {
     }
 
     private final class Probe {
-        /** Silence means nothing before the first answer, because a server may allow only the VM's own connection. */
-        private volatile boolean hasAnswered;
+        /** An NBD server may allow only the VM's own connection, so its silence counts only once it has answered. */
+        private volatile boolean mustAnswer;
         /** Null between calls. */
         private volatile Long beganNanos;
 
-        void begin(Xml source) {
+        Probe(Xml source) {
+ mustAnswer = source.attribute("protocol").isEmpty();
+ }
+
+ void begin(Xml source) {
             if (beganNanos != null) {
                 return;
             }
@@ -38,7 +42,7 @@ final class HangWatch {
             threads.execute(() -> {
                 try {
                     DiskAccess.checkSource(source);
-                    hasAnswered = true;
+                    mustAnswer = true;
                 } catch (IOException e) {
                     // The VM gets errors too, and libvirt reports those.
                 } finally {
@@ -49,7 +53,7 @@ final class HangWatch {
 
         boolean hangs() {
             Long began = beganNanos;
-            return hasAnswered && began != null && clock.getAsLong() - began >= HANGS_NANOS;
+            return mustAnswer && began != null && clock.getAsLong() - began >= HANGS_NANOS;
         }
     }
 
@@ -85,6 +89,11 @@ final class HangWatch {
         }
     }
 
+    /** Does not wait for the next listing, because an NBD server that hung by then would never count. */
+    void onStart(VmId vm) {
+        threads.execute(() -> probe(vm));
+    }
+
     boolean hangs(VmId vm) {
         return probes.getOrDefault(vm, Map.of()).values().stream().anyMatch(Probe::hangs);
     }
@@ -100,7 +109,7 @@ final class HangWatch {
                         && !disk.isOptional()
                         && Set.of("", "nbd").contains(source.attribute("protocol"))) {
                     now.computeIfAbsent(
-                                    disk.target() + " " + disk.image(), key -> before.getOrDefault(key, new Probe()))
+                                    disk.target() + " " + disk.image(), key -> before.getOrDefault(key, new Probe(source)))
                             .begin(source);
                 }
             }

@@ -33,10 +33,10 @@ class HangWatchTest {
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private long now;
-    private String policy = "mandatory";
+    private String attributes = "";
     private final HangWatch watch = new HangWatch(
             vm -> Optional.of("<domain><devices><disk type='file' device='disk'><source file='" + directory
-                    + "/image' startupPolicy='" + policy + "'/><target dev='vda'/></disk></devices></domain>"),
+                    + "/image' " + attributes + "/><target dev='vda'/></disk></devices></domain>"),
             tasks::add,
             () -> now);
 
@@ -48,11 +48,12 @@ class HangWatchTest {
     }
 
     @Test
-    void shouldReportOnlyADiskThatHasAnsweredBeforeAndNowNeitherAnswersNorFails() throws IOException {
+    void shouldReportADiskThatNeitherAnswersNorFails() throws IOException {
         Path image = Files.write(directory.resolve("image"), new byte[512]);
         look();
-        assertFalse(watch.hangs(VM));
-        tasks.remove().run();
+        assertTrue(watch.hangs(VM));
+ tasks.remove().run();
+ assertFalse(watch.hangs(VM));
         look();
         look();
         assertTrue(watch.hangs(VM));
@@ -63,8 +64,22 @@ class HangWatchTest {
     }
 
     @Test
+    void shouldReportAnNbdServerOnlyIfItHasAnsweredSinceTheStart() throws IOException {
+        attributes = "protocol='nbd'";
+        Files.write(directory.resolve("image"), new byte[512]);
+        watch.onStart(VM);
+        tasks.remove().run();
+        now += HangWatch.HANGS_NANOS;
+        assertFalse(watch.hangs(VM));
+        tasks.remove().run();
+
+        look();
+        assertTrue(watch.hangs(VM));
+    }
+
+    @Test
     void shouldNotProbeADiskThatNoRescuerChecks() {
-        policy = "optional";
+        attributes = "startupPolicy='optional'";
         look();
         assertEquals(0, tasks.size());
     }
