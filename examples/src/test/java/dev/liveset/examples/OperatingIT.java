@@ -81,6 +81,7 @@ class OperatingIT {
         makeMistakes();
         manageSeveralVms();
         followTheManualOfXe();
+ rebootAsWithXe();
 
         shutDownAndRestartThePool();
 
@@ -176,6 +177,29 @@ class OperatingIT {
         says(0, "xe host-disable uuid=" + beta, "Its own VMs keep running.");
         says(0, "xe diagnostic-vm-status uuid=" + web, "beta");
         says(0, "xe host-enable uuid=" + beta, "beta takes VMs again.");
+    }
+
+    /** A stand-in for systemctl records the orders, and says that beta is this machine's unit. */
+    private void rebootAsWithXe() throws Exception {
+        shell.program("systemctl", "#!/bin/sh\n[ $1 = show ] && echo MainPID=$(cat beta.pid) || echo $1 >>power\n");
+        String beta = " host=beta --reach 'ssh {host}'";
+        refused("xe host-reboot", "was not started by the systemd unit");
+        refused("xe host-reboot" + beta, "beta is not disabled");
+        says(0, "xe host-disable host=beta", "");
+        refused("xe host-shutdown" + beta, "beta still runs web");
+        says(0, "vm set web hosts=beta", "");
+        says(0, "xe host-get-vms-which-prevent-evacuation uuid=beta", "web: no other host");
+        says(0, "vm set web hosts=all", "");
+        says(0, "xe host-evacuate host=beta", "");
+        says(0, "xe task-list", "");
+        shell.done("cd pool && liveset xe host-reboot --state-dir alpha" + beta);
+        shell.done("cd pool && liveset xe host-shutdown --state-dir beta");
+        assertEquals(List.of("reboot", "poweroff"), Files.readAllLines(directory.resolve("pool/power")));
+
+        shell.done("cd pool && kill -9 $(cat beta.pid)");
+        shell.done("cd pool; liveset host --config pool.conf --name beta --state-dir beta >>beta.log 2>&1 & echo $! >beta.pid");
+        await("liveset xe host-param-get uuid=beta param-name=enabled --state-dir alpha", "true\n"::equals);
+        order(directory.resolve("pool"), "alpha", "vm migrate web beta");
     }
 
     private void refused(String words, String why) throws Exception {

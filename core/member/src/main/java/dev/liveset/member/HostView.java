@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** A host in a {@link PoolView}. Immutable. Compare hosts of different views by their {@link #id}. */
@@ -138,6 +140,15 @@ public final class HostView {
     /** Returns the VMs that are, or may be, on this host. */
     public List<VmView> vms() {
         return vms;
+    }
+
+    /** Returns those of its VMs that the other hosts could not take, for lack of memory or because of a rule. */
+    public List<VmView> unmovableVms() {
+        Set<UUID> stuck = picture.placesWithout(index).entrySet().stream()
+                .filter(place -> place.getValue() < 0)
+                .map(place -> place.getKey().vm().uuid())
+                .collect(Collectors.toSet());
+        return vms.stream().filter(vm -> stuck.contains(vm.id())).toList();
     }
 
     /** Returns the time since the observer last heard this host, if it ever has. */

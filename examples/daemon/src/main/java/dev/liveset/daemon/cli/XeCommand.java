@@ -1,6 +1,7 @@
 package dev.liveset.daemon.cli;
 
 import dev.liveset.daemon.control.Flag;
+import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Verb;
 import java.io.IOException;
 import java.util.List;
@@ -53,7 +54,25 @@ public final class XeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<String> order = XeTranslator.translate(words);
+        if (Verb.of(order).orElseThrow() == Verb.HOST_POWER_DOWN) {
+            String name = order.size() > 2 ? order.get(2) : null;
+            return remote.order(host, name, () -> powerDown(order), "xe", words.get(0), "host=" + name);
+        }
         boolean waits = wait && !Verb.of(order).orElseThrow().has(Flag.REACH);
         return VerbCommand.send(order, waits ? Map.of(Flag.WAIT, Flag.WAIT.word()) : Map.of(), host, remote);
+    }
+
+    private int powerDown(List<String> preparation) throws IOException, InterruptedException {
+        // Otherwise a command meant for a trial host would take the real machine down.
+        if (!new SystemdUnit(HostRestartCommand.UNIT).isProcess(host.processId())) {
+            return host.refuse("The daemon was not started by the systemd unit, so Liveset leaves its machine alone."
+                    + " Before you shut that down yourself: liveset host off --for-reboot");
+        }
+        Reply left = host.exchange(preparation);
+        String action = words.get(0).equals("host-reboot") ? "reboot" : "poweroff";
+        if (left.code() == 0 && new ProcessBuilder("systemctl", action).inheritIO().start().waitFor() != 0) {
+            return host.refuse("'systemctl " + action + "' failed. To bring the host back into the pool: liveset host on");
+        }
+        return host.print(left);
     }
 }

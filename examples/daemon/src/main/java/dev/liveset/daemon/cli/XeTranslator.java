@@ -2,7 +2,6 @@ package dev.liveset.daemon.cli;
 
 import dev.liveset.LivesetException;
 import dev.liveset.NearestWord;
-import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Verb;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,11 +13,16 @@ import java.util.stream.Stream;
 
 /** Translates an {@code xe} command into the words of a {@link Verb}, by the forms in that table. */
 final class XeTranslator {
+    private static final String ELECTED = "The hosts elect their master themselves. If the pool has none, see why: liveset status";
+
     /** Commands that Liveset leaves to other tools, with what to do instead. */
     private static final Map<String, String> ELSEWHERE = Map.of(
             "pool-join", "To add a host, run this on a host of the pool: liveset host add NAME ADDRESS:PORT",
-            "host-reboot", "Liveset does not reboot machines. Run this on that host: systemctl reboot",
-            "host-shutdown", "Liveset does not shut machines down. Run this on that host: systemctl poweroff");
+            "pool-designate-new-master", ELECTED,
+            "pool-emergency-transition-to-master", ELECTED,
+            "pool-emergency-reset-master", ELECTED,
+            "pool-recover-slaves", ELECTED,
+            "host-emergency-ha-disable", "A host cannot turn HA off alone. To see why it is not in the pool: liveset status");
 
     private final Map<String, String> given = new LinkedHashMap<>();
     /** A name without a key, or null. */
@@ -81,7 +85,7 @@ final class XeTranslator {
         if (!given.isEmpty()) {
             throw invalid("Nothing was done: " + form.get(0) + " does not support '"
                     + given.entrySet().iterator().next() + "'. Leave it out"
-                    + (verb.has(Flag.REACH) ? ", and name the host with host=NAME or uuid=UUID." : "."));
+                    + (verb.parameters().contains("[HOST]") ? ", and name the host with host=NAME or uuid=UUID." : "."));
         }
         return words;
     }

@@ -6,8 +6,10 @@ import dev.liveset.daemon.compat.OlderHosts;
 import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Redirect;
 import dev.liveset.daemon.control.Reply;
+import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.member.HostView;
+import dev.liveset.member.MemberState;
 import dev.liveset.member.VmView;
 import java.util.List;
 import java.util.Set;
@@ -144,6 +146,37 @@ final class HostVerbs {
                                 .filter(back -> back.state() == HostView.State.ONLINE)
                                 .isPresent());
         return call.member.view().join().host(host).filter(HostView::isCordoned).isPresent() ? uncordon(call) : on;
+    }
+
+    /**
+     * As with xe, the host must be disabled and empty, and is enabled after its next boot. Only a host in the pool can
+     * exchange maintenance for a reboot, so it joins for a moment.
+     */
+    static Reply preparePowerDown(Call call) throws InterruptedException {
+        String name = requireHere(call);
+        if (call.member.state() != MemberState.OUT_UNTIL_REBOOT) {
+            boolean isDisabled = call.isIn()
+                    ? call.hostView(name).isCordoned() || call.hostView(name).isTakenOut()
+                    : ControlHandler.staysOut(call.member);
+            if (!isDisabled || !running(call).isEmpty()) {
+                return call.refused(name + (isDisabled ? " still runs " + TextTable.few(running(call)) : " is not disabled")
+                        + ". First run: " + ShellWords.command("xe", "host-evacuate", "host=" + name));
+            }
+            Reply enabled = enable(call);
+            if (enabled.code() != 0 || !call.isIn()) {
+                return call.refused(name + " could not be enabled for its next boot, so it keeps running. Check"
+                        + " 'liveset status', or use systemctl on " + name + ".");
+            }
+            call.member.leaveForReboot().join();
+        }
+        return call.done(name + " has left the pool, and rejoins when it starts again.");
+    }
+
+    static Reply unmovable(Call call) {
+        List<String> names = call.hostView(call.first()).unmovableVms().stream().map(VmView::name).toList();
+        return call.show(names, names.stream()
+                .map(name -> PlainText.of(name) + ": no other host that its rules allow has room for it")
+                .collect(Collectors.joining("\n")));
     }
 
     static Reply confirmDead(Call call) {
