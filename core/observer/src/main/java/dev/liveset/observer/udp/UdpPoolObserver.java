@@ -101,9 +101,12 @@ public final class UdpPoolObserver implements PoolObserver {
      * Reads a copy of the hosts' key file, which has one hexadecimal key per line. Blank lines and lines that start
      * with {@code #} are ignored.
      *
-     * @throws IOException if the file cannot be read, is malformed or has no key
+     * @throws IOException if the file cannot be read, is malformed, exceeds 1 MiB or has no key
      */
     public static List<byte[]> readKeys(Path file) throws IOException {
+        if (Files.size(file) > 1 << 20) {
+            throw new IOException("The key file " + file + " is larger than 1 MiB, which is the limit.");
+        }
         List<byte[]> keys = new ArrayList<>();
         for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
             String hex = line.replace("\uFEFF", "").strip();

@@ -139,7 +139,7 @@ class UdpPoolObserverTest {
         Path file = Files.writeString(directory.resolve("key"), "# new\r\n00fF7a\n\n 80 \n");
         List<byte[]> keys = UdpPoolObserver.readKeys(file);
         assertArrayEquals(new byte[][] {{0, -1, 0x7a}, {-128}}, keys.toArray());
-        for (String content : List.of("secret", "abc", "# none")) {
+        for (String content : List.of("secret", "abc", "# none", "ab".repeat(1 << 20))) {
             Files.writeString(file, content);
             String message = assertThrows(IOException.class, () -> UdpPoolObserver.readKeys(file))
                     .getMessage();
