@@ -115,7 +115,7 @@ final class GuestPool {
     int statedSeconds() throws Exception {
         String report = onMaster("./liveset doctor --here --config $(hostname).conf");
         assertTrue(report.contains("has what all VMs need"), report);
-        Matcher time = Pattern.compile("start again within (\\d+) s").matcher(report);
+        Matcher time = Pattern.compile("restart VMs within (\\d+) s").matcher(report);
         assertTrue(time.find(), report);
         return Integer.parseInt(time.group(1));
     }

@@ -229,6 +229,11 @@ public final class EtcdAccess {
         return new LivesetException(Code.INVALID_CONFIG, sentence);
     }
 
+    /** Returns the names or addresses of the members. */
+    public List<String> servers() {
+        return endpoints.stream().map(URL::getHost).toList();
+    }
+
     @Override
     public String toString() {
         return "etcd:" + String.join(",", endpoints.stream().map(URL::toString).toList()) + " prefix=" + prefix;

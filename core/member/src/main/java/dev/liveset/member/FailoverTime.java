@@ -23,6 +23,12 @@ public final class FailoverTime {
     /** The master writes both slots of its table, and the new host reads it and writes both slots of its claim. */
     private static final int REQUESTS_FOR_START = 5;
 
+    /**
+     * With Ceph's defaults, an OSD that dies with the host stalls I/O for about 30 s. Only then do the 30 s begin for
+     * which the dead host keeps its images locked.
+     */
+    private static final Duration CEPH_WAIT = Duration.ofSeconds(60);
+
     private static final long ENOUGH_SAMPLES = 1_000;
 
     private final Timings timings;
@@ -51,6 +57,11 @@ public final class FailoverTime {
      */
     public FailoverTime withLocks(String name, Duration time) {
         return lease != null && time.compareTo(lease) > 0 ? new FailoverTime(timings, policy, name, time) : this;
+    }
+
+    /** Returns the time if the statefile or some disks are on Ceph. It lasts until a restarted VM can write. */
+    public FailoverTime withCeph() {
+        return withLocks("Ceph's wait for a dead host", CEPH_WAIT);
     }
 
     /** Returns the time if some disks stay locked until the dead host has booted. */
@@ -83,7 +94,7 @@ public final class FailoverTime {
 
     /** States the time and its largest part for an operator. */
     public String sentence() {
-        return limit().map(time -> "VMs start again within " + seconds(time)
+        return limit().map(time -> "The pool begins to restart VMs within " + seconds(time)
                         + " of a host's crash. The largest part is " + largestPart() + ".")
                 .orElse("After a host's crash, " + locks + " keep VMs down until that host has booted.");
     }

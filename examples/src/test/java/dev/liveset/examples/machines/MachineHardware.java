@@ -86,6 +86,12 @@ record MachineHardware(Path directory, int number, int memoryMib, String task, L
         return new MachineHardware(directory, 1, STANDALONE_MEMORY_MIB, "script", devices);
     }
 
+    /** A standalone machine that reaches servers on this machine's loopback through the router 10.0.2.2. */
+    static MachineHardware client(Path directory) {
+        List<String> card = words("-netdev user,id=net,ipv6=off -device virtio-net-pci,netdev=net,romfile=");
+        return new MachineHardware(directory, 1, STANDALONE_MEMORY_MIB, "script", card);
+    }
+
     String name() {
         return "h" + number;
     }

@@ -29,10 +29,14 @@ final class ScriptedMachine implements AutoCloseable {
      * @param disks raw disks, vda first
      */
     static ScriptedMachine start(Path directory, Class<?> program, String script, List<Path> disks) throws Exception {
-        MachineImage.writeStandaloneInitrd(directory.resolve("initrd"), program, script);
+        return start(MachineHardware.standalone(directory, disks), program, script);
+    }
+
+    static ScriptedMachine start(MachineHardware hardware, Class<?> program, String script) throws Exception {
+        MachineImage.writeStandaloneInitrd(hardware.directory().resolve("initrd"), program, script);
         Path logs = Files.createDirectories(Path.of("target/machines"));
         Timeline timeline = new Timeline(logs.resolve(program.getSimpleName() + ".log"));
-        Machine machine = new Machine(MachineHardware.standalone(directory, disks), timeline);
+        Machine machine = new Machine(hardware, timeline);
         ScriptedMachine started = new ScriptedMachine(timeline, machine);
         try {
             machine.powerOn();

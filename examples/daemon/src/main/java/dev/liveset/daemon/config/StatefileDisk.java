@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Opens the statefile that a pool file names. The name is the path of a file or block device, {@code serial:NUMBER} for
@@ -60,9 +61,18 @@ public final class StatefileDisk {
                 && (!Files.exists(located) || Files.isRegularFile(located) || Files.isDirectory(located));
     }
 
+    /** Returns the paths, and the statefile too if it is a block device. */
+    public static List<Path> addDevice(Path located, List<Path> paths) {
+        return isEtcd(located) || isFile(located) ? paths : Stream.concat(paths.stream(), Stream.of(located)).toList();
+    }
+
     /** Whether it is kept in etcd. */
     public static boolean isEtcd(Path statefile) {
         return statefile.toString().startsWith(ETCD);
+    }
+
+    public static EtcdAccess etcd(Path statefile) {
+        return EtcdAccess.parse(statefile.toString().substring(ETCD.length()));
     }
 
     /** Returns the name as it was written. A {@link Path} collapses the double slash in an etcd URL. */
@@ -114,7 +124,7 @@ public final class StatefileDisk {
     public static StatefileVdi open(Path statefile) {
         Path located = locate(statefile);
         if (isEtcd(located)) {
-            return EtcdVdi.open(EtcdAccess.parse(located.toString().substring(ETCD.length())));
+            return EtcdVdi.open(etcd(located));
         }
         return isFile(located) ? FileStatefileVdi.open(located) : BlockDeviceVdi.open(located);
     }

@@ -42,7 +42,7 @@ final class PageJson {
     private static final int OF_A_KIND = 5;
 
     /** The page does not examine the VMs' storage, which may hang. */
-    private static final String LOCKS = " Disk locks on NFS add to this time; 'liveset doctor' includes them.";
+    private static final String LOCKS = " Disk locks on NFS or Ceph add to this time; 'liveset doctor' includes them.";
 
     record Alert(Severity severity, String sentence) {}
 

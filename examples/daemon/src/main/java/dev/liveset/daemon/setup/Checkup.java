@@ -22,6 +22,7 @@ import dev.liveset.io.storage.HostStorage;
 import dev.liveset.member.FailoverTime;
 import dev.liveset.runtime.files.SystemdUnits;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,7 @@ public final class Checkup {
     private final PoolFile file;
     private final Path root = Path.of("/");
     private final HostStorage machine = HostStorage.ofThisMachine();
-    private final Set<Path> images = ConcurrentHashMap.newKeySet();
+    private final Set<LibvirtDomains.Domain> guests = ConcurrentHashMap.newKeySet();
     /** The files and devices that must be there after a reboot. */
     private final Set<Path> storage = ConcurrentHashMap.newKeySet();
 
@@ -147,15 +148,14 @@ public final class Checkup {
         }
         Path disk = file.with(pool).statefile();
         findings.add(Finding.ok("The statefile " + StatefileDisk.words(disk) + " is readable."));
-        if (!StatefileDisk.isEtcd(disk)) {
+        List<InetSocketAddress> heartbeats = pool.hosts().stream().flatMap(host -> host.addresses().stream()).toList();
+        if (StatefileDisk.isEtcd(disk)) {
+            machine.examineLinks(StatefileDisk.etcd(disk).servers(), heartbeats).ifPresent(found -> findings.add(Finding.of(found)));
+        } else {
             Path located = StatefileDisk.locate(disk);
             storage.add(located);
             machine.examineStatefile(located, pool.timings()).forEach(found -> findings.add(Finding.of(found)));
-            machine.examineLinks(
-                            located,
-                            pool.hosts().stream()
-                                    .flatMap(host -> host.addresses().stream())
-                                    .toList())
+            machine.examineLinks(located, heartbeats)
                     .ifPresent(found -> findings.add(Finding.of(found)));
         }
     }
@@ -211,9 +211,9 @@ public final class Checkup {
             libvirt.connect();
             Collection<VmId> vms = poolVms(libvirt);
             for (VmId vm : vms) {
-                images.addAll(LibvirtChecks.vm(libvirt, vm, findings));
+                LibvirtChecks.vm(libvirt, vm, findings).ifPresent(guests::add);
             }
-            storage.addAll(images);
+            guests.forEach(guest -> storage.addAll(guest.images()));
             if (findings.isEmpty()) {
                 findings.add(Finding.ok("This host has what all VMs need to start (" + vms.size() + ")."));
             }
@@ -263,10 +263,13 @@ public final class Checkup {
     }
 
     private void failover(List<Finding> findings) throws IOException {
+        List<Path> images = guests.stream().flatMap(guest -> guest.images().stream()).toList();
         for (Path image : images) {
             machine.examineImage(image).ifPresent(found -> findings.add(Finding.of(found)));
         }
-        FailoverTime time = machine.failoverTime(pool, images);
+        Path disk = StatefileDisk.locate(file.with(pool).statefile());
+        FailoverTime time = machine.failoverTime(pool, StatefileDisk.addDevice(disk, images));
+        time = guests.stream().anyMatch(LibvirtDomains.Domain::usesCeph) ? time.withCeph() : time;
         if (time.limit().isPresent()) {
             findings.add(Finding.ok(time.sentence()));
         }
@@ -274,7 +277,6 @@ public final class Checkup {
         if (times.code() == 0) {
             MeasuredTimes measured =
                     MeasuredTimes.parse("the daemon", times.text().lines().toList());
-            Path disk = StatefileDisk.locate(file.with(pool).statefile());
             time.fastestPreset(
                             measured,
                             preset -> StatefileDisk.isEtcd(disk)

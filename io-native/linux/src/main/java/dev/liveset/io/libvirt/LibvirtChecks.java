@@ -28,8 +28,8 @@ public final class LibvirtChecks {
         return isUsable;
     }
 
-    /** Adds what the VM lacks for a start on this host, and returns its disks, whose storage needs a check of its own. */
-    public static List<Path> vm(LibvirtDomains libvirt, VmId vm, List<Finding> findings) throws InterruptedException {
+    /** Adds what the VM lacks for a start on this host, and returns the VM, whose storage needs a check of its own. */
+    public static Optional<LibvirtDomains.Domain> vm(LibvirtDomains libvirt, VmId vm, List<Finding> findings) throws InterruptedException {
         try {
             LibvirtDomains.Domain domain = libvirt.shared(vm);
             for (StartProblem problem : domain.problems()) {
@@ -37,12 +37,12 @@ public final class LibvirtChecks {
                     findings.add(Finding.problem(domain.name() + ": " + problem.what() + ".", problem.fix()));
                 }
             }
-            return domain.images();
+            return Optional.of(domain);
         } catch (IOException e) {
             findings.add(Finding.problem(
                     "The VM " + vm + " cannot be checked: " + e.getMessage() + ".",
                     "If it has no usable definition, restore " + vm + ".xml, or remove the VM."));
-            return List.of();
+            return Optional.empty();
         }
     }
 

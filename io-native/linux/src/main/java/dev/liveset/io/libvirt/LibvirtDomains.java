@@ -24,10 +24,11 @@ public final class LibvirtDomains implements AutoCloseable {
      * A domain that this host's libvirtd knows, or that has a definition in the shared directory.
      *
      * @param images the files and devices that hold the guest's data, without removable media
+     * @param usesCeph whether QEMU itself reaches a disk on Ceph RBD, which is not among the images
      * @param problems what the domain lacks on this host
      */
     public record Domain(
-            VmId id, String name, long memoryMib, boolean runsHere, List<Path> images, List<StartProblem> problems) {}
+            VmId id, String name, long memoryMib, boolean runsHere, List<Path> images, boolean usesCeph, List<StartProblem> problems) {}
 
     /**
      * Throws {@link dev.liveset.LivesetException} if the libvirt library is not installed.
@@ -68,8 +69,7 @@ public final class LibvirtDomains implements AutoCloseable {
                 host.files.parse(vm).child("name").content(),
                 host.files.memoryMib(vm),
                 runs(vm),
-                check.images(),
-                check.problems());
+                check.images(), check.usesCeph(), check.problems());
     }
 
     /**
@@ -106,8 +106,7 @@ public final class LibvirtDomains implements AutoCloseable {
                 name,
                 Math.max(view.runningMib(), host.files.memoryMib(vm, next)),
                 view.isActive(),
-                check.images(),
-                check.problems()));
+                check.images(), check.usesCeph(), check.problems()));
     }
 
     /**

@@ -77,6 +77,11 @@ final class StartCheck {
         return List.copyOf(images);
     }
 
+    boolean usesCeph() {
+        return Disk.of(domain).stream()
+                .anyMatch(disk -> disk.xml().child("source").attribute("protocol").equals("rbd"));
+    }
+
     private void lacks(String what, String fix) {
         // libvirt's mock driver, on which the pool can be tried out, starts any domain.
         problems.add(

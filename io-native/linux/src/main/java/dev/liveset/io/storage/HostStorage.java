@@ -28,8 +28,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class HostStorage {
-    private static final long RBD_EXCLUSIVE_LOCK = 1 << 2;
-
     private final Path root;
     private final Path classes;
 
@@ -110,17 +108,11 @@ public final class HostStorage {
     }
 
     private Optional<StorageFinding> examineRbd(Path statefile) throws IOException {
-        for (String id : layers(statefile).stream()
-                .flatMap(layer -> layer.rbdId().stream())
-                .toList()) {
-            Path image = root.resolve("sys/bus/rbd/devices").resolve(id);
-            String features = Sysfs.text(image.resolve("features"));
-            if (features.matches("0x\\p{XDigit}{1,16}")
-                    && (Long.parseUnsignedLong(features.substring(2), 16) & RBD_EXCLUSIVE_LOCK) != 0) {
-                String name = Sysfs.text(image.resolve("pool")) + "/" + Sysfs.text(image.resolve("name"));
+        for (RbdImage image : rbdImages(statefile)) {
+ if (image.hasExclusiveLock()) {
                 return Optional.of(new StorageFinding(
                         true,
-                        "The RBD image " + name + " has the feature exclusive-lock. A host that dies with that lock"
+                        "The RBD image " + image.name() + " has the feature exclusive-lock. A host that dies with that lock"
                                 + " stalls the statefile, which can reset all other hosts.",
                         "Use an image without it: rbd create --size 64M --image-feature layering POOL/IMAGE"));
             }
@@ -135,30 +127,33 @@ public final class HostStorage {
             return Optional.of(new StorageFinding(
                     true,
                     mount.point() + " uses NFSv3 locks, so its VMs cannot restart until their dead host has booted.",
-                    "Mount it with NFSv4, or see 'Disk locks on NFS' in the manual."));
+                    "Mount it with vers=3,hard,nolock; see 'Disk locks on NFS' in the manual for the price."));
         }
         return NfsLocks.hasLease(mount)
                 ? Optional.of(new StorageFinding(
                         false,
                         "The NFS server keeps a dead host's images on " + mount.point() + " locked for "
                                 + NfsLocks.lease(root, mount).toSeconds() + " s.",
-                        "To shorten that, see 'Disk locks on NFS' in the manual."))
+                        "Mount it with vers=3,hard,nolock; see 'Disk locks on NFS' in the manual for the price."))
                 : Optional.empty();
     }
 
-    /** Returns the pool's failover time for VMs with these images. */
+    /** Returns the pool's failover time for VMs with these images. Add the statefile if it is a block device. */
     public FailoverTime failoverTime(PoolConfig pool, Collection<Path> images) throws IOException {
         FailoverTime time = FailoverTime.of(pool);
         Set<MountTable.Entry> used = new LinkedHashSet<>();
         for (Path image : images) {
             used.add(mount(image));
+ time = rbdImages(image).isEmpty() ? time : time.withCeph();
         }
         for (MountTable.Entry mount : used) {
             if (NfsLocks.lastUntilReboot(mount)) {
                 return time.withLastingLocks("the NFSv3 locks on " + mount.point());
             } else if (NfsLocks.hasLease(mount)) {
                 time = time.withLocks("the NFS lease on " + mount.point(), NfsLocks.lease(root, mount));
-            }
+ } else if (mount.type().contains("ceph")) {
+ time = time.withCeph();
+ }
         }
         return time;
     }
@@ -190,17 +185,24 @@ public final class HostStorage {
                     "Change that: iscsiadm -m node -T " + ShellWords.quote(target)
                             + " -o update -n node.startup -v automatic"));
         }
+        for (RbdImage image : rbdImages(path)) {
+            if (!boot.maps(image.name())) {
+                findings.add(new StorageFinding(
+                        true,
+                        "The RBD image " + image.name() + " is not mapped at boot.",
+                        "List it in /etc/ceph/rbdmap, and run: systemctl enable rbdmap"));
+            }
+        }
         return findings;
     }
 
     /**
-     * Examines whether one network card carries both the heartbeats and a statefile on NFS or iSCSI.
+     * Examines whether one network card carries both the heartbeats and a statefile on NFS, iSCSI or Ceph RBD.
      *
      * @param heartbeats addresses of the pool; those of other machines are ignored
      */
     public Optional<StorageFinding> examineLinks(Path statefile, Collection<InetSocketAddress> heartbeats)
             throws IOException {
-        NetworkLinks links = new NetworkLinks(classes);
         List<String> servers = new ArrayList<>(List.of(mount(statefile).option("addr")));
         for (BlockLayer layer : layers(statefile)) {
             if (layer.iscsiSession().isPresent()) {
@@ -208,7 +210,17 @@ public final class HostStorage {
                         "iscsi_connection/connection" + layer.iscsiSession().get() + ":0/persistent_address")));
             }
         }
+        for (RbdImage image : rbdImages(statefile)) {
+            servers.add(image.localAddress());
+        }
         servers.removeIf(String::isEmpty);
+        return examineLinks(servers, heartbeats);
+    }
+
+    /** Does the same for a statefile on the servers with these names or addresses, such as the members of etcd. */
+    public Optional<StorageFinding> examineLinks(List<String> servers, Collection<InetSocketAddress> heartbeats)
+            throws IOException {
+        NetworkLinks links = new NetworkLinks(classes);
         Set<String> ofStorage = new TreeSet<>();
         for (String server : servers) {
             ofStorage.addAll(links.towards(server));
@@ -228,6 +240,10 @@ public final class HostStorage {
 
     Optional<PathFailover> pathFailover(Path path) throws IOException {
         return PathFailover.of(classes, layers(path));
+    }
+
+    private List<RbdImage> rbdImages(Path path) throws IOException {
+        return RbdImage.among(layers(path), root);
     }
 
     private List<BlockLayer> layers(Path path) throws IOException {

@@ -5,6 +5,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,12 +20,14 @@ record NetworkLinks(Path classes) {
         return device == null ? Set.of() : cards(device.getName().split(":", 2)[0]);
     }
 
-    /** Returns the cards that lead to a numeric address. Connecting a UDP socket chooses a route and sends nothing. */
+    /** Returns the cards that lead to a server. Connecting a UDP socket chooses a route and sends nothing. */
     Set<String> towards(String server) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(server, 1));
             return of(socket.getLocalAddress());
-        }
+ } catch (SocketException e) {
+ return Set.of(); // Its name is unknown, or it has no route.
+ }
     }
 
     private Set<String> cards(String device) throws IOException {

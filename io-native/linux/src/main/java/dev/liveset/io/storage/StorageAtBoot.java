@@ -40,6 +40,14 @@ record StorageAtBoot(Path root) {
         return name.toString().replace('/', '-') + ".mount";
     }
 
+    /** Whether Ceph's rbdmap service maps the image. Its file may leave out the default pool. */
+    boolean maps(String image) throws IOException {
+        return SystemdUnits.isEnabled(root, "rbdmap.service")
+                && MountTable.lines(root.resolve("etc/ceph/rbdmap")).stream()
+                        .map(line -> line.strip().split("\\s", 2)[0])
+                        .anyMatch(name -> image.equals(name) || image.equals("rbd/" + name));
+    }
+
     /** Returns the iSCSI targets of a disk to which this machine does not log in. */
     Set<String> manualTargets(List<BlockLayer> layers) throws IOException {
         Set<String> targets = new TreeSet<>();

@@ -96,9 +96,8 @@ class HostStorageTest {
         assertEquals(List.of(), storage.examineBoot(Path.of("/dev/dm-77")));
     }
 
-    @Test
-    void shouldCountTheLocksOfNfs() throws IOException {
-        PoolConfig pool = new PoolConfig(
+    private static PoolConfig pool() {
+ return new PoolConfig(
                 "p",
                 Generation.parse(new UUID(1, 1).toString()),
                 List.of(new HostConfig(
@@ -107,6 +106,11 @@ class HostStorageTest {
                         List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)))),
                 TimingPresets.balanced(),
                 PoolConfig.Mode.STRICT);
+    }
+
+    @Test
+    void shouldCountTheLocksOfNfs() throws IOException {
+        PoolConfig pool = pool();
         assertEquals(Optional.empty(), storage.examineImage(on("v3/nolock")));
         assertTrue(storage.examineImage(on("v3")).orElseThrow().isProblem());
         assertFalse(storage.examineImage(on("nfs a")).orElseThrow().isProblem());
@@ -144,6 +148,21 @@ class HostStorageTest {
     }
 
     @Test
+    void shouldCountTheWaitOfCephAndMissAnImageAtBoot() throws IOException {
+        Path disk = Path.of("/dev/rbd77");
+        link("sys/class/block/rbd77", write("sys/devices/rbd/77/block/rbd77/dev", "").getParent());
+        write("sys/bus/rbd/devices/77/pool", "vms\n");
+        write("sys/bus/rbd/devices/77/name", "statefile\n");
+        assertEquals("Ceph's wait for a dead host (60 s)", storage.failoverTime(pool(), List.of(disk)).largestPart());
+
+        link("etc/systemd/system/multi-user.target.wants/rbdmap.service", Path.of("unit"));
+        write("etc/ceph/rbdmap", "#vms/statefile id=libvirt\n");
+        assertTrue(storage.examineBoot(disk).get(0).what().contains("vms/statefile"));
+        write("etc/ceph/rbdmap", "vms/statefile\tid=libvirt\n");
+        assertEquals(List.of(), storage.examineBoot(disk));
+    }
+
+    @Test
     void shouldWarnOfOneCardButNotOfABond() throws IOException {
         List<InetSocketAddress> heartbeats = List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
         write("sys/class/net/lo/lower_vnet0", "");
@@ -153,6 +172,7 @@ class HostStorageTest {
                 .orElseThrow()
                 .what()
                 .contains("link eth0"));
+ assertTrue(storage.examineLinks(List.of("127.0.0.2"), heartbeats).isPresent());
         assertEquals(Optional.empty(), storage.examineLinks(on(""), heartbeats));
 
         write("sys/class/net/lo/lower_eth1", "");
