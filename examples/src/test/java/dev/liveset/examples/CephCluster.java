@@ -9,7 +9,8 @@ import java.util.List;
 
 /** Debian's Ceph on loopback, as the script {@code ceph/cluster} describes it. It ends with the shell's other processes. */
 public final class CephCluster {
-    private static final Path SCRIPT = Path.of("src/test/resources/ceph/cluster").toAbsolutePath();
+    private static final Path SCRIPT =
+            Path.of("src/test/resources/ceph/cluster").toAbsolutePath();
 
     private final List<String> ports = new ArrayList<>();
     private final CliPool shell;
@@ -18,7 +19,9 @@ public final class CephCluster {
     public CephCluster(CliPool shell, int machines) throws Exception {
         this.shell = shell;
         assumeTrue(
-                shell.type("hash ceph-mon ceph-osd rbd && ls /usr/lib/*/qemu/block-rbd.so").code() == 0,
+                shell.type("hash ceph-mon ceph-osd rbd && ls /usr/lib/*/qemu/block-rbd.so")
+                                .code()
+                        == 0,
                 "needs the packages ceph-mon, ceph-osd, ceph-common and qemu-block-extra");
         while (ports.size() < machines) {
             ports.add(Integer.toString(CliPool.freePort()));

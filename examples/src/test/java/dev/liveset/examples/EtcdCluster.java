@@ -26,7 +26,8 @@ final class EtcdCluster {
                     etcd --name %1$s --data-dir %1$s --listen-client-urls %2$s --advertise-client-urls %2$s \
                     --listen-peer-urls %3$s --initial-advertise-peer-urls %3$s --initial-cluster %4$s >%1$s.out 2>&1 &
                     echo $! >%1$s.pid
-                    """.formatted("etcd" + member, endpoints.get(member), peers.get(member), String.join(",", cluster)));
+                    """.formatted(
+                            "etcd" + member, endpoints.get(member), peers.get(member), String.join(",", cluster)));
         }
         leader();
     }
@@ -39,6 +40,8 @@ final class EtcdCluster {
     String leader() throws Exception {
         String ask = "for url in " + String.join(" ", endpoints)
                 + "; do curl -s --noproxy '*' -m 2 $url/metrics | grep -q '^etcd_server_is_leader 1' && echo $url; done";
-        return "etcd" + endpoints.indexOf(shell.await(ask, text -> endpoints.contains(text.strip())).strip());
+        return "etcd"
+                + endpoints.indexOf(shell.await(ask, text -> endpoints.contains(text.strip()))
+                        .strip());
     }
 }

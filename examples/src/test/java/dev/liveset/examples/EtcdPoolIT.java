@@ -2,7 +2,6 @@ package dev.liveset.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,6 +94,4 @@ class EtcdPoolIT {
     private String await(String host, String words, String pattern) throws Exception {
         return pool.await("liveset " + words + " --state-dir " + host, text -> text.matches("(?s).*" + pattern + ".*"));
     }
-
-    
 }

@@ -33,13 +33,16 @@ final class GuestPool {
         this.directory = directory;
         this.shell = shell;
         assumeTrue(
-                shell.type("[ $UID = 0 ] && hash libvirtd virsh qemu-system-x86_64 qemu-io as").code() == 0,
+                shell.type("[ $UID = 0 ] && hash libvirtd virsh qemu-system-x86_64 qemu-io as")
+                                .code()
+                        == 0,
                 "needs root, libvirt, QEMU and binutils");
         try (InputStream script = GuestPool.class.getResourceAsStream("/dev/liveset/tools/lab/machine.sh")) {
             Files.copy(script, directory.resolve("machine.sh"));
         }
         Files.copy(Path.of("debian/guest.s"), directory.resolve("guest.s"));
-        shell.done("as --32 -o guest.o guest.s && objcopy -O binary -j .text guest.o guest.raw && truncate -s 1M guest.raw");
+        shell.done(
+                "as --32 -o guest.o guest.s && objcopy -O binary -j .text guest.o guest.raw && truncate -s 1M guest.raw");
     }
 
     /**
@@ -122,7 +125,8 @@ final class GuestPool {
 
     String onMaster(String script) throws Exception {
         long init = process().children().findFirst().orElseThrow().pid();
-        return shell.type("nsenter -t " + init + " -m -p -u sh -c 'cd \"$0\"; " + script + "' \"$PWD\"").text();
+        return shell.type("nsenter -t " + init + " -m -p -u sh -c 'cd \"$0\"; " + script + "' \"$PWD\"")
+                .text();
     }
 
     /**
@@ -155,7 +159,8 @@ final class GuestPool {
         long began = System.nanoTime();
         while (!condition.holds()) {
             assertTrue(
-                    System.nanoTime() - began < SECONDS * 1e9 && hosts.stream().allMatch(host -> host == master || host.alive()),
+                    System.nanoTime() - began < SECONDS * 1e9
+                            && hosts.stream().allMatch(host -> host == master || host.alive()),
                     this::output);
             LockSupport.parkNanos(POLL_NANOS);
         }

@@ -81,7 +81,7 @@ class OperatingIT {
         makeMistakes();
         manageSeveralVms();
         followTheManualOfXe();
- rebootAsWithXe();
+        rebootAsWithXe();
 
         shutDownAndRestartThePool();
 
@@ -197,7 +197,8 @@ class OperatingIT {
         assertEquals(List.of("reboot", "poweroff"), Files.readAllLines(directory.resolve("pool/power")));
 
         shell.done("cd pool && kill -9 $(cat beta.pid)");
-        shell.done("cd pool; liveset host --config pool.conf --name beta --state-dir beta >>beta.log 2>&1 & echo $! >beta.pid");
+        shell.done(
+                "cd pool; liveset host --config pool.conf --name beta --state-dir beta >>beta.log 2>&1 & echo $! >beta.pid");
         await("liveset xe host-param-get uuid=beta param-name=enabled --state-dir alpha", "true\n"::equals);
         order(directory.resolve("pool"), "alpha", "vm migrate web beta");
     }

@@ -102,7 +102,9 @@ class StorageFailoverIT {
     private Guest onNbd(int hosts, String options) throws Exception {
         pool.start(hosts, ATTACH_NBD, options);
         return pool.run(
-                "db", "<source protocol='nbd'><host transport='unix' socket='/run/nbd'/></source>", directory + "/guest.raw");
+                "db",
+                "<source protocol='nbd'><host transport='unix' socket='/run/nbd'/></source>",
+                directory + "/guest.raw");
     }
 
     private Guest onCeph(CephCluster ceph) throws Exception {
@@ -131,7 +133,8 @@ class StorageFailoverIT {
         double started = (System.nanoTime() - began) / 1e9;
         pool.await(() -> guest.boots() == 2);
         double wrote = (System.nanoTime() - began) / 1e9;
-        times = String.format(Locale.ROOT, "started %.1f s, first write %.1f s, stated %d s%n", started, wrote, statedSeconds);
+        times = String.format(
+                Locale.ROOT, "started %.1f s, first write %.1f s, stated %d s%n", started, wrote, statedSeconds);
 
         int ticks = guest.ticks();
         pool.await(() -> guest.ticks() > ticks + 1);

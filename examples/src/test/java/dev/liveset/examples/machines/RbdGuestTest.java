@@ -41,7 +41,8 @@ class RbdGuestTest {
             ceph.rbd("create --size 64M vms/default");
             ceph.rbd("create --size 64M --image-feature layering vms/statefile");
             String script = SCRIPT.formatted(ceph.ports().get(0), Files.readString(directory.resolve("secret")));
-            try (ScriptedMachine machine = ScriptedMachine.start(MachineHardware.client(directory), RbdGuest.class, script)) {
+            try (ScriptedMachine machine =
+                    ScriptedMachine.start(MachineHardware.client(directory), RbdGuest.class, script)) {
                 machine.expect("refused: The RBD image vms/default has the feature exclusive-lock", SECONDS);
                 machine.expect("formatted, policy MAJORITY", SECONDS);
                 machine.expect("Ceph's wait", SECONDS);

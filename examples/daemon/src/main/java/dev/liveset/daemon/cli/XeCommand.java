@@ -70,8 +70,10 @@ public final class XeCommand implements Callable<Integer> {
         }
         Reply left = host.exchange(preparation);
         String action = words.get(0).equals("host-reboot") ? "reboot" : "poweroff";
-        if (left.code() == 0 && new ProcessBuilder("systemctl", action).inheritIO().start().waitFor() != 0) {
-            return host.refuse("'systemctl " + action + "' failed. To bring the host back into the pool: liveset host on");
+        if (left.code() == 0
+                && new ProcessBuilder("systemctl", action).inheritIO().start().waitFor() != 0) {
+            return host.refuse(
+                    "'systemctl " + action + "' failed. To bring the host back into the pool: liveset host on");
         }
         return host.print(left);
     }

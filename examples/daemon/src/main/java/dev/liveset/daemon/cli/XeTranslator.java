@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /** Translates an {@code xe} command into the words of a {@link Verb}, by the forms in that table. */
 final class XeTranslator {
-    private static final String ELECTED = "The hosts elect their master themselves. If the pool has none, see why: liveset status";
+    private static final String ELECTED =
+            "The hosts elect their master themselves. If the pool has none, see why: liveset status";
 
     /** Commands that Liveset leaves to other tools, with what to do instead. */
     private static final Map<String, String> ELSEWHERE = Map.of(
@@ -22,7 +23,8 @@ final class XeTranslator {
             "pool-emergency-transition-to-master", ELECTED,
             "pool-emergency-reset-master", ELECTED,
             "pool-recover-slaves", ELECTED,
-            "host-emergency-ha-disable", "A host cannot turn HA off alone. To see why it is not in the pool: liveset status");
+            "host-emergency-ha-disable",
+                    "A host cannot turn HA off alone. To see why it is not in the pool: liveset status");
 
     private final Map<String, String> given = new LinkedHashMap<>();
     /** A name without a key, or null. */
@@ -85,7 +87,9 @@ final class XeTranslator {
         if (!given.isEmpty()) {
             throw invalid("Nothing was done: " + form.get(0) + " does not support '"
                     + given.entrySet().iterator().next() + "'. Leave it out"
-                    + (verb.parameters().contains("[HOST]") ? ", and name the host with host=NAME or uuid=UUID." : "."));
+                    + (verb.parameters().contains("[HOST]")
+                            ? ", and name the host with host=NAME or uuid=UUID."
+                            : "."));
         }
         return words;
     }

@@ -146,8 +146,8 @@ public final class ControlHandler {
             case HOST_DISABLE -> HostVerbs.disable(call, isOut);
             case HOST_ENABLE -> HostVerbs.enable(call);
             case HOST_POWER_DOWN -> HostVerbs.preparePowerDown(call);
- case HOST_UNMOVABLE -> HostVerbs.unmovable(call);
- case HOST_DRAIN -> call.confirm(call.pool().beginMaintenance(call.target()), "");
+            case HOST_UNMOVABLE -> HostVerbs.unmovable(call);
+            case HOST_DRAIN -> call.confirm(call.pool().beginMaintenance(call.target()), "");
             case HOST_GET -> XeParameters.get(call, XeParameters.of(call.hostView(call.first())));
             case HOST_FIND -> isBare ? show(Verb.HOST_LIST, call) : XeParameters.findHosts(call);
             case HOST_NAME, HOST_HERE -> Reply.done(HostVerbs.requireHere(call));

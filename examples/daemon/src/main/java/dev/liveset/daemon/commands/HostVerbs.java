@@ -159,8 +159,9 @@ final class HostVerbs {
                     ? call.hostView(name).isCordoned() || call.hostView(name).isTakenOut()
                     : ControlHandler.staysOut(call.member);
             if (!isDisabled || !running(call).isEmpty()) {
-                return call.refused(name + (isDisabled ? " still runs " + TextTable.few(running(call)) : " is not disabled")
-                        + ". First run: " + ShellWords.command("xe", "host-evacuate", "host=" + name));
+                return call.refused(
+                        name + (isDisabled ? " still runs " + TextTable.few(running(call)) : " is not disabled")
+                                + ". First run: " + ShellWords.command("xe", "host-evacuate", "host=" + name));
             }
             Reply enabled = enable(call);
             if (enabled.code() != 0 || !call.isIn()) {
@@ -173,10 +174,14 @@ final class HostVerbs {
     }
 
     static Reply unmovable(Call call) {
-        List<String> names = call.hostView(call.first()).unmovableVms().stream().map(VmView::name).toList();
-        return call.show(names, names.stream()
-                .map(name -> PlainText.of(name) + ": no other host that its rules allow has room for it")
-                .collect(Collectors.joining("\n")));
+        List<String> names = call.hostView(call.first()).unmovableVms().stream()
+                .map(VmView::name)
+                .toList();
+        return call.show(
+                names,
+                names.stream()
+                        .map(name -> PlainText.of(name) + ": no other host that its rules allow has room for it")
+                        .collect(Collectors.joining("\n")));
     }
 
     static Reply confirmDead(Call call) {

@@ -63,7 +63,9 @@ public final class StatefileDisk {
 
     /** Returns the paths, and the statefile too if it is a block device. */
     public static List<Path> addDevice(Path located, List<Path> paths) {
-        return isEtcd(located) || isFile(located) ? paths : Stream.concat(paths.stream(), Stream.of(located)).toList();
+        return isEtcd(located) || isFile(located)
+                ? paths
+                : Stream.concat(paths.stream(), Stream.of(located)).toList();
     }
 
     /** Whether it is kept in etcd. */

@@ -92,9 +92,14 @@ public enum Verb {
     HOST_ADD(Needs.POOL, "host add [--id] NAME ADDRESS:PORT...", """
             Adds a host to a running pool, for example: liveset host add delta 10.0.0.4:21694
             Afterwards, copy the configuration file and the key to the new machine and start liveset there."""),
-    HOST_REMOVE(Needs.POOL, "host remove HOST", """
+    HOST_REMOVE(
+            Needs.POOL,
+            "host remove HOST",
+            """
             Permanently removes a host that is switched off or in maintenance.
-            Its machine cannot rejoin unless it is added again.""", "pool-eject " + Xe.HOST + " force=true", "host-forget " + Xe.HOST + " force=true"),
+            Its machine cannot rejoin unless it is added again.""",
+            "pool-eject " + Xe.HOST + " force=true",
+            "host-forget " + Xe.HOST + " force=true"),
     HOST_REPLACE(Needs.POOL, "host replace HOST [NEW-NAME] ADDRESS:PORT...", """
             Replaces a host that is out of the pool with another machine, or changes its address.
               liveset host replace gamma epsilon 10.0.0.5:21694
@@ -123,7 +128,12 @@ public enum Verb {
     // Commands that only xe has.
     HOST_DISABLE(Needs.NOTHING, "host disable [--reach] [HOST]", "", "host-disable " + Xe.ANY_HOST),
     HOST_ENABLE(Needs.NOTHING, "host enable [--reach] [HOST]", "", "host-enable " + Xe.ANY_HOST),
-    HOST_POWER_DOWN(Needs.NOTHING, "host prepare-power-down [HOST]", "", "host-reboot [" + Xe.HOST + "]", "host-shutdown [" + Xe.HOST + "]"),
+    HOST_POWER_DOWN(
+            Needs.NOTHING,
+            "host prepare-power-down [HOST]",
+            "",
+            "host-reboot [" + Xe.HOST + "]",
+            "host-shutdown [" + Xe.HOST + "]"),
     HOST_UNMOVABLE(Needs.VMS, "host unmovable HOST", "", "host-get-vms-which-prevent-evacuation " + Xe.HOST),
     HOST_GET(Needs.VMS, "host get HOST PARAMETER", "", "host-param-get " + Xe.HOST + " param-name minimal=*"),
     HOST_FIND(Needs.POOL, "host find [KEY=VALUE]...", "", "host-list ..."),
@@ -133,7 +143,11 @@ public enum Verb {
     POOL_GET(Needs.VMS, "pool get PARAMETER", "", "pool-param-get uuid=* param-name minimal=*"),
     POOL_PUT(Needs.POOL, "pool put KEY=VALUE...", "", "pool-param-set uuid=* ..."),
     POOL_FIND(Needs.POOL, "pool find [KEY=VALUE]...", "", "pool-list ..."),
-    POOL_ENABLE(Needs.POOL, "pool enable [KEY=VALUE]...", "", "pool-ha-enable heartbeat-sr-uuids=* heartbeat-sr-uuid=* ..."),
+    POOL_ENABLE(
+            Needs.POOL,
+            "pool enable [KEY=VALUE]...",
+            "",
+            "pool-ha-enable heartbeat-sr-uuids=* heartbeat-sr-uuid=* ..."),
     POOL_MAX(Needs.VMS, "pool max", "", "pool-ha-compute-max-host-failures-to-tolerate"),
 
     // Requests of the page, and of commands that do more than ask. An upgrade sends some to another release.

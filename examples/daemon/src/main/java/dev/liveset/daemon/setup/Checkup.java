@@ -148,15 +148,16 @@ public final class Checkup {
         }
         Path disk = file.with(pool).statefile();
         findings.add(Finding.ok("The statefile " + StatefileDisk.words(disk) + " is readable."));
-        List<InetSocketAddress> heartbeats = pool.hosts().stream().flatMap(host -> host.addresses().stream()).toList();
+        List<InetSocketAddress> heartbeats =
+                pool.hosts().stream().flatMap(host -> host.addresses().stream()).toList();
         if (StatefileDisk.isEtcd(disk)) {
-            machine.examineLinks(StatefileDisk.etcd(disk).servers(), heartbeats).ifPresent(found -> findings.add(Finding.of(found)));
+            machine.examineLinks(StatefileDisk.etcd(disk).servers(), heartbeats)
+                    .ifPresent(found -> findings.add(Finding.of(found)));
         } else {
             Path located = StatefileDisk.locate(disk);
             storage.add(located);
             machine.examineStatefile(located, pool.timings()).forEach(found -> findings.add(Finding.of(found)));
-            machine.examineLinks(located, heartbeats)
-                    .ifPresent(found -> findings.add(Finding.of(found)));
+            machine.examineLinks(located, heartbeats).ifPresent(found -> findings.add(Finding.of(found)));
         }
     }
 
@@ -263,7 +264,8 @@ public final class Checkup {
     }
 
     private void failover(List<Finding> findings) throws IOException {
-        List<Path> images = guests.stream().flatMap(guest -> guest.images().stream()).toList();
+        List<Path> images =
+                guests.stream().flatMap(guest -> guest.images().stream()).toList();
         for (Path image : images) {
             machine.examineImage(image).ifPresent(found -> findings.add(Finding.of(found)));
         }

@@ -113,7 +113,8 @@ public final class PoolCreateCommand implements Callable<Integer> {
                 + settings.get("policy").orElse("xenserver") + ", timings "
                 + settings.get("timings").orElse("custom"));
         out.println("  failover   "
-                + storage.failoverTime(file.pool(), StatefileDisk.addDevice(disk, List.of(shared))).sentence());
+                + storage.failoverTime(file.pool(), StatefileDisk.addDevice(disk, List.of(shared)))
+                        .sentence());
         if (!StatefileDisk.isEtcd(disk)) {
             storage.examineStatefile(disk, file.pool().timings())
                     .forEach(

@@ -71,7 +71,7 @@ class XeTranslatorTest {
     void shouldSayWhatItCannotDo() {
         refuses("vm-strat vm=web", "write vm-start");
         refuses("pool-recover-slaves", "elect their master");
- refuses("host-reboot address=10.0.0.2", "Nothing was done");
+        refuses("host-reboot address=10.0.0.2", "Nothing was done");
         refuses("host-evacuate address=10.0.0.2", "host=NAME");
         refuses("vm-start", "not found: vm=");
         refuses("vm-migrate vm=web", "not found: host=");

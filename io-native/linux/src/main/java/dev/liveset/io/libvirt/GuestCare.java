@@ -50,10 +50,10 @@ final class GuestCare {
     }
 
     void onStart(VmId vm) {
- disks.onStart(vm);
- }
+        disks.onStart(vm);
+    }
 
- VmSight sight(VmId vm, VmState seen, DomainState state) {
+    VmSight sight(VmId vm, VmState seen, DomainState state) {
         if (!state.isPausedByDiskError()) {
             VmSight sight = new VmSight(vm, seen, state.words(), state.memoryMib(), DiskError.NONE);
             return disks.hangs(vm) ? sight.withHangingDisk() : sight;

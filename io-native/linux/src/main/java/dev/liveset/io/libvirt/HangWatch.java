@@ -31,10 +31,10 @@ final class HangWatch {
         private volatile Long beganNanos;
 
         Probe(Xml source) {
- mustAnswer = source.attribute("protocol").isEmpty();
- }
+            mustAnswer = source.attribute("protocol").isEmpty();
+        }
 
- void begin(Xml source) {
+        void begin(Xml source) {
             if (beganNanos != null) {
                 return;
             }
@@ -109,7 +109,8 @@ final class HangWatch {
                         && !disk.isOptional()
                         && Set.of("", "nbd").contains(source.attribute("protocol"))) {
                     now.computeIfAbsent(
-                                    disk.target() + " " + disk.image(), key -> before.getOrDefault(key, new Probe(source)))
+                                    disk.target() + " " + disk.image(),
+                                    key -> before.getOrDefault(key, new Probe(source)))
                             .begin(source);
                 }
             }

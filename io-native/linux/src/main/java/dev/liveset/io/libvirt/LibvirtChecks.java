@@ -29,7 +29,8 @@ public final class LibvirtChecks {
     }
 
     /** Adds what the VM lacks for a start on this host, and returns the VM, whose storage needs a check of its own. */
-    public static Optional<LibvirtDomains.Domain> vm(LibvirtDomains libvirt, VmId vm, List<Finding> findings) throws InterruptedException {
+    public static Optional<LibvirtDomains.Domain> vm(LibvirtDomains libvirt, VmId vm, List<Finding> findings)
+            throws InterruptedException {
         try {
             LibvirtDomains.Domain domain = libvirt.shared(vm);
             for (StartProblem problem : domain.problems()) {

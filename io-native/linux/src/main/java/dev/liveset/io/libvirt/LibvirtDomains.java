@@ -28,7 +28,13 @@ public final class LibvirtDomains implements AutoCloseable {
      * @param problems what the domain lacks on this host
      */
     public record Domain(
-            VmId id, String name, long memoryMib, boolean runsHere, List<Path> images, boolean usesCeph, List<StartProblem> problems) {}
+            VmId id,
+            String name,
+            long memoryMib,
+            boolean runsHere,
+            List<Path> images,
+            boolean usesCeph,
+            List<StartProblem> problems) {}
 
     /**
      * Throws {@link dev.liveset.LivesetException} if the libvirt library is not installed.
@@ -69,7 +75,9 @@ public final class LibvirtDomains implements AutoCloseable {
                 host.files.parse(vm).child("name").content(),
                 host.files.memoryMib(vm),
                 runs(vm),
-                check.images(), check.usesCeph(), check.problems());
+                check.images(),
+                check.usesCeph(),
+                check.problems());
     }
 
     /**
@@ -106,7 +114,9 @@ public final class LibvirtDomains implements AutoCloseable {
                 name,
                 Math.max(view.runningMib(), host.files.memoryMib(vm, next)),
                 view.isActive(),
-                check.images(), check.usesCeph(), check.problems()));
+                check.images(),
+                check.usesCeph(),
+                check.problems()));
     }
 
     /**

@@ -276,7 +276,7 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
     @Override
     public void start(VmRecord vm, Permit permit) throws IOException, InterruptedException {
         start.start(vm.vm());
- guests.onStart(vm.vm());
+        guests.onStart(vm.vm());
     }
 
     /** Powers the VM off immediately, without a guest shutdown. */

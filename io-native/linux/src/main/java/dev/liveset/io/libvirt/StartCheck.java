@@ -79,7 +79,8 @@ final class StartCheck {
 
     boolean usesCeph() {
         return Disk.of(domain).stream()
-                .anyMatch(disk -> disk.xml().child("source").attribute("protocol").equals("rbd"));
+                .anyMatch(
+                        disk -> disk.xml().child("source").attribute("protocol").equals("rbd"));
     }
 
     private void lacks(String what, String fix) {

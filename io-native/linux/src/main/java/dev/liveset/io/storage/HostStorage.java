@@ -109,10 +109,11 @@ public final class HostStorage {
 
     private Optional<StorageFinding> examineRbd(Path statefile) throws IOException {
         for (RbdImage image : rbdImages(statefile)) {
- if (image.hasExclusiveLock()) {
+            if (image.hasExclusiveLock()) {
                 return Optional.of(new StorageFinding(
                         true,
-                        "The RBD image " + image.name() + " has the feature exclusive-lock. A host that dies with that lock"
+                        "The RBD image " + image.name()
+                                + " has the feature exclusive-lock. A host that dies with that lock"
                                 + " stalls the statefile, which can reset all other hosts.",
                         "Use an image without it: rbd create --size 64M --image-feature layering POOL/IMAGE"));
             }
@@ -144,16 +145,16 @@ public final class HostStorage {
         Set<MountTable.Entry> used = new LinkedHashSet<>();
         for (Path image : images) {
             used.add(mount(image));
- time = rbdImages(image).isEmpty() ? time : time.withCeph();
+            time = rbdImages(image).isEmpty() ? time : time.withCeph();
         }
         for (MountTable.Entry mount : used) {
             if (NfsLocks.lastUntilReboot(mount)) {
                 return time.withLastingLocks("the NFSv3 locks on " + mount.point());
             } else if (NfsLocks.hasLease(mount)) {
                 time = time.withLocks("the NFS lease on " + mount.point(), NfsLocks.lease(root, mount));
- } else if (mount.type().contains("ceph")) {
- time = time.withCeph();
- }
+            } else if (mount.type().contains("ceph")) {
+                time = time.withCeph();
+            }
         }
         return time;
     }

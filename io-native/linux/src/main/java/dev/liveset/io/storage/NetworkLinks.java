@@ -25,9 +25,9 @@ record NetworkLinks(Path classes) {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(server, 1));
             return of(socket.getLocalAddress());
- } catch (SocketException e) {
- return Set.of(); // Its name is unknown, or it has no route.
- }
+        } catch (SocketException e) {
+            return Set.of(); // Its name is unknown, or it has no route.
+        }
     }
 
     private Set<String> cards(String device) throws IOException {

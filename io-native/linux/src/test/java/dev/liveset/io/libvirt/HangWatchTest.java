@@ -35,8 +35,8 @@ class HangWatchTest {
     private long now;
     private String attributes = "";
     private final HangWatch watch = new HangWatch(
-            vm -> Optional.of("<domain><devices><disk type='file' device='disk'><source file='" + directory
-                    + "/image' " + attributes + "/><target dev='vda'/></disk></devices></domain>"),
+            vm -> Optional.of("<domain><devices><disk type='file' device='disk'><source file='" + directory + "/image' "
+                    + attributes + "/><target dev='vda'/></disk></devices></domain>"),
             tasks::add,
             () -> now);
 
@@ -52,8 +52,8 @@ class HangWatchTest {
         Path image = Files.write(directory.resolve("image"), new byte[512]);
         look();
         assertTrue(watch.hangs(VM));
- tasks.remove().run();
- assertFalse(watch.hangs(VM));
+        tasks.remove().run();
+        assertFalse(watch.hangs(VM));
         look();
         look();
         assertTrue(watch.hangs(VM));

@@ -97,7 +97,7 @@ class HostStorageTest {
     }
 
     private static PoolConfig pool() {
- return new PoolConfig(
+        return new PoolConfig(
                 "p",
                 Generation.parse(new UUID(1, 1).toString()),
                 List.of(new HostConfig(
@@ -150,10 +150,14 @@ class HostStorageTest {
     @Test
     void shouldCountTheWaitOfCephAndMissAnImageAtBoot() throws IOException {
         Path disk = Path.of("/dev/rbd77");
-        link("sys/class/block/rbd77", write("sys/devices/rbd/77/block/rbd77/dev", "").getParent());
+        link(
+                "sys/class/block/rbd77",
+                write("sys/devices/rbd/77/block/rbd77/dev", "").getParent());
         write("sys/bus/rbd/devices/77/pool", "vms\n");
         write("sys/bus/rbd/devices/77/name", "statefile\n");
-        assertEquals("Ceph's wait for a dead host (60 s)", storage.failoverTime(pool(), List.of(disk)).largestPart());
+        assertEquals(
+                "Ceph's wait for a dead host (60 s)",
+                storage.failoverTime(pool(), List.of(disk)).largestPart());
 
         link("etc/systemd/system/multi-user.target.wants/rbdmap.service", Path.of("unit"));
         write("etc/ceph/rbdmap", "#vms/statefile id=libvirt\n");
@@ -172,7 +176,7 @@ class HostStorageTest {
                 .orElseThrow()
                 .what()
                 .contains("link eth0"));
- assertTrue(storage.examineLinks(List.of("127.0.0.2"), heartbeats).isPresent());
+        assertTrue(storage.examineLinks(List.of("127.0.0.2"), heartbeats).isPresent());
         assertEquals(Optional.empty(), storage.examineLinks(on(""), heartbeats));
 
         write("sys/class/net/lo/lower_eth1", "");
