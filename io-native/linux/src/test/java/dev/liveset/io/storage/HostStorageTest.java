@@ -186,7 +186,7 @@ class HostStorageTest {
 
     @Test
     void shouldCheckANewFileButSpareOneWithData() throws Exception {
-        Path file = root.resolve("disk");
+        Path file = Files.createFile(root.resolve("disk")); // Another machine has just begun its check.
         StorageCheck check = new StorageCheck("disk", file, () -> FileStatefileVdi.open(file));
         StorageCheck.Result alone = check.run(Duration.ZERO, OptionalInt.of(0), false);
         assertFalse(alone.passed());
