@@ -1,6 +1,7 @@
 package dev.liveset.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.daemon.cli.XeCommand;
@@ -81,6 +82,7 @@ class OperatingIT {
         makeMistakes();
         manageSeveralVms();
         followTheManualOfXe();
+        setPlacementRules();
         rebootAsWithXe();
 
         shutDownAndRestartThePool();
@@ -129,6 +131,7 @@ class OperatingIT {
                 "No VM was imported. list, line "
                         + Files.readAllLines(directory.resolve("pool/list")).size());
         refused("why new", "no host or VM 'new'");
+        says(1, "alert test", "No alert program is configured on alpha");
     }
 
     /** Runs a command on alpha, in this JVM, and returns what it prints. */
@@ -157,6 +160,10 @@ class OperatingIT {
                 "assigned to beta. If it is running there, migrate it: liveset vm migrate web gamma");
         says(0, "vm set a web hosts=gamma", "The settings of web were changed. It stays on beta until");
         says(1, "vm migrate web alpha", "liveset vm set web hosts=gamma,alpha");
+        says(0, "vm set web hosts=beta", "The settings of web were changed.");
+        String refusal = says(1, "host maintenance beta", "web");
+        assertFalse(refusal.contains("host on"), refusal);
+        says(0, "host on beta", "beta is already online.");
         says(0, "vm set a web hosts=all", "The settings of a were changed.");
         says(0, "vm restart web --wait", "web is running on beta.");
         says(0, "vm show a web --json", "\"order\":\"3\"");
@@ -164,6 +171,21 @@ class OperatingIT {
         says(0, "vm stop a --wait", "a is stopped.");
         says(0, "vm remove a", "a was removed");
         says(0, "rebalance --apply", "The pool is balanced");
+    }
+
+    private void setPlacementRules() throws Exception {
+        List<String> page = Files.readAllLines(PAGE);
+        String section = String.join(" ", page.subList(page.indexOf("## Placement"), page.indexOf("## Start groups")));
+        Path pool = directory.resolve("pool");
+        order(pool, "alpha", "vm add db1 64 MiB");
+        for (String words : spans(section)) {
+            if (words.startsWith("liveset ")) {
+                order(pool, "alpha", words.substring("liveset ".length()));
+            }
+        }
+        await("liveset vm export --state-dir alpha", text -> text.contains("tolerate-rack=yes"));
+        order(pool, "alpha", "ha tolerate-rack no");
+        order(pool, "alpha", "vm remove db1");
     }
 
     private void followTheManualOfXe() {

@@ -10,6 +10,7 @@ import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.member.HostView;
 import dev.liveset.member.MemberState;
+import dev.liveset.member.PoolView;
 import dev.liveset.member.VmView;
 import java.util.List;
 import java.util.Set;
@@ -36,7 +37,10 @@ final class HostVerbs {
 
     static Reply on(Call call) {
         UUID host = call.target();
-        String joins = call.nameOf(host) + " is rejoining the pool; 'liveset status' shows when it is online.";
+        String joins = call.nameOf(host)
+                + (call.isIn() && stays(call.view(), host)
+                        ? " is already online."
+                        : " is rejoining the pool; 'liveset status' shows when it is online.");
         if (host.equals(call.member.id()) || !call.isIn()) {
             requireHere(call);
             String late = joins + " Keep it running until then, or it stays in maintenance.";
@@ -77,11 +81,16 @@ final class HostVerbs {
                     : left(call, name, down);
         } catch (CompletionException e) {
             return call.refused(Replies.refusal(e).text()
-                    + (redirect.isEmpty()
+                    + (redirect.isEmpty() && !stays(call.member.view().join(), host)
                             ? " For details, see 'liveset status'. To keep the host in the pool: "
                                     + ShellWords.command("host", "on", name)
                             : redirect));
         }
+    }
+
+    /** Whether the host is known to be online, and not on its way out. */
+    private static boolean stays(PoolView view, UUID host) {
+        return !view.isStale() && view.host(host).map(HostView::state).orElse(null) == HostView.State.ONLINE;
     }
 
     private static List<String> running(Call call) {
