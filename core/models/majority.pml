@@ -2,11 +2,14 @@
  *
  * Host 0 holds the lease, host 1 removes it, and the others report to host 1. Every host sends a heartbeat in every
  * tick. Any packet may be lost, or delayed for any time. silence.pml covers the faults of the disk.
+ *
+ * A host that reboots is joining until it becomes a member, which it may do at any time and without telling host 1.
+ * Host 1 survives every round, so safety does not depend on whom its verdict counts.
  */
 #include "common.pml"
 
 mtype = { MAJORITY_RENEWS, RENEWAL_FROM_SENDING, HALF_REPORTS, REPORT_ENDS_AT_ECHO, PERIOD_IS_COMMON,
-          PERIOD_ON_STATEFILE, NEW_BOOT_KNOWS_NO_PAST };
+          PERIOD_ON_STATEFILE, NEW_BOOT_KNOWS_NO_PAST, JOINER_RENEWS_NOTHING };
 
 #ifndef TICKS
 #define TICKS 6                      /* the length of a run */
@@ -22,6 +25,7 @@ byte echo[4];                        /* when the newest packet that a host has a
 byte heard[4];                       /* when that host last heard the holder, as far as it knows */
 byte silence[4], sentAt[4];          /* its report on the network; at best it echoes a packet of the same tick */
 byte from[4], upTo[4];              /* when it heard nothing, as host 1 concludes */
+bool joining[4];                     /* such a host reports that it has heard nothing since its boot */
 
 #define ALIVE (time <= evidence + W)
 #define PEERS(test, x) (test(1, x) + (N > 2 && test(2, x)) + (N > 3 && test(3, x)))
@@ -42,12 +46,14 @@ byte from[4], upTo[4];              /* when it heard nothing, as host 1 conclude
 /* ---- The world. It stops when the holder is dead, because any removal is safe from then on. ---- */
 
 #define HEARS(h) \
-    :: d_step { echo[h] < time -> echo[h]++; heard[h] = time }
+    :: d_step { echo[h] < time && (!joining[h] || OFF(JOINER_RENEWS_NOTHING)) -> echo[h]++; \
+                heard[h] = (joining[h] -> heard[h] : time) }
 #define REPORTS(h) \
     :: d_step { time - heard[h] >= PERIOD -> silence[h] = time - heard[h]; sentAt[h] = time } \
     :: d_step { sentAt[h] > 0 -> from[h] = time - silence[h]; upTo[h] = (OFF(REPORT_ENDS_AT_ECHO) -> time : sentAt[h]); \
                 silence[h] = 0; sentAt[h] = 0 } \
-    :: d_step { FAULT(true); heard[h] = (OFF(NEW_BOOT_KNOWS_NO_PAST) -> 0 : time) }
+    :: d_step { FAULT(true); heard[h] = (OFF(NEW_BOOT_KNOWS_NO_PAST) -> 0 : time); joining[h] = true } \
+    :: d_step { joining[h] -> joining[h] = false }
 
 active proctype world() {
 end:do

@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * @param self the index of this host
  * @param configuredHosts the pool's hosts, without vacant slots
  * @param liveset the current liveset
- * @param gone the configured hosts that are definitely in no host's liveset, or have left cleanly
+ * @param gone the configured hosts that are in no liveset, are still asking to join, or have left cleanly
  * @param hbd the members that this host hears, after the views were merged
  * @param sfd the members that this host sees writing to the statefile, after the views were merged
  * @param statefileElsewhere whether any other member is seen to have the statefile

@@ -395,8 +395,11 @@ final class FaultHandler {
         view.sr2 = state.sr2;
         view.besideXhad = state.pool.mode() == PoolConfig.Mode.INTEROP;
         view.excluded = state.listed();
-        view.gone = state.gone() | state.departed();
-        view.leftBehind = state.leftBehind();
+        // A host that is still asking to join is on no other side. If it enters after all, the lease and the silence
+        // rule cover that: neither relies on this view.
+        long asking = view.besideXhad ? HostSet.EMPTY : seen.heardJoining & state.hbdomain & ~state.current;
+        view.gone = state.gone() | state.departed() | asking;
+        view.leftBehind = state.leftBehind() | asking;
         System.arraycopy(seen.heardHbdomain, 0, view.heardHbdomain, 0, seen.hostCount);
         System.arraycopy(seen.readHbdomain, 0, view.readHbdomain, 0, seen.hostCount);
         System.arraycopy(seen.readSfdomain, 0, view.readSfdomain, 0, seen.hostCount);

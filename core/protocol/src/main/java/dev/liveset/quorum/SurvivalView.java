@@ -27,10 +27,10 @@ public final class SurvivalView {
     public boolean besideXhad;
 
     public long excluded;
-    /** The configured hosts that are definitely in no liveset, or have left cleanly. */
+    /** The configured hosts that are in no liveset, are still asking to join, or have left cleanly. */
     public long gone;
     /**
-     * The hosts in {@link #gone} that are dead and will not form their own liveset while others run under survival rule
+     * The hosts in {@link #gone} that will not form their own liveset while others run under survival rule
      * 2.
      */
     public long leftBehind;
