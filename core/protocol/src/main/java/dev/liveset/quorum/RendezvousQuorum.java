@@ -283,7 +283,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
             readCompleted = false;
             state.confirmedHosts.update();
             // The host has access if this read completed and its own section changed within T2.
-            state.statefileAccess = nowNanos - seen.movedNanos[state.self] < state.timings.statefileTimeoutNanos();
+            state.statefileAccess = domains.hasMoved(state.self, nowNanos);
         }
         if (state.starting) {
             state.rules.hit(start.advance(nowNanos));

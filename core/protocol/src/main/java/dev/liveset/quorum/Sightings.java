@@ -36,6 +36,9 @@ public final class Sightings {
     final long[] heardHbdomain = new long[HostSet.MAX_HOSTS];
     final long[] heardSfdomain = new long[HostSet.MAX_HOSTS];
     final int[] heardPhase = new int[HostSet.MAX_HOSTS];
+    /** How long each host had not read back a write of its own; negative if it never has. */
+    final long[] heardStallNanos = new long[HostSet.MAX_HOSTS];
+
     long heardJoining;
     long heardSr2;
     long heardAccelerate;
@@ -221,6 +224,7 @@ public final class Sightings {
         heardHbdomain[host] = beat.hbdomain;
         heardSfdomain[host] = beat.sfdomain;
         heardPhase[host] = beat.phase;
+        heardStallNanos[host] = beat.sinceStatefileMillis[host] * 1_000_000L;
         heardJoining = put(heardJoining, host, beat.joining);
         heardSr2 = put(heardSr2, host, beat.sr2);
         heardAccelerate = put(heardAccelerate, host, beat.sfAccelerate);
