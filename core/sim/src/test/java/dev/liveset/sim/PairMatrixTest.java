@@ -72,9 +72,23 @@ class PairMatrixTest {
                 "2/xenserver/pool/maintenance:h1/vm-crash:h1/+10",
                 "3/majority/pool/maintenance:h1/vm-crash:h1/+10",
                 "2/xenserver/pool/shut-down:h2/hypervisor-down:h2/-2",
+                // The storage fails between two processes, so one host has stopped writing well before the other.
+                "2/xenserver/pool/change-key/storage-outage/+25.8",
+                // A member fails when only the other one has accepted a joining host.
+                "3/majority/pool/power-on:h2/power-cut:h3/+0.958",
+                "3/majority/pool/power-on:h2/cable:h1/+3.424",
+                // The next process finishes a departure whose answer is lost.
+                "2/majority/pool/reboot:h2/daemon-crash:h2/+20.325",
             })
     void doesNoHarm(String pair) {
         assertEquals(Map.of(), MATRIX.play(Pair.parse(pair), log -> {}).harms());
+    }
+
+    @Test
+    void aRestartedDaemonOutlastsAnOutageThatIsNoticedLaterThanALostNetwork() {
+        PairMatrix.of(TimingPresets.patient())
+                .play("2/xenserver/pool/restart-daemon:h2/storage-outage/+1")
+                .check();
     }
 
     @Test

@@ -17,6 +17,8 @@ final class Wishes {
         SWITCHED_OFF,
         NO_POWER,
         SHUTTING_DOWN,
+        /** It has left for a shutdown, but the answer was lost, so nobody switches it off. */
+        LEFT,
         MAINTENANCE,
         REMOVED
     }
