@@ -126,14 +126,17 @@ final class Procedures {
     private CompletableFuture<Boolean> leave(SimHost host) {
         CompletableFuture<?> empty = pool.births().hasOwnScheduler() ? stack.evacuate(host) : now(() -> {});
         int life = host.life();
-        return empty.thenCompose(any -> console.ask(host, Member::leaveForReboot)).thenApply(status -> {
-            if (status == Status.UNKNOWN) {
-                // The next process may finish the command. Only a clean end in the same boot counts as that.
-                var unused = console.when(() -> host.life() == life && !host.isMeantToRun(), Pace.recoveryNanos(pool.config().timings()))
-                        .thenAccept(hasLeft -> wishes.set(host, Absence.LEFT, hasLeft));
-            }
-            return status == Status.DONE;
-        });
+        return empty.thenCompose(any -> console.ask(host, Member::leaveForReboot))
+                .thenApply(status -> {
+                    if (status == Status.UNKNOWN) {
+                        // The next process may finish the command. Only a clean end in the same boot counts as that.
+                        var unused = console.when(
+                                        () -> host.life() == life && !host.isMeantToRun(),
+                                        Pace.recoveryNanos(pool.config().timings()))
+                                .thenAccept(hasLeft -> wishes.set(host, Absence.LEFT, hasLeft));
+                    }
+                    return status == Status.DONE;
+                });
     }
 
     CompletableFuture<Boolean> reboot(SimHost host) {
