@@ -18,6 +18,7 @@ import dev.liveset.recovery.local.OwnManifest;
 import dev.liveset.recovery.master.AssignmentRule.Judgement;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
+import java.util.function.Predicate;
 
 /** Collects the inputs of the {@link AssignmentRule} (E4) from the view, the manifests and the table. */
 final class AssignmentFacts {
@@ -77,6 +78,11 @@ final class AssignmentFacts {
         }
         return true;
     }
+
+/** Whether the host can take VMs, and no other host may be running this one. */
+boolean mayAssign(VmId vm, int host, RecoveryView view) {
+return isReceiving(host, view) && isClear(vm, host, view);
+}
 
     /** Returns why the VM cannot start until an operator has dealt with a host outside the liveset, or else null. */
     String whyHeld(VmId vm, RecoveryView view) {
@@ -142,20 +148,13 @@ final class AssignmentFacts {
         if (permit == null) {
             return true;
         }
-        RuleBranch decision = judgePermit(vm, permit, view);
-        rules.hit(decision);
-        return decision != RuleBranch.E4_PERMIT_NOT_ANSWERED;
-    }
-
-    private RuleBranch judgePermit(VmId vm, Permit permit, RecoveryView view) {
         boolean answered = answer(vm, permit) != null;
         Judgement host = judge(permit.host(), vm, view);
         boolean ended = AssignmentRule.ended(true, answered, host, settings.acceptsUnarmed())
                 || host == Judgement.MAY_STILL_CLAIM && isOfFormerAgent(permit);
-        if (!ended) {
-            return RuleBranch.E4_PERMIT_NOT_ANSWERED;
-        }
-        return answered ? RuleBranch.E4_PERMIT_ANSWERED : RuleBranch.E4_PERMIT_OF_A_HOST_THAT_IS_OUT;
+        RuleBranch why = answered ? RuleBranch.E4_PERMIT_ANSWERED : RuleBranch.E4_PERMIT_OF_A_HOST_THAT_IS_OUT;
+rules.hit(ended ? why : RuleBranch.E4_PERMIT_NOT_ANSWERED);
+return ended;
     }
 
     /**
@@ -175,11 +174,43 @@ final class AssignmentFacts {
         return known == null ? null : known.answer(vm, permit);
     }
 
+/** Returns the answer to the VM's assignment, or null. */
+Answer answer(VmRecord record) {
+return record.assignment() == null ? null : answer(record.vm(), record.assignment());
+}
+
+boolean isAnswered(VmRecord record, Answer.Kind kind) {
+Answer answer = answer(record);
+return answer != null && answer.kind() == kind;
+}
+
     /** Returns a member's claim on the VM, or null. */
     Claim claim(int host, VmId vm, RecoveryView view) {
         KnownManifest known = current(host, view);
         return known == null ? null : known.claim(vm);
     }
+
+/** Returns the claim of the member that the VM is assigned to, under any permit, or null. */
+Claim assignedClaim(VmRecord record, RecoveryView view) {
+return record.assignment() == null ? null : claim(record.assignment().host(), record.vm(), view);
+}
+
+/** Whether a member runs the VM under its assignment. */
+boolean runsAsAssigned(VmRecord record, RecoveryView view) {
+Claim claim = assignedClaim(record, view);
+return claim != null && claim.state() == ClaimState.RUNNING && claim.permit().equals(record.assignment());
+}
+
+/** Whether the VM runs as assigned, and no other member has found a copy. */
+boolean isMovable(VmRecord record, RecoveryView view) {
+return runsAsAssigned(record, view) && finder(record.vm(), record.assignment().host(), view) < 0;
+}
+
+/** Whether the VM's {@link #claimer} has it without a permit. */
+boolean isFound(VmId vm, RecoveryView view) {
+int claimer = claimer(vm, view);
+return claimer >= 0 && claim(claimer, vm, view).permit().epoch() == 0;
+}
 
     /** Returns the member that claims the VM, other than as the destination of a move, or -1 if there is none. */
     int claimer(VmId vm, RecoveryView view) {
@@ -209,18 +240,12 @@ final class AssignmentFacts {
         if (!record.desiredRunning()) {
             return claimers == HostSet.EMPTY;
         }
-        Permit given = record.assignment();
-        if (given == null || claimers != HostSet.of(given.host()) || HostSet.contains(view.vacant, given.host())) {
-            return false;
-        }
-        Claim claim = claim(given.host(), record.vm(), view);
-        return claim != null
-                && claim.state() == ClaimState.RUNNING
-                && claim.permit().equals(given)
+        Claim claim = assignedClaim(record, view);
+return runsAsAssigned(record, view) && claimers == HostSet.of(record.assignment().host()) && (claimers & view.vacant) == HostSet.EMPTY
                 && claim.migration() == Claim.Migration.NONE
                 && claim.problem() == Claim.Problem.NONE
                 && claim.largerMib() <= record.memoryMib()
-                && answer(record.vm(), given) == null;
+                && answer(record) == null;
     }
 
     /** Whether the host that moved the VM away is still trying to find out where the VM is running (E6). */
@@ -313,6 +338,18 @@ final class AssignmentFacts {
         boolean current = known != null && known.manifest().incarnation() == view.incarnation[host];
         return current ? known : null;
     }
+
+/** Returns those of the hosts whose {@link #current} manifest is known and passes the test. */
+long members(long hosts, Predicate<Manifest> test, RecoveryView view) {
+long members = HostSet.EMPTY;
+for (long rest = hosts; rest != 0; rest &= rest - 1) {
+KnownManifest known = current(HostSet.lowest(rest), view);
+if (known != null && test.test(known.manifest())) {
+members = HostSet.with(members, HostSet.lowest(rest));
+}
+}
+return members;
+}
 
     /**
      * Whether VMs may be assigned to the host: it is a member, has promised this epoch, and has a watchdog that would

@@ -13,7 +13,6 @@ import dev.liveset.failover.targets.Targets;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Claim;
-import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.RecoveryActions;
@@ -22,7 +21,6 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmRecord.Hold;
 import dev.liveset.recovery.master.Planning.Stage;
-import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -205,22 +203,14 @@ final class Evacuation {
     }
 
     private Claim.Problem problem(VmRecord record, RecoveryView view) {
-        Permit given = record.assignment();
-        Claim claim = given == null ? null : assignmentFacts.claim(given.host(), record.vm(), view);
+        Claim claim = assignmentFacts.assignedClaim(record, view);
         return claim == null ? Claim.Problem.NONE : claim.problem();
     }
 
     /** Returns the members that check a VM's disks before they accept it. An earlier release would not. */
-    private long rescuers(RecoveryView view) {
-        long hosts = HostSet.EMPTY;
-        for (long rest = view.liveset; rest != 0; rest &= rest - 1) {
-            KnownManifest known = assignmentFacts.current(HostSet.lowest(rest), view);
-            if (known != null && Capabilities.of(known.manifest()).checksDisks()) {
-                hosts = HostSet.with(hosts, HostSet.lowest(rest));
-            }
-        }
-        return hosts;
-    }
+private long rescuers(RecoveryView view) {
+return assignmentFacts.members(view.liveset, host -> Capabilities.of(host).checksDisks(), view);
+}
 
     /** Whether the VM is on one of the given hosts and is not being stopped anyway. */
     private boolean isToGo(VmRecord record, long hosts, RecoveryView view) {
@@ -246,7 +236,7 @@ final class Evacuation {
             failures.open(record.vm()).onFailedMove(attempt.to, view.nowNanos);
         }
         attempt.to = NOWHERE;
-        if (!isMovable(record, view)) {
+        if (!assignmentFacts.isMovable(record, view)) {
             if (view.nowNanos - attempt.sinceNanos >= SETTLE_NANOS) {
                 stays(record);
             } else {
@@ -264,14 +254,7 @@ final class Evacuation {
         return true;
     }
 
-    private boolean isMovable(VmRecord record, RecoveryView view) {
-        int source = record.assignment().host();
-        Claim claim = assignmentFacts.claim(source, record.vm(), view);
-        return claim != null
-                && claim.state() == ClaimState.RUNNING
-                && claim.permit().equals(record.assignment())
-                && assignmentFacts.finder(record.vm(), source, view) < 0;
-    }
+
 
     private void move(VmRecord record, int to, RecoveryView view) {
         Attempt attempt = attempts.get(record.vm());

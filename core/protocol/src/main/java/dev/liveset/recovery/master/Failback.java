@@ -6,9 +6,6 @@ import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.targets.Placing;
 import dev.liveset.failover.targets.Targets;
 import dev.liveset.recovery.Attribute;
-import dev.liveset.recovery.Claim;
-import dev.liveset.recovery.ClaimState;
-import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoveryView;
@@ -104,7 +101,7 @@ final class Failback {
     }
 
     private boolean isDue(VmRecord record, RecoveryView view) {
-        if (!runsUndisturbed(record, view)) {
+        if (record.move() != null || !record.desiredRunning() || record.hold() != VmRecord.Hold.NONE || !assignmentFacts.isMovable(record, view)) {
             return false;
         }
         if (HostSet.contains(
@@ -118,29 +115,15 @@ final class Failback {
         return view.nowNanos - dueNanos.get(record.vm()) >= 0 && destinations(record, view) != 0;
     }
 
-    private boolean runsUndisturbed(VmRecord record, RecoveryView view) {
-        Permit given = record.assignment();
-        if (given == null || record.move() != null || !record.desiredRunning() || record.hold() != VmRecord.Hold.NONE) {
-            return false;
-        }
-        Claim claim = assignmentFacts.claim(given.host(), record.vm(), view);
-        return claim != null
-                && claim.state() == ClaimState.RUNNING
-                && claim.permit().equals(given)
-                && assignmentFacts.finder(record.vm(), given.host(), view) < 0;
-    }
+
 
     private long destinations(VmRecord record, RecoveryView view) {
         return available(record, view) & ~failures.of(record.vm()).barredForFailback(view.nowNanos);
     }
 
-    private long available(VmRecord record, RecoveryView view) {
-        long hosts = record.attributes().hosts(Attribute.PREFER) & PlacementRules.fitHosts(record) & view.liveset;
-        for (long rest = hosts; rest != 0; rest &= rest - 1) {
-            hosts = model.isTarget(HostSet.lowest(rest), view) ? hosts : HostSet.without(hosts, HostSet.lowest(rest));
-        }
-        return hosts;
-    }
+private long available(VmRecord record, RecoveryView view) {
+return model.targetsAmong(record.attributes().hosts(Attribute.PREFER) & PlacementRules.fitHosts(record), view);
+}
 
     private void move(int place, RecoveryView view, RecoveryActions actions) {
         VmRecord record = table.at(place);

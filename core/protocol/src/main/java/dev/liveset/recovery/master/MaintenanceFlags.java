@@ -1,10 +1,10 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
+import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.RecoveryView;
-import dev.liveset.recovery.regions.KnownManifest;
 
 /** Maintains the per-host flags in the pool table: in maintenance, leaving for a reboot, and asked to return. */
 final class MaintenanceFlags {
@@ -45,26 +45,15 @@ final class MaintenanceFlags {
             rebooting &= holdingPermits(view); // One of the hosts is already back. These are certainly not.
         }
         long maintenance = now.maintenance() & ~view.vacant;
-        long recalled = now.recalled() & ~view.vacant & ~back(now.recalled(), view);
+        // A host that has left may still be in the liveset, so its manifest decides whether it is back.
+long back = assignmentFacts.members(now.recalled(), Manifest::mayClaim, view);
+long recalled = now.recalled() & ~view.vacant & ~back;
         if (isStale || maintenance != now.maintenance() || rebooting != now.rebooting() || recalled != now.recalled()) {
             set(maintenance, rebooting, recalled, view);
         }
     }
 
-    /**
-     * Returns those of the given hosts that are members and are not leaving. A host that has left stays in the liveset
-     * for a while.
-     */
-    private long back(long hosts, RecoveryView view) {
-        long back = HostSet.EMPTY;
-        for (long rest = hosts & view.liveset; rest != 0; rest &= rest - 1) {
-            KnownManifest known = assignmentFacts.current(HostSet.lowest(rest), view);
-            if (known != null && known.manifest().mayClaim()) {
-                back = HostSet.with(back, HostSet.lowest(rest));
-            }
-        }
-        return back;
-    }
+
 
     /**
      * Returns the members whose current incarnation has a permit in the table. They have been up since it was issued.

@@ -255,8 +255,7 @@ public final class MasterRole {
     private void correctSizes(RecoveryView view) {
         for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             VmRecord record = table.at(place);
-            Permit given = record.assignment();
-            Claim claim = given == null ? null : assignmentFacts.claim(given.host(), record.vm(), view);
+            Claim claim = assignmentFacts.assignedClaim(record, view);
             if (claim != null && claim.largerMib() > record.memoryMib()) {
                 VmRecord larger = VmRecord.agile(record.vm(), record.name(), claim.largerMib(), record.protection());
                 table.put(record.withSettings(larger, Set.of(VmSetting.MEMORY)));

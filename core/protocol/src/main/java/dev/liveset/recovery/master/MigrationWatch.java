@@ -119,8 +119,7 @@ final class MigrationWatch {
         if (claim.state() == ClaimState.RUNNING
                 && (claim.permit().equals(record.assignment())
                         || !mayBeMoving && assignmentFacts.isEnded(record.vm(), record.assignment(), view))
-                && assignmentFacts.isReceiving(host, view)
-                && assignmentFacts.isClear(record.vm(), host, view)) {
+                && assignmentFacts.mayAssign(record.vm(), host, view)) {
             table.put(record.withDesired(true).withAssignment(table.permit(host, view.incarnation[host])));
         }
     }

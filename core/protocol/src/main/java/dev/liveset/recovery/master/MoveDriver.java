@@ -3,7 +3,6 @@ package dev.liveset.recovery.master;
 import dev.liveset.HostSet;
 import dev.liveset.RuleBranch;
 import dev.liveset.recovery.Claim;
-import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
@@ -40,19 +39,13 @@ final class MoveDriver {
             VmRecord record = table.at(place);
             if (record.move() != null) {
                 rules.hit(record.hasMoveTurned() ? finish(record, view) : begin(record, view));
-            } else if (record.hold().isMoving() && isRunning(record, view)) {
+            } else if (record.hold().isMoving() && assignmentFacts.runsAsAssigned(record, view)) {
                 table.put(record.withHold(VmRecord.Hold.NONE));
             }
         }
     }
 
-    private boolean isRunning(VmRecord record, RecoveryView view) {
-        Permit given = record.assignment();
-        Claim claim = given == null ? null : assignmentFacts.claim(given.host(), record.vm(), view);
-        return claim != null
-                && claim.state() == ClaimState.RUNNING
-                && claim.permit().equals(given);
-    }
+
 
     /** A VM that its source must stop is marked, so that the pool follows the move until the VM runs again. */
     private void turn(VmRecord record, RecoveryView view) {
@@ -134,9 +127,7 @@ final class MoveDriver {
 
     /** Lets the destination start the VM, if no other host may be running it. */
     private RuleBranch go(VmRecord record, RecoveryView view) {
-        int destination = record.move().host();
-        if (!assignmentFacts.isReceiving(destination, view)
-                || !assignmentFacts.isClear(record.vm(), destination, view)) {
+        if (!assignmentFacts.mayAssign(record.vm(), record.move().host(), view)) {
             return null;
         }
         assign(record, view);

@@ -160,9 +160,7 @@ final class OrderedStops {
 
     /** No host stops a VM that another tool has started during its hold, so no other VM may wait for it. */
     private boolean isLeftAlone(VmRecord record, RecoveryView view) {
-        int host = record.isToRunNow() ? -1 : assignmentFacts.claimer(record.vm(), view);
-        return host >= 0
-                && assignmentFacts.claim(host, record.vm(), view).permit().epoch() == 0;
+        return !record.isToRunNow() && assignmentFacts.isFound(record.vm(), view);
     }
 
     /** A machine that is shutting down cannot wait for the VMs of other hosts. */
@@ -192,8 +190,7 @@ final class OrderedStops {
     }
 
     private boolean runsOn(VmRecord record, RecoveryView view) {
-        Permit given = record.assignment();
-        Claim claim = given == null ? null : assignmentFacts.claim(given.host(), record.vm(), view);
+        Claim claim = assignmentFacts.assignedClaim(record, view);
         return claim != null && claim.state() == ClaimState.RUNNING;
     }
 

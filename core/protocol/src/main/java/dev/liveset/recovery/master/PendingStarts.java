@@ -61,18 +61,18 @@ final class PendingStarts {
                 || record.hasMoveTurned() && assignmentFacts.isAwaited(record, view)) {
             return false;
         }
-        if (isOwed(record)) {
+        if (isOwed(record) || isProtected(record) || record.hasMoveTurned()) {
             return true;
         }
         boolean bestEffort = record.protection() == VmRecord.Protection.BEST_EFFORT && table.isHaEnabled();
-        Answer answer = assignmentFacts.answer(record.vm(), last);
+        Answer answer = assignmentFacts.answer(record);
         if (answer == null || answer.kind() == Answer.Kind.REFUSED && isOfFormerAgent(last, view)) {
-            return isProtected(record) || bestEffort || record.hasMoveTurned();
+            return bestEffort;
         }
-        if (bestEffort && answer.kind() == Answer.Kind.FAILED && !record.hasMoveTurned()) {
+        if (bestEffort && answer.kind() == Answer.Kind.FAILED) {
             return !failures.of(record.vm()).isExhausted();
         }
-        return isProtected(record) || answer.kind() == Answer.Kind.REFUSED || record.hasMoveTurned();
+        return answer.kind() == Answer.Kind.REFUSED;
     }
 
     private boolean isProtected(VmRecord record) {
@@ -102,7 +102,7 @@ final class PendingStarts {
         if (last == null) {
             return open;
         }
-        Answer answer = assignmentFacts.answer(record.vm(), last);
+        Answer answer = assignmentFacts.answer(record);
         if (answer != null && settings.acceptsUnarmed()) {
             KnownManifest known = assignmentFacts.current(last.host(), view);
             if (known != null && !known.manifest().armed()) {
@@ -135,7 +135,7 @@ final class PendingStarts {
     /** Records how the last permit of a VM that needs a host has ended. */
     void noteAnswer(VmRecord record, RecoveryView view) {
         Permit last = record.assignment();
-        Answer answer = last == null ? null : assignmentFacts.answer(record.vm(), last);
+        Answer answer = assignmentFacts.answer(record);
         if (answer == null || answer.kind() == Answer.Kind.STOPPED) {
             failures.of(record.vm()).forgetRestarts(); // A new command, or a new cause: every host gets a new chance.
             return;
@@ -200,7 +200,7 @@ final class PendingStarts {
      */
     String blocked(VmRecord record, RecoveryView view) {
         Permit last = record.assignment();
-        if (last == null || !record.desiredRunning() || assignmentFacts.answer(record.vm(), last) != null) {
+        if (last == null || !record.desiredRunning() || assignmentFacts.answer(record) != null) {
             return null;
         }
         Judgement host = assignmentFacts.judge(last.host(), record.vm(), view);

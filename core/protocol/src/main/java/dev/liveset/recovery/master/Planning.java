@@ -1,6 +1,5 @@
 package dev.liveset.recovery.master;
 
-import dev.liveset.HostSet;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.recovery.Probe;
 import dev.liveset.recovery.RecoveryActions;
@@ -152,7 +151,7 @@ final class Planning {
                 && subject == about
                 && edits == table.edits()
                 && liveset == view.liveset
-                && targets == targets(view);
+                && targets == model.targetsAmong(view.liveset, view);
     }
 
     /**
@@ -198,14 +197,8 @@ final class Planning {
         subject = about;
         edits = table.edits();
         liveset = view.liveset;
-        targets = targets(view);
+        targets = model.targetsAmong(view.liveset, view);
     }
 
-    private long targets(RecoveryView view) {
-        long hosts = HostSet.EMPTY;
-        for (long rest = view.liveset; rest != 0; rest &= rest - 1) {
-            hosts = model.isTarget(HostSet.lowest(rest), view) ? HostSet.with(hosts, HostSet.lowest(rest)) : hosts;
-        }
-        return hosts;
-    }
+
 }

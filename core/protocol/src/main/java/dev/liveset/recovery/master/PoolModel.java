@@ -7,7 +7,6 @@ import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.targets.Targets;
 import dev.liveset.recovery.Attribute;
-import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.RecoverySettings;
@@ -118,14 +117,8 @@ final class PoolModel {
 
     /** Returns the degraded hosts whose VMs should move, because another host is healthy. */
     long degraded(RecoveryView view) {
-        long degraded = HostSet.EMPTY;
-        for (long rest = view.liveset; rest != 0; rest &= rest - 1) {
-            Manifest.Fitness fitness = assignmentFacts.fitness(HostSet.lowest(rest), view);
-            if (fitness.degraded() && !fitness.unresponsive()) {
-                degraded = HostSet.with(degraded, HostSet.lowest(rest));
-            }
-        }
-        return degraded != 0 && hasHealthyTarget(view) ? degraded : HostSet.EMPTY;
+        long degraded = assignmentFacts.members(view.liveset, host -> host.fitness().degraded() && !host.fitness().unresponsive(), view);
+return degraded != 0 && hasHealthyTarget(view) ? degraded : HostSet.EMPTY;
     }
 
     private boolean isWilling(int host, RecoveryView view) {
@@ -135,14 +128,15 @@ final class PoolModel {
                 && !table.hostAttributes(host).isSet(Attribute.CORDONED);
     }
 
-    private boolean hasTarget(long hosts, RecoveryView view) {
-        for (long rest = hosts & view.liveset; rest != 0; rest &= rest - 1) {
-            if (isTarget(HostSet.lowest(rest), view)) {
-                return true;
-            }
-        }
-        return false;
-    }
+long targetsAmong(long hosts, RecoveryView view) {
+long targets = HostSet.EMPTY;
+for (long rest = hosts & view.liveset; rest != 0; rest &= rest - 1) {
+if (isTarget(HostSet.lowest(rest), view)) {
+targets = HostSet.with(targets, HostSet.lowest(rest));
+}
+}
+return targets;
+}
 
     private boolean hasHealthyTarget(RecoveryView view) {
         for (long rest = view.liveset; rest != 0; rest &= rest - 1) {
@@ -166,7 +160,7 @@ final class PoolModel {
         long fit = allowed & PlacementRules.fitHosts(record);
         // A check can be wrong, so a VM that would otherwise stay down is tried on the hosts that fail it.
         PlannerVm vm = PlacementRules.vm(
-                record, on, fit == allowed || hasTarget(fit, view) ? fit : allowed, view.countedHosts(), groups);
+                record, on, fit == allowed || targetsAmong(fit, view) != 0 ? fit : allowed, view.countedHosts(), groups);
         return on == PlannerVm.NO_HOST ? vm.with(Protection.PROTECTED) : vm;
     }
 

@@ -174,31 +174,21 @@ final class RestartPlanner {
     }
 
     /** Updates the table for what was done to a VM outside the pool: a halt after which it stays down, or a move. */
-    private VmRecord heed(VmRecord record, RecoveryView view) {
-        if (!record.desiredRunning() || record.assignment() == null || record.move() != null) {
-            return record;
-        }
-        Answer answer = assignmentFacts.answer(record.vm(), record.assignment());
-        // A VM that is held down is not restarted when its host is lost, so nothing else would find it.
-        if (answer == null
-                && (record.isToRunNow() || !assignmentFacts.isEnded(record.vm(), record.assignment(), view))) {
-            return record;
-        }
-        if (answer != null && answer.kind() == Answer.Kind.HALTED) {
-            table.put(record.withDesired(false));
-        } else {
-            int claimer = assignmentFacts.claimer(record.vm(), view);
-            if (claimer >= 0
-                    && assignmentFacts
-                                    .claim(claimer, record.vm(), view)
-                                    .permit()
-                                    .epoch()
-                            == 0) {
-                goesWhereItIsClaimed(record, view);
-            }
-        }
-        return table.find(record.vm());
-    }
+private VmRecord heed(VmRecord record, RecoveryView view) {
+if (!record.desiredRunning() || record.assignment() == null || record.move() != null) {
+return record;
+}
+// A VM that is held down is not restarted when its host is lost, so nothing else would find it.
+if (assignmentFacts.answer(record) == null && (record.isToRunNow() || !assignmentFacts.isEnded(record.vm(), record.assignment(), view))) {
+return record;
+}
+if (assignmentFacts.isAnswered(record, Answer.Kind.HALTED)) {
+table.put(record.withDesired(false));
+} else if (assignmentFacts.isFound(record.vm(), view)) {
+goesWhereItIsClaimed(record, view);
+}
+return table.find(record.vm());
+}
 
     private void tell(VmRecord record, RecoveryView view, RecoveryActions actions) {
         int claimer = assignmentFacts.claimer(record.vm(), view);
@@ -221,18 +211,18 @@ final class RestartPlanner {
         }
         if (blocked != null) {
             news.held(record, blocked, actions);
-        } else if (record.move() == null && record.assignment() != null) {
-            Answer answer = assignmentFacts.answer(record.vm(), record.assignment());
-            if (answer != null && answer.kind() == Answer.Kind.FAILED) {
-                news.failed(record.vm(), failure(record, answer), actions);
-            }
-        }
+        } else if (record.move() == null) {
+reportFailedStart(record, actions);
+}
     }
 
-    private String failure(VmRecord record, Answer answer) {
-        String words = answer.words().isBlank() ? "" : ": " + answer.words();
-        return "its start failed on host " + hostName(record) + words;
-    }
+private void reportFailedStart(VmRecord record, RecoveryActions actions) {
+if (assignmentFacts.isAnswered(record, Answer.Kind.FAILED)) {
+String host = settings.name(record.assignment().host());
+String words = assignmentFacts.answer(record).words();
+news.failed(record.vm(), "its start failed on host " + host + (words.isBlank() ? "" : ": " + words), actions);
+}
+}
 
     /**
      * Repeats a shutdown that did not reach the VM, because another tool had moved it or a previous master's permit
@@ -243,8 +233,7 @@ final class RestartPlanner {
         if (record.desiredRunning() || record.gone() || record.move() != null || last == null) {
             return;
         }
-        Answer answer = assignmentFacts.answer(record.vm(), last);
-        if (answer != null && answer.kind() == Answer.Kind.HALTED) {
+        if (assignmentFacts.isAnswered(record, Answer.Kind.HALTED)) {
             return; // The host gave the VM up, and nobody has ordered a shutdown.
         }
         Claim claim = assignmentFacts.claim(last.host(), record.vm(), view);
@@ -259,15 +248,13 @@ final class RestartPlanner {
         if (last.epoch() == table.epoch()) {
             return;
         }
-        boolean refused = answer != null && answer.kind() == Answer.Kind.REFUSED;
+        boolean refused = assignmentFacts.isAnswered(record, Answer.Kind.REFUSED);
         if (refused && claim != null && claim.permit().epoch() == 0 && assignmentFacts.isReceiving(last.host(), view)) {
             assign(record, last.host(), view);
         }
     }
 
-    private String hostName(VmRecord record) {
-        return settings.name(record.assignment().host());
-    }
+
 
     /** Leaves a VM on the member that already claims it, under a new permit. */
     private boolean goesWhereItIsClaimed(VmRecord record, RecoveryView view) {
@@ -275,7 +262,7 @@ final class RestartPlanner {
         if (claimer < 0) {
             return false;
         }
-        if (assignmentFacts.isReceiving(claimer, view) && assignmentFacts.isClear(record.vm(), claimer, view)) {
+        if (assignmentFacts.mayAssign(record.vm(), claimer, view)) {
             assign(record, claimer, view);
         }
         return true;
@@ -387,9 +374,8 @@ final class RestartPlanner {
 
     /** Handles a VM that no host can take now. If it is being moved, it goes back or waits for a host. */
     private void leaveOver(VmRecord record, LeftOver leftOver, RecoveryView view, RecoveryActions actions) {
-        Answer answer = record.assignment() == null ? null : assignmentFacts.answer(record.vm(), record.assignment());
-        boolean failed = answer != null && answer.kind() == Answer.Kind.FAILED;
-        news.failed(record.vm(), failed ? failure(record, answer) : why(leftOver), actions);
+        reportFailedStart(record, actions); // Only the first reason is reported.
+news.failed(record.vm(), why(leftOver), actions);
         needs.hasNoHost(record.vm());
         if (!record.hold().isMoving() || assignmentFacts.claimer(record.vm(), view) >= 0) {
             return;
@@ -415,14 +401,11 @@ final class RestartPlanner {
             pacer.lookAgain(view);
             return;
         }
-        Answer answer = record.assignment() == null ? null : assignmentFacts.answer(record.vm(), record.assignment());
-        boolean isGone = answer != null && answer.kind() == Answer.Kind.STOPPED || record.hasMoveTurned();
+        boolean isGone = assignmentFacts.isAnswered(record, Answer.Kind.STOPPED) || record.hasMoveTurned();
         if (isGone && mayHaveMoved(record, view, actions)) {
             return;
         }
-        if (answer != null && answer.kind() == Answer.Kind.FAILED) {
-            news.failed(record.vm(), failure(record, answer), actions);
-        }
+        reportFailedStart(record, actions);
         if (assignmentFacts.isClear(record.vm(), host, view)) {
             assign(record, host, view);
             pacer.assigned(record, view.nowNanos);

@@ -73,8 +73,7 @@ public final class SlotClearing {
      * because its protection decides whether it restarts.
      */
     private VmRecord revoked(VmRecord record) {
-        Answer answer = assignmentFacts.answer(record.vm(), record.assignment());
-        boolean wasNeverStarted = answer != null && answer.kind() == Answer.Kind.REFUSED;
+        boolean wasNeverStarted = assignmentFacts.isAnswered(record, Answer.Kind.REFUSED);
         if (record.desiredRunning() ? wasNeverStarted : !record.gone()) {
             return record.withAssignment(null).withMove(null);
         }

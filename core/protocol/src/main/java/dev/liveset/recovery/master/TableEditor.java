@@ -283,8 +283,7 @@ final class TableEditor {
         boolean missed = record.move() == null
                 && claimer >= 0
                 && assignmentFacts.claim(claimer, record.vm(), view).state() == ClaimState.UNKNOWN
-                && assignmentFacts.isReceiving(claimer, view)
-                && assignmentFacts.isClear(record.vm(), claimer, view);
+                && assignmentFacts.mayAssign(record.vm(), claimer, view);
         if (missed) {
             table.put(record.withAssignment(table.permit(claimer, view.incarnation[claimer])));
         }
@@ -303,10 +302,7 @@ final class TableEditor {
         }
         VmRecord halted = record.withDesired(false);
         int claimer = assignmentFacts.claimer(vm, view);
-        boolean found = claimer >= 0
-                && assignmentFacts.claim(claimer, vm, view).permit().epoch() == 0
-                && assignmentFacts.isEnded(vm, record.assignment(), view);
-        if (found) {
+        if (assignmentFacts.isFound(vm, view) && assignmentFacts.isEnded(vm, record.assignment(), view)) {
             if (!assignmentFacts.isReceiving(claimer, view)) {
                 return "VM " + record.name() + " runs without an order of the pool on host " + settings.name(claimer)
                         + ", which cannot be told to stop it: it is without the statefile, or its watchdog is not"
@@ -329,7 +325,7 @@ final class TableEditor {
     private int finderBesideAssignedHost(VmRecord record, RecoveryView view) {
         Permit given = record.assignment();
         Claim claim =
-                given == null || record.move() != null ? null : assignmentFacts.claim(given.host(), record.vm(), view);
+                record.move() != null ? null : assignmentFacts.assignedClaim(record, view);
         int finder = claim != null && claim.permit().equals(given)
                 ? assignmentFacts.finder(record.vm(), given.host(), view)
                 : -1;
@@ -350,7 +346,7 @@ final class TableEditor {
             return "VM " + record.name() + " is on its way to host "
                     + settings.name(record.move().host()) + " already; wait until it is there.";
         }
-        Claim source = assignment == null ? null : assignmentFacts.claim(assignment.host(), vm, view);
+        Claim source = assignmentFacts.assignedClaim(record, view);
         if (!record.isToRunNow() || source == null || source.state() != ClaimState.RUNNING) {
             return "VM " + record.name() + " does not run, so it cannot be moved; start it on host " + where
                     + " instead.";
