@@ -25,6 +25,7 @@ import dev.liveset.recovery.regions.RegionSequence;
 import dev.liveset.recovery.support.Probes;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
@@ -105,7 +106,7 @@ public final class TableRecovery implements VmRecovery {
         check = new RegionCheck(settings, own, ownTable, wake);
         drain = new DrainWatch(settings, wake);
         gate = new MaintenanceGate(settings, drain, wake);
-        start = new AgentStart(settings, own, regionCache, ownTable, rebuild, gate, wake);
+        start = new AgentStart(settings, own, list, regionCache, ownTable, rebuild, gate, wake);
         follower = new MasterFollower(settings, regionCache, own, ledger, ownTable, rebuild);
         master = new MasterRole(settings, rules, planner, regionCache, own, ledger, masterTable, probes, wake);
     }
@@ -207,32 +208,26 @@ public final class TableRecovery implements VmRecovery {
     }
 
     @Override
-    public void onVmsListed(Set<VmId> running) {
-        touched = true;
-        if (!gate.isOpen()) {
-            gate.onVmsListed(running);
-        } else if (start.isTaken()) {
-            list.onVmsListed(running);
-        } else {
-            start.onVmsListed(running);
-            if (running != null) {
-                list.remember(List.of());
-            }
-        }
-    }
+public void onVmsListed(Set<VmId> running) {
+onListing(running, Collections.emptyList()); // Its iterator allocates nothing, unlike that of List.of().
+}
 
     @Override
-    public void onVmsSeen(Collection<VmSight> sights) {
-        touched = true;
-        if (!gate.isOpen()) {
-            gate.onVmsSeen(sights);
-        } else if (start.isTaken()) {
-            list.onVmsSeen(sights);
-        } else {
-            start.onVmsSeen(sights);
-            list.remember(sights);
-        }
-    }
+public void onVmsSeen(Collection<VmSight> sights) {
+onListing(VmSight.here(sights), sights);
+}
+
+private void onListing(Set<VmId> running, Collection<VmSight> sights) {
+touched = true;
+if (!gate.isOpen()) {
+gate.onVmsListed(running);
+return;
+}
+list.onListing(running, sights);
+if (!start.isTaken()) {
+start.onVmsListed(running);
+}
+}
 
     @Override
     public void onVmStarted(VmId vm, long callId, CallOutcome outcome, String why) {

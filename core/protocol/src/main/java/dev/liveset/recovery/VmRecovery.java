@@ -4,7 +4,6 @@ import dev.liveset.Internal;
 import dev.liveset.VmId;
 import java.util.Collection;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -54,13 +53,7 @@ public interface VmRecovery {
      * host to {@link #onVmsListed}.
      */
     default void onVmsSeen(Collection<VmSight> sights) {
-        Set<VmId> here = new TreeSet<>();
-        for (VmSight sight : sights) {
-            if (sight.state().isHere()) {
-                here.add(sight.vm());
-            }
-        }
-        onVmsListed(here);
+        onVmsListed(VmSight.here(sights));
     }
 
     /** Called with the outcome of {@link RecoveryActions#startVm}. */

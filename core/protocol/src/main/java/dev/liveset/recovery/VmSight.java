@@ -1,7 +1,10 @@
 package dev.liveset.recovery;
 
 import dev.liveset.VmId;
+import java.util.Collection;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -54,4 +57,15 @@ public record VmSight(VmId vm, VmState state, String words, long memoryMib, Disk
     public boolean diskHangs() {
         return diskError == DiskError.LOST && words.startsWith(HANGS);
     }
+
+/** Returns the VMs that the listing shows on this host. */
+static Set<VmId> here(Collection<VmSight> sights) {
+Set<VmId> here = new TreeSet<>();
+for (VmSight sight : sights) {
+if (sight.state().isHere()) {
+here.add(sight.vm());
+}
+}
+return here;
+}
 }

@@ -12,12 +12,10 @@ import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.RegionStatus;
-import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.OwnTable;
 import dev.liveset.recovery.regions.RegionCache;
 import dev.liveset.recovery.support.WakeTime;
-import java.util.Collection;
 import java.util.Set;
 
 /**
@@ -67,7 +65,7 @@ public final class AgentStart {
 
     public AgentStart(
             RecoverySettings settings,
-            OwnManifest own,
+            OwnManifest own, RunningList list,
             RegionCache regionCache,
             OwnTable ownTable,
             Rebuild rebuild,
@@ -80,7 +78,7 @@ public final class AgentStart {
         this.rebuild = rebuild;
         this.gate = gate;
         this.wake = wake;
-        this.takeover = new ClaimTakeover(settings, own);
+        this.takeover = new ClaimTakeover(settings, own, list);
         this.strangers = new UnmanagedVms(settings, regionCache, ownTable, wake);
         this.previousMachine = new PreviousMachine(settings, regionCache, rebuild);
     }
@@ -235,10 +233,7 @@ public final class AgentStart {
         takeover.onVmsListed(listed);
     }
 
-    public void onVmsSeen(Collection<VmSight> sights) {
-        listUnderWay = false;
-        takeover.onVmsSeen(sights);
-    }
+
 
     /** Requests a new listing, which shows whether the VM has stopped. */
     public void onVmStopped(VmId vm, long callId, CallOutcome outcome) {

@@ -10,12 +10,9 @@ import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.VmSight;
-import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
 import dev.liveset.recovery.regions.KnownManifest;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,17 +21,17 @@ import java.util.TreeSet;
 final class ClaimTakeover {
     private final RecoverySettings settings;
     private final OwnManifest own;
+private final RunningList list;
 
     /** Null while it is unknown. */
     private Set<VmId> running;
 
-    private Set<VmId> arriving = Set.of();
-    private Set<VmId> migrated = Set.of();
     private boolean listFailed;
 
-    ClaimTakeover(RecoverySettings settings, OwnManifest own) {
+    ClaimTakeover(RecoverySettings settings, OwnManifest own, RunningList list) {
         this.settings = settings;
         this.own = own;
+this.list = list;
     }
 
     boolean knowsVms() {
@@ -62,7 +59,7 @@ final class ClaimTakeover {
                 // A live migration can outlast a reset of its destination. One that was already complete cannot.
                 Claim before = former.claim(vm);
                 boolean wasExpected = before != null && before.state() == ClaimState.INCOMING && !before.hasMovedIn();
-                own.add(LocalClaim.foundAtStart(own, vm, sameBoot || arriving.contains(vm) || wasExpected));
+                own.add(LocalClaim.foundAtStart(own, vm, sameBoot || list.reportsArriving(vm) || wasExpected));
             }
         }
     }
@@ -70,28 +67,9 @@ final class ClaimTakeover {
     void onVmsListed(Set<VmId> listed) {
         listFailed = listed == null;
         running = listed;
-        arriving = Set.of();
-        migrated = Set.of();
     }
 
-    void onVmsSeen(Collection<VmSight> sights) {
-        Set<VmId> here = new TreeSet<>();
-        Set<VmId> coming = new TreeSet<>();
-        Set<VmId> left = new TreeSet<>();
-        for (VmSight sight : sights) {
-            if (sight.state().isHere()) {
-                here.add(sight.vm());
-            }
-            if (sight.state() == VmState.ARRIVING) {
-                coming.add(sight.vm());
-            } else if (sight.state() == VmState.MIGRATED) {
-                left.add(sight.vm());
-            }
-        }
-        onVmsListed(here);
-        arriving = coming;
-        migrated = left;
-    }
+
 
     void assumeStillRunning(Manifest last) {
         running = new TreeSet<>();
@@ -108,7 +86,7 @@ final class ClaimTakeover {
      */
     Set<VmId> unclaimed(Manifest last) {
         Set<VmId> unclaimed = new TreeSet<>(running);
-        unclaimed.removeAll(arriving);
+        unclaimed.removeIf(list::reportsArriving);
         if (last.sameBoot(settings.bootIdHigh(), settings.bootIdLow())) {
             for (Claim claim : listed(last)) {
                 unclaimed.remove(claim.vm());
@@ -125,7 +103,7 @@ final class ClaimTakeover {
         for (Claim claim : listed(last)) {
             boolean isNoted = claim.migration() != Claim.Migration.NONE;
             boolean ranHere = mayHaveRun(claim);
-            boolean isNew = sameBoot && ranHere && migrated.contains(claim.vm());
+            boolean isNew = sameBoot && ranHere && list.reportsMigration(claim.vm());
             if ((isNoted || isNew) && !running.contains(claim.vm())) {
                 own.add(LocalClaim.migrated(
                         own, claim.vm(), claim.permit(), claim.migration() == Claim.Migration.OUTSIDE));
@@ -170,7 +148,7 @@ final class ClaimTakeover {
             if (own.claim(claim.vm()) != null) {
                 continue;
             }
-            boolean comes = settings.goesOn() && arriving.contains(claim.vm());
+            boolean comes = settings.goesOn() && list.reportsArriving(claim.vm());
             boolean runs = running.contains(claim.vm()) && !comes;
             ClaimState state = claim.state();
             if (runs && state != ClaimState.STOPPING) {
@@ -186,7 +164,7 @@ final class ClaimTakeover {
             boolean mayComeUp = state != ClaimState.INCOMING && (!runs || listFailed || isUnsettled);
             long untilNanos = mayComeUp ? view.nowNanos + RecoverySettings.LATE_START_NANOS : RecoveryView.NEVER;
             LocalClaim taken = LocalClaim.takenOver(own, claim, state, arrived, untilNanos);
-            if (mayHaveRun(claim) || !listFailed && !migrated.contains(claim.vm())) {
+            if (mayHaveRun(claim) || !listFailed && !list.reportsMigration(claim.vm())) {
                 taken.presence.trustMigrations();
             }
             // The permit is still valid, so the VM could start again while the previous agent's start is in progress.

@@ -10,12 +10,9 @@ import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.RegionStatus;
-import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.support.WakeTime;
-import java.util.Collection;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Keeps a host in maintenance from starting. A new agent first reads the tables of all hosts. While the newest one has
@@ -198,12 +195,7 @@ public final class MaintenanceGate {
                 running != null && newest.vms().stream().anyMatch(vm -> vm.shouldRun() && running.contains(vm.vm()));
     }
 
-    public void onVmsSeen(Collection<VmSight> sights) {
-        onVmsListed(sights.stream()
-                .filter(sight -> sight.state().isHere())
-                .map(VmSight::vm)
-                .collect(Collectors.toSet()));
-    }
+
 
     /** @param manifest null if it is unreadable */
     public void onManifest(int host, Manifest manifest) {

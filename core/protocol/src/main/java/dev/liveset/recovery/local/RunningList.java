@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Asks the hypervisor once a second which VMs are running, and compares them with the claims. It allocates nothing if
@@ -124,6 +123,10 @@ public final class RunningList {
         return state(vm) == VmState.MIGRATED;
     }
 
+boolean reportsArriving(VmId vm) {
+return state(vm) == VmState.ARRIVING;
+}
+
     private VmState state(VmId vm) {
         VmSight sight = states.get(vm);
         return sight == null ? null : sight.state();
@@ -181,28 +184,35 @@ public final class RunningList {
         actions.listVms();
     }
 
-    /** Processes a listing that includes the state of each VM. */
-    public void onVmsSeen(Collection<VmSight> sights) {
-        Set<VmId> running = new TreeSet<>();
-        shortRuns.clear();
-        for (VmSight sight : sights) {
-            if (sight.state().isHere()) {
-                running.add(sight.vm());
-            } else if (hasListed && isEndOfUnseenRun(sight)) {
-                shortRuns.add(sight.vm());
-            }
-        }
-        remember(sights);
-        take(running);
-    }
+/**
+ * Processes a listing. That of a starting agent is only remembered, so that an end in it does not look new later.
+ *
+ * @param running null if the hypervisor could not list its VMs
+ * @param sights empty if it gives no states
+ */
+public void onListing(Set<VmId> running, Collection<VmSight> sights) {
+if (running != null) {
+remember(sights);
+}
+take(running);
+}
 
-    /** Also called with the listing at the agent's start, so that an end reported in it does not look new later. */
-    public void remember(Collection<VmSight> sights) {
-        states.clear();
-        sights.forEach(sight -> states.put(sight.vm(), sight));
-        reportsEnds |= !sights.isEmpty();
-        hasListed = true;
-    }
+private void remember(Collection<VmSight> sights) {
+shortRuns.clear();
+for (VmSight sight : sights) {
+if (!sight.state().isHere() && hasListed && isEndOfUnseenRun(sight)) {
+shortRuns.add(sight.vm());
+}
+}
+states.clear();
+for (VmSight sight : sights) {
+states.put(sight.vm(), sight);
+}
+reportsEnds |= !sights.isEmpty();
+hasListed = true;
+}
+
+
 
     private boolean isEndOfUnseenRun(VmSight end) {
         VmSight before = states.get(end.vm());
@@ -210,15 +220,7 @@ public final class RunningList {
         return end.state() != VmState.GONE && !end.equals(before) && !wasSeen && !ended.containsKey(end.vm());
     }
 
-    /** Processes a listing, which is null if the hypervisor could not provide one. */
-    public void onVmsListed(Set<VmId> running) {
-        if (running != null) {
-            states.clear();
-            hasListed = true;
-            shortRuns.clear();
-        }
-        take(running);
-    }
+
 
     private void take(Set<VmId> running) {
         if (!underWay) {
@@ -260,7 +262,7 @@ public final class RunningList {
      * running (E2).
      */
     private void find(VmId vm) {
-        LocalClaim found = LocalClaim.found(own, vm, state(vm) == VmState.ARRIVING);
+        LocalClaim found = LocalClaim.found(own, vm, reportsArriving(vm));
         found.listing.ignoreUpTo(lists);
         own.add(found);
     }
