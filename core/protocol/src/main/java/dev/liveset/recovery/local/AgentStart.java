@@ -175,13 +175,11 @@ public final class AgentStart {
     }
 
     private void askIfDue(RecoveryView view, RecoveryActions actions) {
-        if (view.nowNanos - askedNanos < RETRY_NANOS) {
-            wake.at(askedNanos + RETRY_NANOS);
-            return;
-        }
-        askedNanos = view.nowNanos;
-        wake.at(askedNanos + RETRY_NANOS);
-        ask(actions);
+        if (view.nowNanos - askedNanos >= RETRY_NANOS) {
+askedNanos = view.nowNanos;
+ask(actions);
+}
+wake.at(askedNanos + RETRY_NANOS);
     }
 
     private void ask(RecoveryActions actions) {
@@ -304,9 +302,8 @@ public final class AgentStart {
             KnownManifest other = regionCache.anyManifest(host);
             if (other != null) {
                 ownEpoch = Math.max(ownEpoch, other.manifest().promisedEpoch());
-            } else if (!regionCache.isManifestAnswered(host, RecoveryView.NEVER + 1)) {
-                regionCache.wantManifest(host, view, actions);
-                areTried = false;
+            } else {
+areTried &= regionCache.tryManifest(host, RecoveryView.NEVER + 1, view, actions);
             }
         }
         return areTried;

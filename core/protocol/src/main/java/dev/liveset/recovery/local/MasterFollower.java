@@ -6,7 +6,6 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
-import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.OwnTable;
 import dev.liveset.recovery.regions.RegionCache;
 
@@ -72,8 +71,7 @@ public final class MasterFollower {
     private boolean mayBeAbandoned(PoolTable table, int master, RecoveryView view, RecoveryActions actions) {
         PoolTable stored = ownTable.durable();
         long known = Math.max(settings.highWater().table().sequence(), stored == null ? 0 : stored.sequence());
-        KnownManifest manifest = regionCache.anyManifest(master);
-        if (table.sequence() >= known || manifest != null && manifest.manifest().promisedEpoch() == table.epoch()) {
+        if (table.sequence() >= known || regionCache.anyPromise(master) == table.epoch()) {
             return false;
         }
         regionCache.wantManifest(master, view, actions);

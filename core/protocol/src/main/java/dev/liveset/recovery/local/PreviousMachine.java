@@ -85,11 +85,7 @@ final class PreviousMachine {
     private boolean areReadSince(long witnesses, long sinceNanos, RecoveryView view, RecoveryActions actions) {
         boolean areRead = true;
         for (long rest = witnesses; rest != 0; rest &= rest - 1) {
-            int host = HostSet.lowest(rest);
-            if (!regionCache.isManifestAnswered(host, sinceNanos)) {
-                regionCache.wantManifest(host, view, actions);
-                areRead = false;
-            }
+            areRead &= regionCache.tryManifest(HostSet.lowest(rest), sinceNanos, view, actions);
         }
         return areRead;
     }

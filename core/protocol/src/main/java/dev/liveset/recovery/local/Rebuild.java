@@ -268,14 +268,11 @@ public final class Rebuild {
             if (!HostSet.contains(before, host)) {
                 doubtedNanos[host] = view.nowNanos;
             }
-            if (!regionCache.isManifestAnswered(host, doubtedNanos[host])) {
-                unread = HostSet.with(unread, host);
-                regionCache.wantManifest(host, view, actions);
+            if (!regionCache.tryManifest(host, doubtedNanos[host], view, actions)) {
+unread = HostSet.with(unread, host);
             } else if (regionCache.isRolledBack(host)) {
                 // Read again, because the cause may only be a stale cache.
-                if (!regionCache.isManifestAnswered(host, view.nowNanos - READ_AGAIN_NANOS)) {
-                    regionCache.wantManifest(host, view, actions);
-                }
+                regionCache.tryManifest(host, view.nowNanos - READ_AGAIN_NANOS, view, actions);
                 wake.at(view.nowNanos + READ_AGAIN_NANOS);
             }
             rolledBack |= regionCache.isRolledBack(host) ? HostSet.of(host) : 0;

@@ -64,8 +64,7 @@ final class UnmanagedVms {
         boolean harmless = stops.isEmpty();
         for (long rest = HostSet.without(view.writing, settings.self()); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            if (!regionCache.isReadSince(host, sinceNanos)) {
-                regionCache.wantManifest(host, view, actions);
+            if (!regionCache.readSince(host, sinceNanos, view, actions)) {
                 harmless = false;
                 continue;
             }
@@ -100,8 +99,7 @@ final class UnmanagedVms {
         if (epoch == 0 || master >= settings.hostCount()) {
             return PoolTable.EMPTY;
         }
-        if (master != settings.self() && !regionCache.isTableAnswered(master, sinceNanos)) {
-            regionCache.wantTable(master, view, actions);
+        if (master != settings.self() && !regionCache.tryTable(master, sinceNanos, view, actions)) {
             return null;
         }
         PoolTable table = master == settings.self() ? ownTable.durable() : regionCache.table(master);

@@ -71,9 +71,7 @@ public final class VmLocator {
     /** Fencing a host does not stop a VM that another tool has moved there and then onward. */
     private int lostHostThatPassedItOn(LocalClaim claim, RecoveryView view) {
         for (int host = 0; host < settings.hostCount(); host++) {
-            KnownManifest last =
-                    isLostSince(host, claim.presence.sinceNanos(), view) ? regionCache.anyManifest(host) : null;
-            Claim there = last == null ? null : last.claim(claim.vm);
+            Claim there = isLostSince(host, claim.presence.sinceNanos(), view) ? regionCache.anyClaim(host, claim.vm) : null;
             if (there != null && there.permit().epoch() == 0 && there.migration() != Claim.Migration.NONE) {
                 return host;
             }
@@ -93,8 +91,7 @@ public final class VmLocator {
         if (regionCache.isManifestBehind(host)) {
             regionCache.wantManifest(host, view, actions);
         }
-        KnownManifest last = regionCache.anyManifest(host);
-        Claim there = last == null ? null : last.claim(claim.vm);
+        Claim there = regionCache.anyClaim(host, claim.vm);
         boolean hasLostThem =
                 there != null && there.permit().equals(move) && there.problem() == Claim.Problem.DISK_LOST;
         return !hasLostThem && !HostSet.contains(view.blindToHangs, host);
@@ -102,8 +99,7 @@ public final class VmLocator {
 
     /** Whether the VM has run under this permit of a move. The destination answers for the VM from then on. */
     boolean hasRunUnder(Permit move, LocalClaim claim) {
-        KnownManifest last = regionCache.anyManifest(move.host());
-        Claim there = last == null ? null : last.claim(claim.vm);
+        Claim there = regionCache.anyClaim(move.host(), claim.vm);
         return there != null
                 && there.state() == ClaimState.RUNNING
                 && there.permit().equals(move);
@@ -143,12 +139,13 @@ public final class VmLocator {
             wake.at(view.nowNanos + LOOK_AGAIN_NANOS);
             return UNKNOWN;
         }
-        if (isMember
-                ? !regionCache.isReadSince(host, claim.move.endedNanos())
-                : !regionCache.isReadSinceLeft(host, view)) {
+        if (isMember && !regionCache.readSince(host, claim.move.endedNanos(), view, actions)) {
+return UNKNOWN;
+}
+if (!isMember && !regionCache.isReadSinceLeft(host, view)) {
             regionCache.wantManifest(host, view, actions);
             long sinceNanos = Math.max(view.leftNanos[host], claim.move.endedNanos());
-            return isMember || !staysUnread(host, sinceNanos, view) ? UNKNOWN : OUTSIDE;
+            return staysUnread(host, sinceNanos, view) ? OUTSIDE : UNKNOWN;
         }
         KnownManifest last = regionCache.manifest(host);
         boolean hasReleased =
@@ -261,8 +258,7 @@ public final class VmLocator {
                 known = false;
                 continue;
             }
-            if (!regionCache.isReadSince(host, sinceNanos)) {
-                regionCache.wantManifest(host, view, actions);
+            if (!regionCache.readSince(host, sinceNanos, view, actions)) {
                 known = false;
                 continue;
             }

@@ -117,8 +117,7 @@ return isReceiving(host, view) && isClear(vm, host, view);
      * manifest has not been read yet.
      */
     Claim lastClaim(int host, VmId vm, RecoveryView view) {
-        KnownManifest last = regionCache.anyManifest(host);
-        return last == null || isUnknown(host, view) ? null : last.claim(vm);
+        return isUnknown(host, view) ? null : regionCache.anyClaim(host, vm);
     }
 
     /** Whether the destination of the VM's move has seen the VM, or its manifest must still be read. */
@@ -282,11 +281,7 @@ return runsAsAssigned(record, view) && claimers == HostSet.of(record.assignment(
     boolean areClaimsReadSince(long nanos, RecoveryView view, RecoveryActions actions) {
         boolean read = true;
         for (long rest = HostSet.without(view.liveset, settings.self()); rest != 0; rest &= rest - 1) {
-            int host = HostSet.lowest(rest);
-            if (!regionCache.isReadSince(host, nanos)) {
-                regionCache.wantManifest(host, view, actions);
-                read = false;
-            }
+            read &= regionCache.readSince(HostSet.lowest(rest), nanos, view, actions);
         }
         return read;
     }
@@ -421,6 +416,6 @@ return members;
 
     /** Returns the epoch that the host last promised. Its manifest must be known. */
     long lastPromise(int host) {
-        return regionCache.anyManifest(host).manifest().promisedEpoch();
+        return regionCache.anyPromise(host);
     }
 }

@@ -117,7 +117,9 @@ final class EpochAcquisition {
 
     private boolean isRead(int host, RecoveryView view, RecoveryActions actions) {
         if (HostSet.contains(view.vacant, host)) {
-            return isVacantPlaceTried(host, view, actions);
+            // A removed host may have been the last master, or may still be running VMs. What is readable is used.
+boolean isTableTried = regionCache.tryTable(host, beganNanos, view, actions);
+return regionCache.tryManifest(host, beganNanos, view, actions) && isTableTried;
         }
         boolean read = true;
         if (host != settings.self() && !regionCache.isManifestOfTenure(host)) {
@@ -127,24 +129,12 @@ final class EpochAcquisition {
         if (!regionCache.isTableOfTenure(host)) {
             regionCache.wantTable(host, view, actions);
             // Late writes can hide a host's first promise, so its table is tried once in any case.
-            read = read && hasNeverPromised(host) && regionCache.isTableAnswered(host, beganNanos);
+            read = read && promised(host) == 0 && regionCache.tryTable(host, beganNanos, view, actions);
         }
         return read || isExcused(host, view);
     }
 
-    /**
-     * A removed host may have been the last master, or may still be running VMs. Its regions are used if they are
-     * readable.
-     */
-    private boolean isVacantPlaceTried(int host, RecoveryView view, RecoveryActions actions) {
-        if (!regionCache.isTableAnswered(host, beganNanos)) {
-            regionCache.wantTable(host, view, actions);
-        }
-        if (!regionCache.isManifestAnswered(host, beganNanos)) {
-            regionCache.wantManifest(host, view, actions);
-        }
-        return regionCache.isTableAnswered(host, beganNanos) && regionCache.isManifestAnswered(host, beganNanos);
-    }
+
 
     /**
      * Whether both the section and the manifest of an absent host were rolled back. No read will return the newer ones,
@@ -169,18 +159,11 @@ final class EpochAcquisition {
         return excuses;
     }
 
-    private boolean hasNeverPromised(int host) {
-        return promised(host) == 0;
-    }
 
-    private long promised(int host) {
-        if (host == settings.self()) {
-            return own.promisedEpoch();
-        }
-        return regionCache.anyManifest(host) == null
-                ? 0
-                : regionCache.anyManifest(host).manifest().promisedEpoch();
-    }
+
+private long promised(int host) {
+return host == settings.self() ? own.promisedEpoch() : regionCache.anyPromise(host);
+}
 
     private RuleBranch take(RecoveryActions actions) {
         PoolTable newest = PoolTable.EMPTY;

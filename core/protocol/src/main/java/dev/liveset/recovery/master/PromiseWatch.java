@@ -78,8 +78,7 @@ final class PromiseWatch {
     /** Whether a host has promised a higher epoch than this master's. The master then takes a new one. */
     boolean isOvertaken() {
         for (int host = 0; host < settings.hostCount(); host++) {
-            KnownManifest known = regionCache.anyManifest(host);
-            if (host != settings.self() && known != null && known.manifest().promisedEpoch() > table.epoch()) {
+            if (host != settings.self() && regionCache.anyPromise(host) > table.epoch()) {
                 return true;
             }
         }

@@ -2,6 +2,8 @@ package dev.liveset.recovery.regions;
 
 import dev.liveset.HostSet;
 import dev.liveset.RuleBranch;
+import dev.liveset.VmId;
+import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ConfirmedDead;
 import dev.liveset.recovery.HighWaterMark;
 import dev.liveset.recovery.Manifest;
@@ -74,8 +76,7 @@ public final class RegionCache {
             shownSequence[host] = sequence;
             if (sequence > 0
                     && (isReinstalled
-                            || incarnation > trailerIncarnation[host]
-                            || incarnation == trailerIncarnation[host] && sequence > trailerSequence[host])) {
+                            || isBefore(trailerIncarnation[host], trailerSequence[host], incarnation, sequence))) {
                 trailerIncarnation[host] = incarnation;
                 trailerSequence[host] = sequence;
                 remembered = HostSet.without(remembered, host);
@@ -136,10 +137,23 @@ public final class RegionCache {
         return manifestReads[host].answeredAskNanos() - sinceNanos >= 0;
     }
 
-    /** Like {@link #isManifestAnswered}, but for the master region. */
-    public boolean isTableAnswered(int host, long sinceNanos) {
-        return tableReads[host].answeredAskNanos() - sinceNanos >= 0;
-    }
+/** Requests the manifest until {@link #isManifestAnswered} holds, and returns whether it does. */
+public boolean tryManifest(int host, long sinceNanos, RecoveryView view, RecoveryActions actions) {
+boolean isAnswered = isManifestAnswered(host, sinceNanos);
+if (!isAnswered) {
+wantManifest(host, view, actions);
+}
+return isAnswered;
+}
+
+/** Like {@link #tryManifest}, but for the master region. */
+public boolean tryTable(int host, long sinceNanos, RecoveryView view, RecoveryActions actions) {
+boolean isAnswered = tableReads[host].answeredAskNanos() - sinceNanos >= 0;
+if (!isAnswered) {
+wantTable(host, view, actions);
+}
+return isAnswered;
+}
 
     private static boolean isBefore(long incarnation, long sequence, long otherIncarnation, long otherSequence) {
         return incarnation != otherIncarnation ? incarnation < otherIncarnation : sequence < otherSequence;
@@ -227,6 +241,16 @@ public final class RegionCache {
         return manifests[host];
     }
 
+/** Returns the claim in {@link #anyManifest}. Null does not prove that the host has none. */
+public Claim anyClaim(int host, VmId vm) {
+return manifests[host] == null ? null : manifests[host].claim(vm);
+}
+
+/** Returns the epoch that {@link #anyManifest} promises, or 0. */
+public long anyPromise(int host) {
+return manifests[host] == null ? 0 : manifests[host].manifest().promisedEpoch();
+}
+
     /** Whether the host's trailer names a newer region than this manifest, which means that the read was stale. */
     public boolean isOlderThanTrailer(KnownManifest known, int host) {
         return known.isBefore(trailerIncarnation[host], trailerSequence[host]);
@@ -238,11 +262,14 @@ public final class RegionCache {
         return manifest(host) != null && read.wasOut() && read.countsSince(view.leftNanos[host]);
     }
 
-    /** Whether the manifest comes from a read that started after the given time. */
-    public boolean isReadSince(int host, long nanos) {
-        RegionRead read = manifestReads[host];
-        return manifest(host) != null && read.countsSince(nanos);
-    }
+/** Requests the manifest until it comes from a read that started after the given time, and returns whether it does. */
+public boolean readSince(int host, long nanos, RecoveryView view, RecoveryActions actions) {
+boolean isRead = manifest(host) != null && manifestReads[host].countsSince(nanos);
+if (!isRead) {
+wantManifest(host, view, actions);
+}
+return isRead;
+}
 
     /** Whether the manifest was read in this master's term. */
     public boolean isManifestOfTenure(int host) {

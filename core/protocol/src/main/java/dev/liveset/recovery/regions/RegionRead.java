@@ -16,10 +16,8 @@ final class RegionRead {
     private boolean askedOut;
     private long askedTenure;
 
-    /** Whether any read has been accepted. The fields below describe the last such read. */
-    private boolean counts;
-
-    private long beganNanos;
+    // The fields below describe the last read that was accepted.
+private long beganNanos;
     private boolean wasOut;
     private long tenure = -1;
 
@@ -36,7 +34,6 @@ final class RegionRead {
         hasFailed = !helped;
         answeredAskNanos = askedNanos;
         if (helped) {
-            counts = true;
             beganNanos = began;
             wasOut = askedOut;
             tenure = askedTenure;
@@ -44,20 +41,20 @@ final class RegionRead {
     }
 
     boolean countsFor(long ofTenure) {
-        return counts && tenure == ofTenure;
+        return tenure == ofTenure;
     }
 
     void fallBehind() {
         isBehind = true;
     }
 
-    /** The last accepted read no longer counts. */
+    /** The last accepted read no longer counts for any term. */
     void discard() {
-        counts = false;
+        tenure = -1;
     }
 
     boolean countsSince(long nanos) {
-        return counts && beganNanos - nanos >= 0;
+        return beganNanos - nanos >= 0;
     }
 
     boolean isUnderWay() {
