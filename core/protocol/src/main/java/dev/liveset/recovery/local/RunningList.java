@@ -1,11 +1,13 @@
 package dev.liveset.recovery.local;
 
 import dev.liveset.VmId;
+import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
+import dev.liveset.recovery.support.LastingProblem;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.Collection;
 import java.util.HashMap;
@@ -60,7 +62,8 @@ public final class RunningList {
     /** Whether {@link #states} is from a listing, so that an end that it lacks is new. */
     private boolean hasListed;
 
-    private final HypervisorSilence silence;
+    private boolean hasFailed;
+private final LastingProblem silence = new LastingProblem(REPORT_SILENCE_NANOS);
 
     /** When this host's leave became durable. {@code hasLookedLast} refers to a listing since then. */
     private long saidNanos;
@@ -71,7 +74,6 @@ public final class RunningList {
         this.settings = settings;
         this.own = own;
         this.wake = wake;
-        silence = new HypervisorSilence(settings, wake);
     }
 
     /** Returns the number of the last listing that was requested. */
@@ -142,7 +144,7 @@ return state(vm) == VmState.ARRIVING;
             actions.warn("More VMs run on this host than the statefile was formatted for (" + view.room(settings)
                     + "), so not all of them are known to the pool; move the pool to a disk for more.");
         }
-        silence.watch(underWay && view.nowNanos - askedNanos > 2 * LIST_NANOS, view, actions);
+        watchSilence(view, actions);
         if (underWay) {
             return;
         }
@@ -152,6 +154,17 @@ return state(vm) == VmState.ARRIVING;
         }
         ask(view, actions);
     }
+
+/** An unresponsive hypervisor does no harm while its VMs keep running, but the operator needs to know. */
+private void watchSilence(RecoveryView view, RecoveryActions actions) {
+boolean wasSilent = isSilent();
+silence.update(hasFailed || underWay && view.nowNanos - askedNanos > 2 * LIST_NANOS, view.nowNanos);
+silence.remind(wake);
+if (isSilent() != wasSilent) {
+String what = wasSilent ? " tells again which VMs run." : " does not tell which VMs run; those go on, but none is started, stopped or restarted in place" + " there. Check its service.";
+actions.tell(new PoolNews.HypervisorSilent(settings.self(), isSilent(), "The hypervisor of host " + settings.name(settings.self()) + what));
+}
+}
 
     /**
      * Keeps listing VMs while the host leaves, and lists them once more when the leave is durable. Until then, another
@@ -227,8 +240,8 @@ hasListed = true;
             return;
         }
         underWay = false;
-        silence.onListing(running != null);
-        if (running == null) {
+        hasFailed = running == null;
+if (hasFailed) {
             return;
         }
         int claimed = 0;

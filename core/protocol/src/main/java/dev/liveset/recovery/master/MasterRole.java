@@ -36,7 +36,6 @@ public final class MasterRole {
     private final EpochAcquisition epochAcquisition;
     private final PromiseWatch promises;
     private final CommandQueue commandQueue;
-    private final UnreadableManifestWatch unreadableManifests;
     private final MigrationWatch migrations;
     private final SlotClearing vacantSlots;
     private final MoveDriver moves;
@@ -75,7 +74,6 @@ public final class MasterRole {
         planning = new Planning(planner, rules, table, model, probes, wake);
         epochAcquisition = new EpochAcquisition(settings, regionCache, own, table, wake);
         promises = new PromiseWatch(settings, regionCache, own, table, assignmentFacts, wake);
-        unreadableManifests = new UnreadableManifestWatch(settings, assignmentFacts);
         migrations = new MigrationWatch(settings, table, assignmentFacts);
         vacantSlots = new SlotClearing(table, assignmentFacts);
         moves = new MoveDriver(settings, rules, table, assignmentFacts, failures);
@@ -209,7 +207,7 @@ public final class MasterRole {
         limitTolerance(view);
         table.forgetHosts(view.vacant);
         maintenanceFlags.advance(view);
-        unreadableManifests.advance(view, actions);
+        promises.reportUnknown(view, actions);
         if (!promises.haveAllPromised(view, actions)) {
             return RuleBranch.E2_WAITS_FOR_A_PROMISE;
         }

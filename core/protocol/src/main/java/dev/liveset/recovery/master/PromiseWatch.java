@@ -7,7 +7,9 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.local.OwnManifest;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
+import dev.liveset.recovery.support.LastingProblem;
 import dev.liveset.recovery.support.WakeTime;
+import java.util.Arrays;
 
 /**
  * Rule E2 on the master: checks that every member has promised this master's epoch, and that no host has promised a
@@ -22,9 +24,8 @@ final class PromiseWatch {
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
     private final WakeTime wake;
-    private boolean isWaiting;
-    private boolean told;
-    private long sinceNanos;
+    private final LastingProblem unpromised = new LastingProblem(REPORT_AFTER_NANOS);
+private final LastingProblem[] unknown;
 
     // These let a pass skip checking every host while nothing changes in the pool.
     private long readStamp;
@@ -44,6 +45,8 @@ final class PromiseWatch {
         this.table = table;
         this.assignmentFacts = assignmentFacts;
         this.wake = wake;
+unknown = new LastingProblem[settings.hostCount()];
+Arrays.setAll(unknown, host -> new LastingProblem(REPORT_AFTER_NANOS));
     }
 
     /** Whether all members had promised with nothing left to read, and nothing has changed since. */
@@ -99,29 +102,27 @@ final class PromiseWatch {
                 }
             }
         }
-        if (missing < 0) {
+        if (unpromised.update(missing >= 0, view.nowNanos)) {
+actions.warn("Host " + settings.name(missing) + " has not promised to follow this master, so no VM is assigned; check whether it can" + " write to the statefile.");
+}
+if (missing < 0) {
             settledStamp = readStamp;
             settledEpoch = table.epoch();
-            isWaiting = false;
-            told = false;
             return true;
         }
-        tell(missing, view, actions);
+        unpromised.remind(wake);
         return false;
     }
 
-    private void tell(int host, RecoveryView view, RecoveryActions actions) {
-        if (!isWaiting) {
-            isWaiting = true;
-            sinceNanos = view.nowNanos;
-        }
-        if (view.nowNanos - sinceNanos < REPORT_AFTER_NANOS) {
-            wake.at(sinceNanos + REPORT_AFTER_NANOS);
-        } else if (!told) {
-            told = true;
-            actions.warn("Host " + settings.name(host)
-                    + " has not promised to follow this master, so no VM is assigned; check whether it can"
-                    + " write to the statefile.");
-        }
-    }
+/**
+ * Reports each lost host whose last manifest stays unknown, and so keeps VMs from restarting (E4). No wake time is
+ * needed, because the region is read repeatedly and each read causes a pass.
+ */
+void reportUnknown(RecoveryView view, RecoveryActions actions) {
+for (int host = 0; host < settings.hostCount(); host++) {
+if (unknown[host].update(assignmentFacts.isUnknown(host, view), view.nowNanos)) {
+actions.warn("The statefile does not show which VMs may be running on host " + settings.name(host) + ", so those VMs are not started elsewhere. Bring that host back," + " or make sure that it is off and confirm that.");
+}
+}
+}
 }
