@@ -15,7 +15,6 @@ import dev.liveset.recovery.local.RegionCheck;
 import dev.liveset.recovery.local.RunningList;
 import dev.liveset.recovery.local.VmCalls;
 import dev.liveset.recovery.local.VmLocator;
-import dev.liveset.recovery.local.VmMonitor;
 import dev.liveset.recovery.master.MasterRole;
 import dev.liveset.recovery.master.MasterTable;
 import dev.liveset.recovery.regions.KnownManifest;
@@ -97,9 +96,8 @@ public final class TableRecovery implements VmRecovery {
         list = new RunningList(settings, own, wake);
         calls = new VmCalls(settings, own, list, wake);
         hostMonitor = new HostMonitor(settings, own, list, probes);
-        VmMonitor monitor = new VmMonitor(settings, list, hostMonitor, probes);
         VmLocator locator = new VmLocator(settings, regionCache, wake);
-        ledger = new ClaimLedger(settings, rules, own, calls, list, locator, monitor, wake);
+        ledger = new ClaimLedger(settings, rules, own, calls, list, locator, hostMonitor, probes, wake);
         ownTable = new OwnTable(sequence, wake);
         masterTable = new MasterTable(settings, ownTable, own);
         rebuild = new Rebuild(settings, regionCache, own, ownTable, wake);

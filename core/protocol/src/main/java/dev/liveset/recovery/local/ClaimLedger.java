@@ -4,6 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.RuleBranch;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
@@ -16,6 +17,7 @@ import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
 import dev.liveset.recovery.regions.TableIndex;
+import dev.liveset.recovery.support.Probes;
 import dev.liveset.recovery.support.WakeTime;
 
 /**
@@ -29,7 +31,9 @@ public final class ClaimLedger {
     private final VmCalls calls;
     private final RunningList list;
     private final VmLocator locator;
-    private final VmMonitor monitor;
+    private final HostMonitor host;
+private final DiskMonitor disks;
+private final GuestMonitor guests;
     private final WakeTime wake;
     private final ClaimNews news;
     private final PermitIntake permits;
@@ -48,9 +52,9 @@ public final class ClaimLedger {
             VmCalls calls,
             RunningList list,
             VmLocator locator,
-            VmMonitor monitor,
+            HostMonitor host, Probes probes,
             WakeTime wake) {
-        this.monitor = monitor;
+        this.host = host;
         this.wake = wake;
         this.locator = locator;
         this.settings = settings;
@@ -58,8 +62,10 @@ public final class ClaimLedger {
         this.own = own;
         this.calls = calls;
         this.list = list;
-        news = new ClaimNews(settings, calls, wake);
-        permits = new PermitIntake(settings, rules, own, calls, list, monitor);
+        disks = new DiskMonitor(settings, list, probes);
+guests = new GuestMonitor(settings, list, host, probes);
+news = new ClaimNews(settings, calls, wake);
+        permits = new PermitIntake(settings, rules, own, calls, list, disks);
         departed = new DepartedVms(settings, rules, own, calls, locator, permits, news, wake);
     }
 
@@ -73,7 +79,8 @@ public final class ClaimLedger {
         table = table.next(newer, settings.self());
         settings.highWater().note(newer);
         own.follow(table);
-        monitor.follow(table);
+        disks.follow(table);
+guests.follow(table);
         lastOrderOf = null;
         own.noteHa(newer.haOff());
         news.follow(table);
@@ -105,7 +112,7 @@ public final class ClaimLedger {
             } else if (!claim.call.isInProgress()) {
                 rules.hit(advance(claim, view, usable, mayClaim, actions));
             }
-            monitor.publish(claim, table.find(claim.vm));
+            claim.publish(disks.problem(claim), table.find(claim.vm));
             foreignMib += claim.isForeign() ? claim.listing.memoryMib() : 0;
         }
         list.endPass();
@@ -356,13 +363,14 @@ public final class ClaimLedger {
     /** Stops a VM for a host that has its disk, unless a last attempt shows that the disk is back here too. */
     private void rescue(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
         if (claim.listing.diskHangs()) {
-            if (!locator.vouchesForDisks(record.move(), claim, view, actions)
-                    || !monitor.resetsHostFor(claim, record, table, view, actions)) {
+            if (locator.vouchesForDisks(record.move(), claim, view, actions) && actions.mayResetHost() && disks.problem(claim) == Claim.Problem.DISK_LOST_TOO_LONG) {
+host.resetFor(record, disks.limitReachedNanos(claim), table, view, actions);
+} else {
                 claim.refuseMove(record.move());
             }
         } else if (claim.listing.diskError() == VmSight.DiskError.NONE) {
             claim.refuseMove(record.move());
-        } else if (monitor.staysPaused(claim, record, view, actions)) {
+        } else if (disks.staysPaused(claim, record, view, actions)) {
             stop(claim, record, view, actions);
         }
     }
@@ -412,7 +420,11 @@ public final class ClaimLedger {
                 // One write answers the permit and claims the VM without one, so it is never unclaimed (E2).
                 own.end(claim, Answer.Kind.HALTED);
                 own.add(LocalClaim.found(own, claim.vm, false));
-            } else if (monitor.mustReset(
+            return null;
+}
+claim.shortRuns.onRunning(view.nowNanos);
+disks.watch(claim, record, view, actions);
+if (guests.mustReset(
                     claim, record, usable && isProtected && record.move() == null, view, actions)) {
                 calls.stop(claim, VmStop.Reason.UNDO, -1, view, actions); // The master then restarts it.
             }

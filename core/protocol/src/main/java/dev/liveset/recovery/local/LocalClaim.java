@@ -393,13 +393,36 @@ public final class LocalClaim {
     }
 
     /** Updates what the manifest says about the VM's problem and size. */
-    void publish(Claim.Problem newProblem, int newLargerMib) {
+    void publish(Claim.Problem ofDisk, VmRecord record) {
+Claim.Problem newProblem = worstProblem(ofDisk);
+int size = (int) Math.min(Claim.MAX_MIB, listing.memoryMib());
+int newLargerMib = record != null && size > record.memoryMib() ? size : 0;
         if (problem != newProblem || largerMib != newLargerMib) {
             problem = newProblem;
             largerMib = newLargerMib;
             own.touch();
         }
     }
+
+private Claim.Problem worstProblem(Claim.Problem ofDisk) {
+if (call.isLocked()) {
+return Claim.Problem.DISK_LOCKED;
+}
+if (ofDisk != Claim.Problem.NONE) {
+return ofDisk;
+}
+if (guest.isHung()) {
+return Claim.Problem.HUNG;
+}
+if (shortRuns.count() > 1) {
+return Claim.Problem.KEEPS_ENDING;
+}
+return switch (listing.isHere() && !foreign ? listing.state() : VmState.GONE) {
+case PAUSED -> Claim.Problem.PAUSED;
+case CRASHED -> Claim.Problem.CRASHED;
+default -> Claim.Problem.NONE;
+};
+}
 
     /** Whether the statefile has been read since the first call, which must come after the claim is durable. */
     boolean hasReadSinceDurable(long reads) {

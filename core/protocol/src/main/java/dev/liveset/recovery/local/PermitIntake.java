@@ -25,7 +25,7 @@ final class PermitIntake {
     private final OwnManifest own;
     private final VmCalls calls;
     private final RunningList list;
-    private final VmMonitor monitor;
+    private final DiskMonitor disks;
     /** When each VM that ran here without a permit left again. */
     private final Map<VmId, Long> wandered = new HashMap<>();
 
@@ -35,13 +35,13 @@ final class PermitIntake {
             OwnManifest own,
             VmCalls calls,
             RunningList list,
-            VmMonitor monitor) {
+            DiskMonitor disks) {
         this.settings = settings;
         this.rules = rules;
         this.own = own;
         this.calls = calls;
         this.list = list;
-        this.monitor = monitor;
+        this.disks = disks;
     }
 
     void follow(TableIndex table) {
@@ -77,10 +77,10 @@ final class PermitIntake {
             return true;
         }
         if (own.claim(record.vm()) != null) {
-            monitor.recheckDisks(record, view, actions);
+            disks.recheck(record, view, actions);
             return true;
         }
-        Probe.Result result = monitor.checkDisks(record, view, actions);
+        Probe.Result result = disks.check(record, view, actions);
         Answer answer = own.answer(record.vm());
         boolean isAnswered = answer != null && answer.permit().equals(record.move());
         if (result != null && result.outcome() != Probe.Outcome.PASSED && !isAnswered) {

@@ -120,7 +120,7 @@ final class AdmissionControl {
     }
 
     private Question question(Stream<Operation> operations, RecoveryView view) {
-        Placing placing = restarts.placing(model.build(view, false));
+        Placing placing = restarts.placing(view);
         List<Change> pending = new ArrayList<>();
         for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             VmRecord vm = table.at(place);

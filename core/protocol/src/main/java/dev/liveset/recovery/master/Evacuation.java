@@ -65,7 +65,6 @@ final class Evacuation {
 
     private final RecoverySettings settings;
     private final Planning planning;
-    private final Placer placer;
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
     private final FailureRecords failures;
@@ -89,7 +88,6 @@ final class Evacuation {
         this.failures = failures;
         this.settings = settings;
         this.planning = planning;
-        placer = new Placer(table);
         this.table = table;
         this.assignmentFacts = assignmentFacts;
         this.model = model;
@@ -323,13 +321,13 @@ return assignmentFacts.members(view.liveset, host -> Capabilities.of(host).check
     }
 
     private Question whereTo(long hosts, RecoveryView view) {
-        HostDrain drain = drain(placer.question(model.build(view, true)), hosts, view);
+        HostDrain drain = drain(model.withPreferences(view, true, Map.of()), hosts, view);
         return new Question(drain, drain, Optional.empty());
     }
 
     private Question canSpare(int host, RecoveryView view) {
         long others = HostSet.without(table.intent().draining() & view.liveset, host);
-        Placing placement = placer.question(model.build(view, false));
+        Placing placement = model.withPreferences(view, false, Map.of());
         return new Question(
                 drain(placement, HostSet.with(others, host), view),
                 drain(placement, others, view),

@@ -33,7 +33,6 @@ final class Failback {
     }
 
     private final Planning planning;
-    private final Placer placer;
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
     private final FailureRecords failures;
@@ -53,7 +52,6 @@ final class Failback {
             PoolModel model,
             WakeTime wake) {
         this.planning = planning;
-        placer = new Placer(table);
         this.table = table;
         this.assignmentFacts = assignmentFacts;
         this.failures = failures;
@@ -131,7 +129,7 @@ return model.targetsAmong(record.attributes().hosts(Attribute.PREFER) & Placemen
                 Stage.FAILBACK,
                 place,
                 () -> new Question(
-                        placer.question(model.build(view, true)),
+                        model.withPreferences(view, true, Map.of()),
                         place,
                         destinations(record, view),
                         model.targets(view)),

@@ -85,7 +85,7 @@ public final class MasterRole {
                 needs,
                 model,
                 new RestartPacer(assignmentFacts, wake),
-                new RestartFailureReporter());
+                failures);
         overcommit = new OvercommitWatch(planning, table, model, regionCache, own, wake);
         rearming = new Rearming(table, assignmentFacts, wake);
         failback = new Failback(planning, table, assignmentFacts, failures, model, wake);

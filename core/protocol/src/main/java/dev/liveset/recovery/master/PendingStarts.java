@@ -39,15 +39,9 @@ final class PendingStarts {
         this.wake = wake;
     }
 
-    /** Forgets a VM that should no longer run. */
-    void forget(VmId vm) {
-        failures.forget(vm);
-    }
 
-    /** Records that the VM is running. Its failures still count for a while, because it may end again soon. */
-    void runs(VmId vm, RecoveryView view) {
-        failures.of(vm).onRunning(view.nowNanos);
-    }
+
+
 
     boolean isNeeded(VmRecord record, RecoveryView view) {
         Permit last = record.assignment();
@@ -147,18 +141,13 @@ final class PendingStarts {
         known.renew(isProtected(record) || isOwed(record), view.nowNanos, wake);
     }
 
-    /** Whether {@link #runs} must still be called for the VM, so that its failures are forgotten in time. */
-    boolean remembersFailures(VmId vm) {
-        return failures.of(vm).isActive();
-    }
 
-    boolean hasFailed(VmId vm) {
-        return failures.of(vm).hasFailed();
-    }
+
+
 
     /** Whether a VM that needs a host is being retried, and still holds back the VMs later in the restart order. */
     boolean holdsOrder(VmId vm, RecoveryView view) {
-        if (!hasFailed(vm)) {
+        if (!failures.of(vm).hasFailed()) {
             return false;
         }
         long untilNanos = failures.of(vm).firstFailureNanos() + ORDER_NANOS;
@@ -169,10 +158,7 @@ final class PendingStarts {
         return holds;
     }
 
-    /** Records that the planner has found no host for the VM. This ends the attempts for a best-effort VM. */
-    void hasNoHost(VmId vm) {
-        failures.of(vm).exhaust();
-    }
+
 
     /**
      * Returns the host that a VM can go back to after its move has failed, or -1. If the source is not recorded, the VM

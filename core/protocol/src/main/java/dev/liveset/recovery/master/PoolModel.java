@@ -1,10 +1,13 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
+import dev.liveset.VmId;
 import dev.liveset.failover.PlannerHost;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
+import dev.liveset.failover.VmPreference;
+import dev.liveset.failover.targets.Placing;
 import dev.liveset.failover.targets.Targets;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Permit;
@@ -14,7 +17,9 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -60,6 +65,21 @@ final class PoolModel {
     PlannerPool capacity(RecoveryView view) {
         return build(view, false, true);
     }
+
+/**
+ * Returns the result of {@link #build} with the VMs' preferences.
+ *
+ * @param lastHosts where VMs ran before a start command cleared their assignment
+ */
+Placing withPreferences(RecoveryView view, boolean placing, Map<VmId, Integer> lastHosts) {
+List<VmPreference> preferences = new ArrayList<>(table.size());
+for (VmRecord record : table.vms()) {
+VmPreference own = PlacementRules.preference(record);
+int last = record.assignment() == null ? lastHosts.getOrDefault(record.vm(), PlannerVm.NO_HOST) : own.lastHost();
+preferences.add(new VmPreference(own.hosts(), own.together(), last < settings.hostCount() ? last : PlannerVm.NO_HOST));
+}
+return new Placing(build(view, placing), preferences, table.isHaEnabled() ? table.hostFailuresToTolerate() : 0);
+}
 
     Targets targets(RecoveryView view) {
         return new Targets(

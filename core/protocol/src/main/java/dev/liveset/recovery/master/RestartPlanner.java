@@ -36,14 +36,15 @@ final class RestartPlanner {
 
     private final RecoverySettings settings;
     private final Planning planning;
-    private final Placer placer;
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
     private final PendingStarts needs;
     private final PoolModel model;
     private final RestartPacer pacer;
-    private final RestartFailureReporter news;
+    private final RestartFailureReporter news = new RestartFailureReporter();
+private final FailureRecords failures;
     private final Map<VmId, Wish> preferred = new HashMap<>();
+private final Map<VmId, Integer> lastHosts = new HashMap<>();
     /** When each VM was shut down. If another tool was moving it at the time, it soon appears on another host. */
     private final Map<VmId, Long> shutDown = new HashMap<>();
     /** For each VM: the permit under which it left its host, and when this master first saw that. */
@@ -89,23 +90,22 @@ final class RestartPlanner {
             PendingStarts needs,
             PoolModel model,
             RestartPacer pacer,
-            RestartFailureReporter news) {
+            FailureRecords failures) {
         this.settings = settings;
         this.planning = planning;
-        placer = new Placer(table);
         this.table = table;
         this.assignmentFacts = assignmentFacts;
         this.needs = needs;
         this.model = model;
         this.pacer = pacer;
-        this.news = news;
+        this.failures = failures;
     }
 
     void clear() {
         preferred.clear();
         shutDown.clear();
         heeded.clear();
-        placer.clear();
+        lastHosts.clear();
         pacer.clear();
         news.clear();
     }
@@ -119,13 +119,16 @@ final class RestartPlanner {
         return preferred.containsKey(vm) ? preferred.get(vm).host() : -1;
     }
 
-    Placing placing(PlannerPool pool) {
-        return placer.question(pool);
-    }
+Placing placing(RecoveryView view) {
+return model.withPreferences(view, false, lastHosts);
+}
 
     /** Remembers where the VM last ran, before a start command clears its assignment. */
     void rememberHost(VmRecord record) {
-        placer.remember(record);
+        lastHosts.keySet().removeIf(vm -> table.find(vm) == null || table.find(vm).assignment() != null);
+if (record.assignment() != null) {
+lastHosts.put(record.vm(), record.assignment().host());
+}
     }
 
     /** Remembers that an operator has just shut the VM down. */
@@ -152,7 +155,8 @@ final class RestartPlanner {
             } else {
                 tell(record, view, actions);
                 shutDownAgain(record, view);
-                if (!needs.remembersFailures(record.vm()) && assignmentFacts.isSettled(table.at(place), view)) {
+                // A VM that has failed stays unsettled until it has run long enough for that to be forgotten.
+if (!failures.of(record.vm()).isActive() && assignmentFacts.isSettled(table.at(place), view)) {
                     table.settle(place);
                 }
             }
@@ -197,9 +201,9 @@ return table.find(record.vm());
                         && assignmentFacts.claim(claimer, record.vm(), view).state() == ClaimState.RUNNING) {
             news.recovered(record.vm());
             if (record.shouldRun()) {
-                needs.runs(record.vm(), view);
+                failures.of(record.vm()).onRunning(view.nowNanos);
             } else {
-                needs.forget(record.vm());
+                failures.forget(record.vm());
             }
             preferred.remove(record.vm());
             heeded.remove(record.vm());
@@ -353,7 +357,7 @@ news.failed(record.vm(), "its start failed on host " + host + (words.isBlank() ?
 
     private void plan(RecoveryView view, RecoveryActions actions) {
         Plan plan = planning.ask(
-                Stage.RESTARTS, 0, () -> new Question(placer.question(model.build(view, true))), view, actions);
+                Stage.RESTARTS, 0, () -> new Question(model.withPreferences(view, true, lastHosts)), view, actions);
         if (plan == null || !plan.leftOver().isEmpty() && needs.allowLastResorts(view)) {
             return;
         }
@@ -376,7 +380,7 @@ news.failed(record.vm(), "its start failed on host " + host + (words.isBlank() ?
     private void leaveOver(VmRecord record, LeftOver leftOver, RecoveryView view, RecoveryActions actions) {
         reportFailedStart(record, actions); // Only the first reason is reported.
 news.failed(record.vm(), why(leftOver), actions);
-        needs.hasNoHost(record.vm());
+        failures.of(record.vm()).exhaust();
         if (!record.hold().isMoving() || assignmentFacts.claimer(record.vm(), view) >= 0) {
             return;
         }
@@ -438,7 +442,7 @@ news.failed(record.vm(), why(leftOver), actions);
         Permit permit = table.permit(host, view.incarnation[host]);
         // A VM that the pool owes a start stays owed until it runs, if it has already failed somewhere.
         boolean isOwed =
-                record.hold().isMoving() || record.hold() == VmRecord.Hold.RESUME && needs.hasFailed(record.vm());
+                record.hold().isMoving() || record.hold() == VmRecord.Hold.RESUME && failures.of(record.vm()).hasFailed();
         VmRecord.Hold hold = record.hold().isOff() ? record.hold() : isOwed ? VmRecord.Hold.MOVING : VmRecord.Hold.NONE;
         table.put(record.withAssignment(permit).withMove(null).withHold(hold));
     }
