@@ -25,7 +25,6 @@ import dev.liveset.recovery.support.Probes;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -206,26 +205,26 @@ public final class TableRecovery implements VmRecovery {
     }
 
     @Override
-public void onVmsListed(Set<VmId> running) {
-onListing(running, Collections.emptyList()); // Its iterator allocates nothing, unlike that of List.of().
-}
+    public void onVmsListed(Set<VmId> running) {
+        onListing(running, Collections.emptyList()); // Its iterator allocates nothing, unlike that of List.of().
+    }
 
     @Override
-public void onVmsSeen(Collection<VmSight> sights) {
-onListing(VmSight.here(sights), sights);
-}
+    public void onVmsSeen(Collection<VmSight> sights) {
+        onListing(VmSight.here(sights), sights);
+    }
 
-private void onListing(Set<VmId> running, Collection<VmSight> sights) {
-touched = true;
-if (!gate.isOpen()) {
-gate.onVmsListed(running);
-return;
-}
-list.onListing(running, sights);
-if (!start.isTaken()) {
-start.onVmsListed(running);
-}
-}
+    private void onListing(Set<VmId> running, Collection<VmSight> sights) {
+        touched = true;
+        if (!gate.isOpen()) {
+            gate.onVmsListed(running);
+            return;
+        }
+        list.onListing(running, sights);
+        if (!start.isTaken()) {
+            start.onVmsListed(running);
+        }
+    }
 
     @Override
     public void onVmStarted(VmId vm, long callId, CallOutcome outcome, String why) {

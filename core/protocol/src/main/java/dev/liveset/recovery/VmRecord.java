@@ -231,6 +231,16 @@ public record VmRecord(
         return move != null && move.equals(assignment);
     }
 
+    /** Returns whether the VM's {@link #assignment} names the host with the given index. */
+    public boolean isAssignedTo(int host) {
+        return assignment != null && assignment.host() == host;
+    }
+
+    /** Returns whether the VM is being moved to the host with the given index. */
+    public boolean isMovingTo(int host) {
+        return move != null && move.host() == host;
+    }
+
     /**
      * Returns whether the VM should be running and is not waiting for {@link PoolCommand#poolOn} after all VMs were
      * stopped.
@@ -302,22 +312,7 @@ public record VmRecord(
 
     /** Returns a copy in which the given attributes replace all previous ones. */
     public VmRecord withAttributes(Attributes others) {
-        return new VmRecord(
-                vm,
-                name,
-                memoryMib,
-                protection,
-                order,
-                startDelayMillis,
-                allowedHosts,
-                group,
-                hardGroup,
-                desiredRunning,
-                assignment,
-                move,
-                haltedStaysDown,
-                hold,
-                others);
+        return with(desiredRunning, assignment, move, hold, haltedStaysDown, others);
     }
 
     /**
@@ -325,25 +320,15 @@ public record VmRecord(
      * down.
      */
     public VmRecord withHaltedStaysDown(boolean staysDown) {
-        return new VmRecord(
-                vm,
-                name,
-                memoryMib,
-                protection,
-                order,
-                startDelayMillis,
-                allowedHosts,
-                group,
-                hardGroup,
-                desiredRunning,
-                assignment,
-                move,
-                staysDown,
-                hold,
-                attributes);
+        return with(desiredRunning, assignment, move, hold, staysDown, attributes);
     }
 
     private VmRecord with(boolean running, Permit assigned, Permit moved, Hold held) {
+        return with(running, assigned, moved, held, haltedStaysDown, attributes);
+    }
+
+    private VmRecord with(
+            boolean running, Permit assigned, Permit moved, Hold held, boolean staysDown, Attributes others) {
         return new VmRecord(
                 vm,
                 name,
@@ -357,8 +342,8 @@ public record VmRecord(
                 running,
                 assigned,
                 moved,
-                haltedStaysDown,
+                staysDown,
                 held,
-                attributes);
+                others);
     }
 }

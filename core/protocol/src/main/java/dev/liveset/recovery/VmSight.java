@@ -58,14 +58,14 @@ public record VmSight(VmId vm, VmState state, String words, long memoryMib, Disk
         return diskError == DiskError.LOST && words.startsWith(HANGS);
     }
 
-/** Returns the VMs that the listing shows on this host. */
-static Set<VmId> here(Collection<VmSight> sights) {
-Set<VmId> here = new TreeSet<>();
-for (VmSight sight : sights) {
-if (sight.state().isHere()) {
-here.add(sight.vm());
-}
-}
-return here;
-}
+    /** Returns the VMs that the listing shows on this host. */
+    static Set<VmId> here(Collection<VmSight> sights) {
+        Set<VmId> here = new TreeSet<>();
+        for (VmSight sight : sights) {
+            if (sight.state().isHere()) {
+                here.add(sight.vm());
+            }
+        }
+        return here;
+    }
 }

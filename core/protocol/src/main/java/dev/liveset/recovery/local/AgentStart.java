@@ -65,7 +65,8 @@ public final class AgentStart {
 
     public AgentStart(
             RecoverySettings settings,
-            OwnManifest own, RunningList list,
+            OwnManifest own,
+            RunningList list,
             RegionCache regionCache,
             OwnTable ownTable,
             Rebuild rebuild,
@@ -176,10 +177,10 @@ public final class AgentStart {
 
     private void askIfDue(RecoveryView view, RecoveryActions actions) {
         if (view.nowNanos - askedNanos >= RETRY_NANOS) {
-askedNanos = view.nowNanos;
-ask(actions);
-}
-wake.at(askedNanos + RETRY_NANOS);
+            askedNanos = view.nowNanos;
+            ask(actions);
+        }
+        wake.at(askedNanos + RETRY_NANOS);
     }
 
     private void ask(RecoveryActions actions) {
@@ -230,8 +231,6 @@ wake.at(askedNanos + RETRY_NANOS);
         listUnderWay = false;
         takeover.onVmsListed(listed);
     }
-
-
 
     /** Requests a new listing, which shows whether the VM has stopped. */
     public void onVmStopped(VmId vm, long callId, CallOutcome outcome) {
@@ -303,7 +302,7 @@ wake.at(askedNanos + RETRY_NANOS);
             if (other != null) {
                 ownEpoch = Math.max(ownEpoch, other.manifest().promisedEpoch());
             } else {
-areTried &= regionCache.tryManifest(host, RecoveryView.NEVER + 1, view, actions);
+                areTried &= regionCache.tryManifest(host, RecoveryView.NEVER + 1, view, actions);
             }
         }
         return areTried;

@@ -6,7 +6,6 @@ import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
-import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoveryRules;
@@ -32,8 +31,8 @@ public final class ClaimLedger {
     private final RunningList list;
     private final VmLocator locator;
     private final HostMonitor host;
-private final DiskMonitor disks;
-private final GuestMonitor guests;
+    private final DiskMonitor disks;
+    private final GuestMonitor guests;
     private final WakeTime wake;
     private final ClaimNews news;
     private final PermitIntake permits;
@@ -52,7 +51,8 @@ private final GuestMonitor guests;
             VmCalls calls,
             RunningList list,
             VmLocator locator,
-            HostMonitor host, Probes probes,
+            HostMonitor host,
+            Probes probes,
             WakeTime wake) {
         this.host = host;
         this.wake = wake;
@@ -63,8 +63,8 @@ private final GuestMonitor guests;
         this.calls = calls;
         this.list = list;
         disks = new DiskMonitor(settings, list, probes);
-guests = new GuestMonitor(settings, list, host, probes);
-news = new ClaimNews(settings, calls, wake);
+        guests = new GuestMonitor(settings, list, host, probes);
+        news = new ClaimNews(settings, calls, wake);
         permits = new PermitIntake(settings, rules, own, calls, list, disks);
         departed = new DepartedVms(settings, rules, own, calls, locator, permits, news, wake);
     }
@@ -80,12 +80,11 @@ news = new ClaimNews(settings, calls, wake);
         settings.highWater().note(newer);
         own.follow(table);
         disks.follow(table);
-guests.follow(table);
+        guests.follow(table);
         lastOrderOf = null;
         own.noteHa(newer.haOff());
         news.follow(table);
         permits.follow(table);
-        departed.follow(table);
     }
 
     /**
@@ -133,7 +132,7 @@ guests.follow(table);
             return usable ? departed.leave(claim, record, view, actions) : null;
         }
         news.reportSight(claim, record, actions);
-        if (record != null && !record.hasMoveTurned() && claim.permit().equals(record.move())) {
+        if (isStillMoved(claim, record) && !record.hasMoveTurned()) {
             claim.inheritance.ruleOutReceiving();
         }
         if (claim.inheritance.mayHaveReceived()
@@ -292,9 +291,8 @@ guests.follow(table);
             return isLastInOrder(record) ? end : Wish.STAY;
         }
         boolean turned = record.hasMoveTurned();
-        Permit given = turned ? null : record.assignment();
-        if (given != null && given.host() == settings.self() && usable) {
-            rules.hit(permits.adopt(claim, given, record.isToRunNow(), mayClaim));
+        if (!turned && record.isAssignedTo(settings.self()) && usable) {
+            rules.hit(permits.adopt(claim, record.assignment(), record.isToRunNow(), mayClaim));
         }
         if (claim.state() == ClaimState.INCOMING) {
             boolean moving = record.isToRunNow() && claim.permit().equals(record.move());
@@ -318,13 +316,10 @@ guests.follow(table);
         if (claim.move.hasRefused(record.assignment()) && !claim.presence.isMissing()) {
             return Wish.STAY;
         }
-        if (turned
-                && record.hold() == VmRecord.Hold.RESCUE
-                && claim.state() == ClaimState.RUNNING
-                && !claim.presence.isMissing()) {
+        if (turned && record.hold() == VmRecord.Hold.RESCUE && claim.isRunning()) {
             return Wish.RESCUE;
         }
-        if (turned && claim.listing.diskHangs() && !claim.move.hasBegun() && !claim.stop.hasBegun()) {
+        if (turned && claim.listing.diskHangs() && !claim.move.hasBegun()) {
             return Wish.REFUSE_MOVE; // A migration would wait for the disk, and a stop would leave writes queued.
         }
         if (turned
@@ -347,11 +342,7 @@ guests.follow(table);
 
     /** The master repeats such a shutdown with a permit, but the next master does not know of it. */
     private static boolean isShutDownSinceFound(LocalClaim claim, VmRecord record) {
-        return claim.wasWanted()
-                && !record.desiredRunning()
-                && !record.gone()
-                && claim.state() == ClaimState.RUNNING
-                && !claim.presence.isMissing();
+        return claim.wasWanted() && !record.desiredRunning() && !record.gone() && claim.isRunning();
     }
 
     /** A migration that has begun is followed to its end, even if the table now asks for a cold move. */
@@ -363,9 +354,11 @@ guests.follow(table);
     /** Stops a VM for a host that has its disk, unless a last attempt shows that the disk is back here too. */
     private void rescue(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
         if (claim.listing.diskHangs()) {
-            if (locator.vouchesForDisks(record.move(), claim, view, actions) && actions.mayResetHost() && disks.problem(claim) == Claim.Problem.DISK_LOST_TOO_LONG) {
-host.resetFor(record, disks.limitReachedNanos(claim), table, view, actions);
-} else {
+            if (locator.vouchesForDisks(record.move(), claim, view, actions)
+                    && actions.mayResetHost()
+                    && disks.problem(claim) == Claim.Problem.DISK_LOST_TOO_LONG) {
+                host.resetFor(record, disks.limitReachedNanos(claim), table, view, actions);
+            } else {
                 claim.refuseMove(record.move());
             }
         } else if (claim.listing.diskError() == VmSight.DiskError.NONE) {
@@ -415,17 +408,16 @@ host.resetFor(record, disks.limitReachedNanos(claim), table, view, actions);
                 claim.listing.state() == VmState.CRASHED && record.protection() == VmRecord.Protection.RESTART;
         boolean isProtected = record.protection() == VmRecord.Protection.RESTART
                 && table.table().haEnabled();
-        if (claim.state() == ClaimState.RUNNING && !claim.presence.isMissing() && !crashed) {
+        if (claim.isRunning() && !crashed) {
             if (usable && record.move() == null && record.attributes().isSet(Attribute.UNMANAGED)) {
                 // One write answers the permit and claims the VM without one, so it is never unclaimed (E2).
                 own.end(claim, Answer.Kind.HALTED);
                 own.add(LocalClaim.found(own, claim.vm, false));
-            return null;
-}
-claim.shortRuns.onRunning(view.nowNanos);
-disks.watch(claim, record, view, actions);
-if (guests.mustReset(
-                    claim, record, usable && isProtected && record.move() == null, view, actions)) {
+                return null;
+            }
+            claim.shortRuns.onRunning(view.nowNanos);
+            disks.watch(claim, record, view, actions);
+            if (guests.mustReset(claim, record, usable && isProtected && record.move() == null, view, actions)) {
                 calls.stop(claim, VmStop.Reason.UNDO, -1, view, actions); // The master then restarts it.
             }
             return null;

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 final class ClaimTakeover {
     private final RecoverySettings settings;
     private final OwnManifest own;
-private final RunningList list;
+    private final RunningList list;
 
     /** Null while it is unknown. */
     private Set<VmId> running;
@@ -31,7 +31,7 @@ private final RunningList list;
     ClaimTakeover(RecoverySettings settings, OwnManifest own, RunningList list) {
         this.settings = settings;
         this.own = own;
-this.list = list;
+        this.list = list;
     }
 
     boolean knowsVms() {
@@ -68,8 +68,6 @@ this.list = list;
         listFailed = listed == null;
         running = listed;
     }
-
-
 
     void assumeStillRunning(Manifest last) {
         running = new TreeSet<>();
@@ -122,7 +120,7 @@ this.list = list;
         KnownManifest known = new KnownManifest(last);
         for (VmRecord record : settings.highWater().table().vms()) {
             Permit move = record.move();
-            if (move != null && move.host() == settings.self() && known.showsArrival(record.vm(), move)) {
+            if (record.isMovingTo(settings.self()) && known.showsArrival(record.vm(), move)) {
                 own.answer(record.vm(), move, Answer.Kind.STOPPED);
             }
         }

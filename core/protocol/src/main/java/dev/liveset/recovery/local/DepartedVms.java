@@ -25,7 +25,6 @@ final class DepartedVms {
     private final PermitIntake permits;
     private final ClaimNews news;
     private final WakeTime wake;
-    private TableIndex table = TableIndex.EMPTY;
 
     DepartedVms(
             RecoverySettings settings,
@@ -46,14 +45,10 @@ final class DepartedVms {
         this.wake = wake;
     }
 
-    void follow(TableIndex newer) {
-        table = newer;
-    }
-
     /** Whether a migration of the VM must be tracked. It need not be if the VM is foreign or has been shut down. */
     boolean isFollowedUp(LocalClaim claim, VmRecord record) {
         if (record == null) {
-            return !claim.isFound() || table == TableIndex.EMPTY;
+            return !claim.isFound() || own.table() == TableIndex.EMPTY;
         }
         return !claim.stop.hasBegun() && (record.gone() || record.desiredRunning());
     }
@@ -64,7 +59,7 @@ final class DepartedVms {
      */
     RuleBranch followMigration(
             LocalClaim claim, VmRecord record, RecoveryView view, boolean mayClaim, RecoveryActions actions) {
-        if (table == TableIndex.EMPTY) {
+        if (own.table() == TableIndex.EMPTY) {
             return null; // It may be a pool VM.
         }
         if (record == null || record.gone() || isSuperseded(claim, record)) {
@@ -78,7 +73,7 @@ final class DepartedVms {
             // The destination reports only that it expects the VM. If the VM did arrive there, it is adopted.
             return claim.isFound() ? null : markOutside(claim, record, actions);
         }
-        if (record.assignment() != null && record.assignment().host() == settings.self()) {
+        if (record.isAssignedTo(settings.self())) {
             rules.hit(permits.adopt(claim, record.assignment(), record.isToRunNow(), mayClaim));
         }
         int there = locator.ofMigrated(claim, view, actions);
@@ -125,7 +120,8 @@ final class DepartedVms {
             wake.at(view.nowNanos);
             return null;
         }
-        if (isGivenUp || there >= 0 && locator.isAccountedFor(claim, view, table.table(), actions)) {
+        if (isGivenUp
+                || there >= 0 && locator.isAccountedFor(claim, view, own.table().table(), actions)) {
             calls.end(claim, Answer.Kind.STOPPED);
             return null;
         }

@@ -144,10 +144,7 @@ public final class LocalClaim {
 
     /** Whether the table wants the VM only because the master has not yet read that this host has given it up. */
     private boolean isGivenUp(VmRecord record) {
-        Answer answer = own.answer(vm);
-        return answer != null
-                && answer.kind() == Answer.Kind.HALTED
-                && answer.permit().equals(record.assignment());
+        return own.hasAnswered(vm, record.assignment()) && own.answer(vm).kind() == Answer.Kind.HALTED;
     }
 
     /** Transfers the claim to a newer permit. */
@@ -394,9 +391,9 @@ public final class LocalClaim {
 
     /** Updates what the manifest says about the VM's problem and size. */
     void publish(Claim.Problem ofDisk, VmRecord record) {
-Claim.Problem newProblem = worstProblem(ofDisk);
-int size = (int) Math.min(Claim.MAX_MIB, listing.memoryMib());
-int newLargerMib = record != null && size > record.memoryMib() ? size : 0;
+        Claim.Problem newProblem = worstProblem(ofDisk);
+        int size = (int) Math.min(Claim.MAX_MIB, listing.memoryMib());
+        int newLargerMib = record != null && size > record.memoryMib() ? size : 0;
         if (problem != newProblem || largerMib != newLargerMib) {
             problem = newProblem;
             largerMib = newLargerMib;
@@ -404,25 +401,25 @@ int newLargerMib = record != null && size > record.memoryMib() ? size : 0;
         }
     }
 
-private Claim.Problem worstProblem(Claim.Problem ofDisk) {
-if (call.isLocked()) {
-return Claim.Problem.DISK_LOCKED;
-}
-if (ofDisk != Claim.Problem.NONE) {
-return ofDisk;
-}
-if (guest.isHung()) {
-return Claim.Problem.HUNG;
-}
-if (shortRuns.count() > 1) {
-return Claim.Problem.KEEPS_ENDING;
-}
-return switch (listing.isHere() && !foreign ? listing.state() : VmState.GONE) {
-case PAUSED -> Claim.Problem.PAUSED;
-case CRASHED -> Claim.Problem.CRASHED;
-default -> Claim.Problem.NONE;
-};
-}
+    private Claim.Problem worstProblem(Claim.Problem ofDisk) {
+        if (call.isLocked()) {
+            return Claim.Problem.DISK_LOCKED;
+        }
+        if (ofDisk != Claim.Problem.NONE) {
+            return ofDisk;
+        }
+        if (guest.isHung()) {
+            return Claim.Problem.HUNG;
+        }
+        if (shortRuns.count() > 1) {
+            return Claim.Problem.KEEPS_ENDING;
+        }
+        return switch (listing.isHere() && !foreign ? listing.state() : VmState.GONE) {
+            case PAUSED -> Claim.Problem.PAUSED;
+            case CRASHED -> Claim.Problem.CRASHED;
+            default -> Claim.Problem.NONE;
+        };
+    }
 
     /** Whether the statefile has been read since the first call, which must come after the claim is durable. */
     boolean hasReadSinceDurable(long reads) {
@@ -456,6 +453,11 @@ default -> Claim.Problem.NONE;
     /** Whether the VM was found running instead of being started under a permit from the pool. */
     boolean isFound() {
         return permit.epoch() == 0;
+    }
+
+    /** Whether the VM has started, and has not been missed since. */
+    boolean isRunning() {
+        return state == ClaimState.RUNNING && !presence.isMissing();
     }
 
     /** Whether the call in progress is a live migration. */

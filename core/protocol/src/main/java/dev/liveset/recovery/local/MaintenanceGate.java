@@ -140,7 +140,8 @@ public final class MaintenanceGate {
         return !former.armed()
                 && newest.vms().stream()
                         .anyMatch(vm -> last.claim(vm.vm()) != null
-                                || former.mayClaim() && (isOwn(vm.assignment()) || isOwn(vm.move())));
+                                || former.mayClaim()
+                                        && (vm.isAssignedTo(settings.self()) || vm.isMovingTo(settings.self())));
     }
 
     /**
@@ -184,18 +185,12 @@ public final class MaintenanceGate {
         return kept.sequence() > newest.sequence() && !kept.intent().isInMaintenance(settings.self());
     }
 
-    private boolean isOwn(Permit permit) {
-        return permit != null && permit.host() == settings.self();
-    }
-
     /** @param running null if the hypervisor could not list the VMs */
     public void onVmsListed(Set<VmId> running) {
         listUnderWay = false;
         hasPoolVm =
                 running != null && newest.vms().stream().anyMatch(vm -> vm.shouldRun() && running.contains(vm.vm()));
     }
-
-
 
     /** @param manifest null if it is unreadable */
     public void onManifest(int host, Manifest manifest) {

@@ -15,7 +15,6 @@ import dev.liveset.recovery.regions.TableIndex;
 import dev.liveset.recovery.regions.WriteRetry;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -72,9 +71,9 @@ public final class OwnManifest {
         this.wake = wake;
     }
 
-    /** Returns the claims, including the foreign domains. */
-    Collection<LocalClaim> claims() {
-        return claims.values();
+    /** Returns the table that this host follows. */
+    TableIndex table() {
+        return table;
     }
 
     /**
@@ -94,6 +93,11 @@ public final class OwnManifest {
 
     Answer answer(VmId vm) {
         return answers.get(vm);
+    }
+
+    boolean hasAnswered(VmId vm, Permit permit) {
+        Answer answer = answers.get(vm);
+        return answer != null && answer.permit().equals(permit);
     }
 
     public long promisedEpoch() {
@@ -190,7 +194,6 @@ public final class OwnManifest {
                             claim.permit(),
                             kind,
                             kind == Answer.Kind.FAILED ? claim.call.words() : claim.stop.powerCut()));
-            touch();
         }
     }
 
@@ -378,10 +381,7 @@ public final class OwnManifest {
         for (LocalClaim claim : claims.values()) {
             if (!claim.isForeign()) {
                 claimed.add(claim.claim());
-            }
-        }
-        for (LocalClaim claim : claims.values()) {
-            if (claim.isForeign() && claimed.size() + others.size() < room) {
+            } else if (claims.size() - foreign + others.size() < room) {
                 others.add(claim.claim());
             }
         }

@@ -50,8 +50,7 @@ final class PermitIntake {
 
     /** Whether the VM is assigned to this incarnation. */
     boolean isGivenHere(VmRecord record) {
-        Permit given = record.assignment();
-        return given != null && given.host() == settings.self() && given.incarnation() == settings.incarnation();
+        return record.isAssignedTo(settings.self()) && record.assignment().incarnation() == settings.incarnation();
     }
 
     /** Ends the claim on a VM that ran here without a permit and has left again. */
@@ -61,13 +60,11 @@ final class PermitIntake {
     }
 
     void takeUp(VmRecord record, boolean mayClaim, RecoveryView view, RecoveryActions actions) {
-        Permit given = record.hasMoveTurned() ? null : record.assignment();
-        if (given != null && given.host() == settings.self()) {
-            rules.hit(takeUp(record, given, ClaimState.CLAIMED, mayClaim, view));
+        if (!record.hasMoveTurned() && record.isAssignedTo(settings.self())) {
+            rules.hit(takeUp(record, record.assignment(), ClaimState.CLAIMED, mayClaim, view));
         }
-        Permit move = record.move();
-        if (move != null && move.host() == settings.self() && hasCheckedDisks(record, view, actions)) {
-            rules.hit(takeUp(record, move, ClaimState.INCOMING, mayClaim, view));
+        if (record.isMovingTo(settings.self()) && hasCheckedDisks(record, view, actions)) {
+            rules.hit(takeUp(record, record.move(), ClaimState.INCOMING, mayClaim, view));
         }
     }
 
@@ -81,9 +78,9 @@ final class PermitIntake {
             return true;
         }
         Probe.Result result = disks.check(record, view, actions);
-        Answer answer = own.answer(record.vm());
-        boolean isAnswered = answer != null && answer.permit().equals(record.move());
-        if (result != null && result.outcome() != Probe.Outcome.PASSED && !isAnswered) {
+        if (result != null
+                && result.outcome() != Probe.Outcome.PASSED
+                && !own.hasAnswered(record.vm(), record.move())) {
             own.answer(record.vm(), record.move(), Answer.Kind.REFUSED);
             calls.noteDisksUnreachable(record.vm(), result.detail());
         }
@@ -91,12 +88,10 @@ final class PermitIntake {
     }
 
     private RuleBranch takeUp(VmRecord record, Permit permit, ClaimState state, boolean mayClaim, RecoveryView view) {
-        LocalClaim claim = own.claim(record.vm());
-        Answer answer = own.answer(record.vm());
-        if (claim != null || answer != null && answer.permit().equals(permit)) {
+        if (own.claim(record.vm()) != null || own.hasAnswered(record.vm(), permit)) {
             return null;
         }
-        if (!record.isToRunNow() || !own.hasRoom() || list.isSilent() || !accepts(permit, answer, mayClaim)) {
+        if (!record.isToRunNow() || !own.hasRoom() || list.isSilent() || !accepts(record.vm(), permit, mayClaim)) {
             own.answer(record.vm(), permit, Answer.Kind.REFUSED);
             return null;
         }
@@ -116,22 +111,18 @@ final class PermitIntake {
         return state == ClaimState.INCOMING ? RuleBranch.E6_INCOMING_CLAIMED : RuleBranch.E3_CLAIMED;
     }
 
-    private boolean accepts(Permit permit, Answer answer, boolean mayClaim) {
-        RuleBranch reason = PermitCheck.judge(settings, permit, own.promisedEpoch(), answer, mayClaim);
+    private boolean accepts(VmId vm, Permit permit, boolean mayClaim) {
+        RuleBranch reason = PermitCheck.judge(settings, permit, own.promisedEpoch(), own.answer(vm), mayClaim);
         rules.hit(reason);
         return reason == RuleBranch.PERMIT_ACCEPTED;
     }
 
     /** Transfers an existing claim to a newer permit for the same VM. */
     RuleBranch adopt(LocalClaim claim, Permit given, boolean wanted, boolean mayClaim) {
-        if (given.equals(claim.permit()) || claim.permit().notOlderThan(given)) {
+        if (claim.permit().notOlderThan(given) || own.hasAnswered(claim.vm, given)) {
             return null;
         }
-        Answer answer = own.answer(claim.vm);
-        if (answer != null && answer.permit().equals(given)) {
-            return null;
-        }
-        if (!accepts(given, answer, mayClaim) || !wanted && claim.state() == ClaimState.INCOMING) {
+        if (!accepts(claim.vm, given, mayClaim) || !wanted && claim.state() == ClaimState.INCOMING) {
             own.answer(claim.vm, given, Answer.Kind.REFUSED);
             // The VM may have come and gone while no agent was running.
             if (claim.state() == ClaimState.INCOMING

@@ -232,9 +232,8 @@ public final class Rebuild {
     /** The master may be using a table in which the VMs that left the pool from here still run here. */
     private void claimGoneVms() {
         for (VmRecord record : mark.table().vms()) {
-            Permit permit = record.assignment();
-            if (record.gone() && permit != null && permit.host() == settings.self() && own.claim(record.vm()) == null) {
-                own.add(LocalClaim.migrated(own, record.vm(), permit, true));
+            if (record.gone() && record.isAssignedTo(settings.self()) && own.claim(record.vm()) == null) {
+                own.add(LocalClaim.migrated(own, record.vm(), record.assignment(), true));
             }
         }
     }
@@ -269,7 +268,7 @@ public final class Rebuild {
                 doubtedNanos[host] = view.nowNanos;
             }
             if (!regionCache.tryManifest(host, doubtedNanos[host], view, actions)) {
-unread = HostSet.with(unread, host);
+                unread = HostSet.with(unread, host);
             } else if (regionCache.isRolledBack(host)) {
                 // Read again, because the cause may only be a stale cache.
                 regionCache.tryManifest(host, view.nowNanos - READ_AGAIN_NANOS, view, actions);

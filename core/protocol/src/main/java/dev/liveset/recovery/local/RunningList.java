@@ -63,7 +63,7 @@ public final class RunningList {
     private boolean hasListed;
 
     private boolean hasFailed;
-private final LastingProblem silence = new LastingProblem(REPORT_SILENCE_NANOS);
+    private final LastingProblem silence = new LastingProblem(REPORT_SILENCE_NANOS);
 
     /** When this host's leave became durable. {@code hasLookedLast} refers to a listing since then. */
     private long saidNanos;
@@ -125,9 +125,9 @@ private final LastingProblem silence = new LastingProblem(REPORT_SILENCE_NANOS);
         return state(vm) == VmState.MIGRATED;
     }
 
-boolean reportsArriving(VmId vm) {
-return state(vm) == VmState.ARRIVING;
-}
+    boolean reportsArriving(VmId vm) {
+        return state(vm) == VmState.ARRIVING;
+    }
 
     private VmState state(VmId vm) {
         VmSight sight = states.get(vm);
@@ -155,16 +155,20 @@ return state(vm) == VmState.ARRIVING;
         ask(view, actions);
     }
 
-/** An unresponsive hypervisor does no harm while its VMs keep running, but the operator needs to know. */
-private void watchSilence(RecoveryView view, RecoveryActions actions) {
-boolean wasSilent = isSilent();
-silence.update(hasFailed || underWay && view.nowNanos - askedNanos > 2 * LIST_NANOS, view.nowNanos);
-silence.remind(wake);
-if (isSilent() != wasSilent) {
-String what = wasSilent ? " tells again which VMs run." : " does not tell which VMs run; those go on, but none is started, stopped or restarted in place" + " there. Check its service.";
-actions.tell(new PoolNews.HypervisorSilent(settings.self(), isSilent(), "The hypervisor of host " + settings.name(settings.self()) + what));
-}
-}
+    /** An unresponsive hypervisor does no harm while its VMs keep running, but the operator needs to know. */
+    private void watchSilence(RecoveryView view, RecoveryActions actions) {
+        boolean wasSilent = isSilent();
+        silence.update(hasFailed || underWay && view.nowNanos - askedNanos > 2 * LIST_NANOS, view.nowNanos);
+        silence.remind(wake);
+        if (isSilent() != wasSilent) {
+            String what = wasSilent
+                    ? " tells again which VMs run."
+                    : " does not tell which VMs run; those go on, but none is started, stopped or restarted in place"
+                            + " there. Check its service.";
+            actions.tell(new PoolNews.HypervisorSilent(
+                    settings.self(), isSilent(), "The hypervisor of host " + settings.name(settings.self()) + what));
+        }
+    }
 
     /**
      * Keeps listing VMs while the host leaves, and lists them once more when the leave is durable. Until then, another
@@ -197,35 +201,33 @@ actions.tell(new PoolNews.HypervisorSilent(settings.self(), isSilent(), "The hyp
         actions.listVms();
     }
 
-/**
- * Processes a listing. That of a starting agent is only remembered, so that an end in it does not look new later.
- *
- * @param running null if the hypervisor could not list its VMs
- * @param sights empty if it gives no states
- */
-public void onListing(Set<VmId> running, Collection<VmSight> sights) {
-if (running != null) {
-remember(sights);
-}
-take(running);
-}
+    /**
+     * Processes a listing. That of a starting agent is only remembered, so that an end in it does not look new later.
+     *
+     * @param running null if the hypervisor could not list its VMs
+     * @param sights empty if it gives no states
+     */
+    public void onListing(Set<VmId> running, Collection<VmSight> sights) {
+        if (running != null) {
+            remember(sights);
+        }
+        take(running);
+    }
 
-private void remember(Collection<VmSight> sights) {
-shortRuns.clear();
-for (VmSight sight : sights) {
-if (!sight.state().isHere() && hasListed && isEndOfUnseenRun(sight)) {
-shortRuns.add(sight.vm());
-}
-}
-states.clear();
-for (VmSight sight : sights) {
-states.put(sight.vm(), sight);
-}
-reportsEnds |= !sights.isEmpty();
-hasListed = true;
-}
-
-
+    private void remember(Collection<VmSight> sights) {
+        shortRuns.clear();
+        for (VmSight sight : sights) {
+            if (!sight.state().isHere() && hasListed && isEndOfUnseenRun(sight)) {
+                shortRuns.add(sight.vm());
+            }
+        }
+        states.clear();
+        for (VmSight sight : sights) {
+            states.put(sight.vm(), sight);
+        }
+        reportsEnds |= !sights.isEmpty();
+        hasListed = true;
+    }
 
     private boolean isEndOfUnseenRun(VmSight end) {
         VmSight before = states.get(end.vm());
@@ -233,15 +235,13 @@ hasListed = true;
         return end.state() != VmState.GONE && !end.equals(before) && !wasSeen && !ended.containsKey(end.vm());
     }
 
-
-
     private void take(Set<VmId> running) {
         if (!underWay) {
             return;
         }
         underWay = false;
         hasFailed = running == null;
-if (hasFailed) {
+        if (hasFailed) {
             return;
         }
         int claimed = 0;

@@ -71,7 +71,8 @@ public final class VmLocator {
     /** Fencing a host does not stop a VM that another tool has moved there and then onward. */
     private int lostHostThatPassedItOn(LocalClaim claim, RecoveryView view) {
         for (int host = 0; host < settings.hostCount(); host++) {
-            Claim there = isLostSince(host, claim.presence.sinceNanos(), view) ? regionCache.anyClaim(host, claim.vm) : null;
+            Claim there =
+                    isLostSince(host, claim.presence.sinceNanos(), view) ? regionCache.anyClaim(host, claim.vm) : null;
             if (there != null && there.permit().epoch() == 0 && there.migration() != Claim.Migration.NONE) {
                 return host;
             }
@@ -140,9 +141,9 @@ public final class VmLocator {
             return UNKNOWN;
         }
         if (isMember && !regionCache.readSince(host, claim.move.endedNanos(), view, actions)) {
-return UNKNOWN;
-}
-if (!isMember && !regionCache.isReadSinceLeft(host, view)) {
+            return UNKNOWN;
+        }
+        if (!isMember && !regionCache.isReadSinceLeft(host, view)) {
             regionCache.wantManifest(host, view, actions);
             long sinceNanos = Math.max(view.leftNanos[host], claim.move.endedNanos());
             return staysUnread(host, sinceNanos, view) ? OUTSIDE : UNKNOWN;

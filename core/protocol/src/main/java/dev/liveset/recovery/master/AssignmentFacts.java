@@ -79,10 +79,10 @@ final class AssignmentFacts {
         return true;
     }
 
-/** Whether the host can take VMs, and no other host may be running this one. */
-boolean mayAssign(VmId vm, int host, RecoveryView view) {
-return isReceiving(host, view) && isClear(vm, host, view);
-}
+    /** Whether the host can take VMs, and no other host may be running this one. */
+    boolean mayAssign(VmId vm, int host, RecoveryView view) {
+        return isReceiving(host, view) && isClear(vm, host, view);
+    }
 
     /** Returns why the VM cannot start until an operator has dealt with a host outside the liveset, or else null. */
     String whyHeld(VmId vm, RecoveryView view) {
@@ -152,8 +152,8 @@ return isReceiving(host, view) && isClear(vm, host, view);
         boolean ended = AssignmentRule.ended(true, answered, host, settings.acceptsUnarmed())
                 || host == Judgement.MAY_STILL_CLAIM && isOfFormerAgent(permit);
         RuleBranch why = answered ? RuleBranch.E4_PERMIT_ANSWERED : RuleBranch.E4_PERMIT_OF_A_HOST_THAT_IS_OUT;
-rules.hit(ended ? why : RuleBranch.E4_PERMIT_NOT_ANSWERED);
-return ended;
+        rules.hit(ended ? why : RuleBranch.E4_PERMIT_NOT_ANSWERED);
+        return ended;
     }
 
     /**
@@ -173,15 +173,15 @@ return ended;
         return known == null ? null : known.answer(vm, permit);
     }
 
-/** Returns the answer to the VM's assignment, or null. */
-Answer answer(VmRecord record) {
-return record.assignment() == null ? null : answer(record.vm(), record.assignment());
-}
+    /** Returns the answer to the VM's assignment, or null. */
+    Answer answer(VmRecord record) {
+        return record.assignment() == null ? null : answer(record.vm(), record.assignment());
+    }
 
-boolean isAnswered(VmRecord record, Answer.Kind kind) {
-Answer answer = answer(record);
-return answer != null && answer.kind() == kind;
-}
+    boolean isAnswered(VmRecord record, Answer.Kind kind) {
+        Answer answer = answer(record);
+        return answer != null && answer.kind() == kind;
+    }
 
     /** Returns a member's claim on the VM, or null. */
     Claim claim(int host, VmId vm, RecoveryView view) {
@@ -189,27 +189,30 @@ return answer != null && answer.kind() == kind;
         return known == null ? null : known.claim(vm);
     }
 
-/** Returns the claim of the member that the VM is assigned to, under any permit, or null. */
-Claim assignedClaim(VmRecord record, RecoveryView view) {
-return record.assignment() == null ? null : claim(record.assignment().host(), record.vm(), view);
-}
+    /** Returns the claim of the member that the VM is assigned to, under any permit, or null. */
+    Claim assignedClaim(VmRecord record, RecoveryView view) {
+        return record.assignment() == null ? null : claim(record.assignment().host(), record.vm(), view);
+    }
 
-/** Whether a member runs the VM under its assignment. */
-boolean runsAsAssigned(VmRecord record, RecoveryView view) {
-Claim claim = assignedClaim(record, view);
-return claim != null && claim.state() == ClaimState.RUNNING && claim.permit().equals(record.assignment());
-}
+    /** Whether a member runs the VM under its assignment. */
+    boolean runsAsAssigned(VmRecord record, RecoveryView view) {
+        Claim claim = assignedClaim(record, view);
+        return claim != null
+                && claim.state() == ClaimState.RUNNING
+                && claim.permit().equals(record.assignment());
+    }
 
-/** Whether the VM runs as assigned, and no other member has found a copy. */
-boolean isMovable(VmRecord record, RecoveryView view) {
-return runsAsAssigned(record, view) && finder(record.vm(), record.assignment().host(), view) < 0;
-}
+    /** Whether the VM runs as assigned, and no other member has found a copy. */
+    boolean isMovable(VmRecord record, RecoveryView view) {
+        return runsAsAssigned(record, view)
+                && finder(record.vm(), record.assignment().host(), view) < 0;
+    }
 
-/** Whether the VM's {@link #claimer} has it without a permit. */
-boolean isFound(VmId vm, RecoveryView view) {
-int claimer = claimer(vm, view);
-return claimer >= 0 && claim(claimer, vm, view).permit().epoch() == 0;
-}
+    /** Whether the VM's {@link #claimer} has it without a permit. */
+    boolean isFound(VmId vm, RecoveryView view) {
+        int claimer = claimer(vm, view);
+        return claimer >= 0 && claim(claimer, vm, view).permit().epoch() == 0;
+    }
 
     /** Returns the member that claims the VM, other than as the destination of a move, or -1 if there is none. */
     int claimer(VmId vm, RecoveryView view) {
@@ -240,7 +243,9 @@ return claimer >= 0 && claim(claimer, vm, view).permit().epoch() == 0;
             return claimers == HostSet.EMPTY;
         }
         Claim claim = assignedClaim(record, view);
-return runsAsAssigned(record, view) && claimers == HostSet.of(record.assignment().host()) && (claimers & view.vacant) == HostSet.EMPTY
+        return runsAsAssigned(record, view)
+                && claimers == HostSet.of(record.assignment().host())
+                && (claimers & view.vacant) == HostSet.EMPTY
                 && claim.migration() == Claim.Migration.NONE
                 && claim.problem() == Claim.Problem.NONE
                 && claim.largerMib() <= record.memoryMib()
@@ -334,17 +339,17 @@ return runsAsAssigned(record, view) && claimers == HostSet.of(record.assignment(
         return current ? known : null;
     }
 
-/** Returns those of the hosts whose {@link #current} manifest is known and passes the test. */
-long members(long hosts, Predicate<Manifest> test, RecoveryView view) {
-long members = HostSet.EMPTY;
-for (long rest = hosts; rest != 0; rest &= rest - 1) {
-KnownManifest known = current(HostSet.lowest(rest), view);
-if (known != null && test.test(known.manifest())) {
-members = HostSet.with(members, HostSet.lowest(rest));
-}
-}
-return members;
-}
+    /** Returns those of the hosts whose {@link #current} manifest is known and passes the test. */
+    long members(long hosts, Predicate<Manifest> test, RecoveryView view) {
+        long members = HostSet.EMPTY;
+        for (long rest = hosts; rest != 0; rest &= rest - 1) {
+            KnownManifest known = current(HostSet.lowest(rest), view);
+            if (known != null && test.test(known.manifest())) {
+                members = HostSet.with(members, HostSet.lowest(rest));
+            }
+        }
+        return members;
+    }
 
     /**
      * Whether VMs may be assigned to the host: it is a member, has promised this epoch, and has a watchdog that would

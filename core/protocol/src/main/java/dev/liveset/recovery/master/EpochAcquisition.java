@@ -118,8 +118,8 @@ final class EpochAcquisition {
     private boolean isRead(int host, RecoveryView view, RecoveryActions actions) {
         if (HostSet.contains(view.vacant, host)) {
             // A removed host may have been the last master, or may still be running VMs. What is readable is used.
-boolean isTableTried = regionCache.tryTable(host, beganNanos, view, actions);
-return regionCache.tryManifest(host, beganNanos, view, actions) && isTableTried;
+            boolean isTableTried = regionCache.tryTable(host, beganNanos, view, actions);
+            return regionCache.tryManifest(host, beganNanos, view, actions) && isTableTried;
         }
         boolean read = true;
         if (host != settings.self() && !regionCache.isManifestOfTenure(host)) {
@@ -133,8 +133,6 @@ return regionCache.tryManifest(host, beganNanos, view, actions) && isTableTried;
         }
         return read || isExcused(host, view);
     }
-
-
 
     /**
      * Whether both the section and the manifest of an absent host were rolled back. No read will return the newer ones,
@@ -159,11 +157,9 @@ return regionCache.tryManifest(host, beganNanos, view, actions) && isTableTried;
         return excuses;
     }
 
-
-
-private long promised(int host) {
-return host == settings.self() ? own.promisedEpoch() : regionCache.anyPromise(host);
-}
+    private long promised(int host) {
+        return host == settings.self() ? own.promisedEpoch() : regionCache.anyPromise(host);
+    }
 
     private RuleBranch take(RecoveryActions actions) {
         PoolTable newest = PoolTable.EMPTY;

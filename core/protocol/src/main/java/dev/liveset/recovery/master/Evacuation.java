@@ -104,8 +104,7 @@ final class Evacuation {
         attempts.values().removeIf(attempt -> attempt.source.host() == host);
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
-            Permit given = record.assignment();
-            if (given != null && given.host() == host) {
+            if (record.isAssignedTo(host)) {
                 failures.of(record.vm()).forgetMoves();
                 if (record.hold().isStuck()) {
                     table.put(record.withHold(Hold.NONE));
@@ -206,9 +205,10 @@ final class Evacuation {
     }
 
     /** Returns the members that check a VM's disks before they accept it. An earlier release would not. */
-private long rescuers(RecoveryView view) {
-return assignmentFacts.members(view.liveset, host -> Capabilities.of(host).checksDisks(), view);
-}
+    private long rescuers(RecoveryView view) {
+        return assignmentFacts.members(
+                view.liveset, host -> Capabilities.of(host).checksDisks(), view);
+    }
 
     /** Whether the VM is on one of the given hosts and is not being stopped anyway. */
     private boolean isToGo(VmRecord record, long hosts, RecoveryView view) {
@@ -251,8 +251,6 @@ return assignmentFacts.members(view.liveset, host -> Capabilities.of(host).check
         }
         return true;
     }
-
-
 
     private void move(VmRecord record, int to, RecoveryView view) {
         Attempt attempt = attempts.get(record.vm());

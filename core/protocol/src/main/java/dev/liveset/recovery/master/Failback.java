@@ -99,7 +99,10 @@ final class Failback {
     }
 
     private boolean isDue(VmRecord record, RecoveryView view) {
-        if (record.move() != null || !record.desiredRunning() || record.hold() != VmRecord.Hold.NONE || !assignmentFacts.isMovable(record, view)) {
+        if (record.move() != null
+                || !record.desiredRunning()
+                || record.hold() != VmRecord.Hold.NONE
+                || !assignmentFacts.isMovable(record, view)) {
             return false;
         }
         if (HostSet.contains(
@@ -113,15 +116,13 @@ final class Failback {
         return view.nowNanos - dueNanos.get(record.vm()) >= 0 && destinations(record, view) != 0;
     }
 
-
-
     private long destinations(VmRecord record, RecoveryView view) {
         return available(record, view) & ~failures.of(record.vm()).barredForFailback(view.nowNanos);
     }
 
-private long available(VmRecord record, RecoveryView view) {
-return model.targetsAmong(record.attributes().hosts(Attribute.PREFER) & PlacementRules.fitHosts(record), view);
-}
+    private long available(VmRecord record, RecoveryView view) {
+        return model.targetsAmong(record.attributes().hosts(Attribute.PREFER) & PlacementRules.fitHosts(record), view);
+    }
 
     private void move(int place, RecoveryView view, RecoveryActions actions) {
         VmRecord record = table.at(place);

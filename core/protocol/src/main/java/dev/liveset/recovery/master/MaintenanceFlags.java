@@ -46,14 +46,12 @@ final class MaintenanceFlags {
         }
         long maintenance = now.maintenance() & ~view.vacant;
         // A host that has left may still be in the liveset, so its manifest decides whether it is back.
-long back = assignmentFacts.members(now.recalled(), Manifest::mayClaim, view);
-long recalled = now.recalled() & ~view.vacant & ~back;
+        long back = assignmentFacts.members(now.recalled(), Manifest::mayClaim, view);
+        long recalled = now.recalled() & ~view.vacant & ~back;
         if (isStale || maintenance != now.maintenance() || rebooting != now.rebooting() || recalled != now.recalled()) {
             set(maintenance, rebooting, recalled, view);
         }
     }
-
-
 
     /**
      * Returns the members whose current incarnation has a permit in the table. They have been up since it was issued.

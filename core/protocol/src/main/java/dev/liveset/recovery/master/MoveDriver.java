@@ -45,8 +45,6 @@ final class MoveDriver {
         }
     }
 
-
-
     /** A VM that its source must stop is marked, so that the pool follows the move until the VM runs again. */
     private void turn(VmRecord record, RecoveryView view) {
         if (record.hold() == VmRecord.Hold.RESCUE) {

@@ -39,10 +39,6 @@ final class PendingStarts {
         this.wake = wake;
     }
 
-
-
-
-
     boolean isNeeded(VmRecord record, RecoveryView view) {
         Permit last = record.assignment();
         if (!record.shouldRun() || record.move() != null && !record.hasMoveTurned()) {
@@ -141,10 +137,6 @@ final class PendingStarts {
         known.renew(isProtected(record) || isOwed(record), view.nowNanos, wake);
     }
 
-
-
-
-
     /** Whether a VM that needs a host is being retried, and still holds back the VMs later in the restart order. */
     boolean holdsOrder(VmId vm, RecoveryView view) {
         if (!failures.of(vm).hasFailed()) {
@@ -157,8 +149,6 @@ final class PendingStarts {
         }
         return holds;
     }
-
-
 
     /**
      * Returns the host that a VM can go back to after its move has failed, or -1. If the source is not recorded, the VM

@@ -199,6 +199,4 @@ final class Planning {
         liveset = view.liveset;
         targets = model.targetsAmong(view.liveset, view);
     }
-
-
 }

@@ -66,20 +66,23 @@ final class PoolModel {
         return build(view, false, true);
     }
 
-/**
- * Returns the result of {@link #build} with the VMs' preferences.
- *
- * @param lastHosts where VMs ran before a start command cleared their assignment
- */
-Placing withPreferences(RecoveryView view, boolean placing, Map<VmId, Integer> lastHosts) {
-List<VmPreference> preferences = new ArrayList<>(table.size());
-for (VmRecord record : table.vms()) {
-VmPreference own = PlacementRules.preference(record);
-int last = record.assignment() == null ? lastHosts.getOrDefault(record.vm(), PlannerVm.NO_HOST) : own.lastHost();
-preferences.add(new VmPreference(own.hosts(), own.together(), last < settings.hostCount() ? last : PlannerVm.NO_HOST));
-}
-return new Placing(build(view, placing), preferences, table.isHaEnabled() ? table.hostFailuresToTolerate() : 0);
-}
+    /**
+     * Returns the result of {@link #build} with the VMs' preferences.
+     *
+     * @param lastHosts where VMs ran before a start command cleared their assignment
+     */
+    Placing withPreferences(RecoveryView view, boolean placing, Map<VmId, Integer> lastHosts) {
+        List<VmPreference> preferences = new ArrayList<>(table.size());
+        for (VmRecord record : table.vms()) {
+            VmPreference own = PlacementRules.preference(record);
+            int last = record.assignment() == null
+                    ? lastHosts.getOrDefault(record.vm(), PlannerVm.NO_HOST)
+                    : own.lastHost();
+            preferences.add(new VmPreference(
+                    own.hosts(), own.together(), last < settings.hostCount() ? last : PlannerVm.NO_HOST));
+        }
+        return new Placing(build(view, placing), preferences, table.isHaEnabled() ? table.hostFailuresToTolerate() : 0);
+    }
 
     Targets targets(RecoveryView view) {
         return new Targets(
@@ -137,8 +140,11 @@ return new Placing(build(view, placing), preferences, table.isHaEnabled() ? tabl
 
     /** Returns the degraded hosts whose VMs should move, because another host is healthy. */
     long degraded(RecoveryView view) {
-        long degraded = assignmentFacts.members(view.liveset, host -> host.fitness().degraded() && !host.fitness().unresponsive(), view);
-return degraded != 0 && hasHealthyTarget(view) ? degraded : HostSet.EMPTY;
+        long degraded = assignmentFacts.members(
+                view.liveset,
+                host -> host.fitness().degraded() && !host.fitness().unresponsive(),
+                view);
+        return degraded != 0 && hasHealthyTarget(view) ? degraded : HostSet.EMPTY;
     }
 
     private boolean isWilling(int host, RecoveryView view) {
@@ -148,15 +154,15 @@ return degraded != 0 && hasHealthyTarget(view) ? degraded : HostSet.EMPTY;
                 && !table.hostAttributes(host).isSet(Attribute.CORDONED);
     }
 
-long targetsAmong(long hosts, RecoveryView view) {
-long targets = HostSet.EMPTY;
-for (long rest = hosts & view.liveset; rest != 0; rest &= rest - 1) {
-if (isTarget(HostSet.lowest(rest), view)) {
-targets = HostSet.with(targets, HostSet.lowest(rest));
-}
-}
-return targets;
-}
+    long targetsAmong(long hosts, RecoveryView view) {
+        long targets = HostSet.EMPTY;
+        for (long rest = hosts & view.liveset; rest != 0; rest &= rest - 1) {
+            if (isTarget(HostSet.lowest(rest), view)) {
+                targets = HostSet.with(targets, HostSet.lowest(rest));
+            }
+        }
+        return targets;
+    }
 
     private boolean hasHealthyTarget(RecoveryView view) {
         for (long rest = view.liveset; rest != 0; rest &= rest - 1) {
@@ -180,7 +186,11 @@ return targets;
         long fit = allowed & PlacementRules.fitHosts(record);
         // A check can be wrong, so a VM that would otherwise stay down is tried on the hosts that fail it.
         PlannerVm vm = PlacementRules.vm(
-                record, on, fit == allowed || targetsAmong(fit, view) != 0 ? fit : allowed, view.countedHosts(), groups);
+                record,
+                on,
+                fit == allowed || targetsAmong(fit, view) != 0 ? fit : allowed,
+                view.countedHosts(),
+                groups);
         return on == PlannerVm.NO_HOST ? vm.with(Protection.PROTECTED) : vm;
     }
 

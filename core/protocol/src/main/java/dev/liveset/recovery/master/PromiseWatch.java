@@ -25,7 +25,7 @@ final class PromiseWatch {
     private final AssignmentFacts assignmentFacts;
     private final WakeTime wake;
     private final LastingProblem unpromised = new LastingProblem(REPORT_AFTER_NANOS);
-private final LastingProblem[] unknown;
+    private final LastingProblem[] unknown;
 
     // These let a pass skip checking every host while nothing changes in the pool.
     private long readStamp;
@@ -45,8 +45,8 @@ private final LastingProblem[] unknown;
         this.table = table;
         this.assignmentFacts = assignmentFacts;
         this.wake = wake;
-unknown = new LastingProblem[settings.hostCount()];
-Arrays.setAll(unknown, host -> new LastingProblem(REPORT_AFTER_NANOS));
+        unknown = new LastingProblem[settings.hostCount()];
+        Arrays.setAll(unknown, host -> new LastingProblem(REPORT_AFTER_NANOS));
     }
 
     /** Whether all members had promised with nothing left to read, and nothing has changed since. */
@@ -103,9 +103,11 @@ Arrays.setAll(unknown, host -> new LastingProblem(REPORT_AFTER_NANOS));
             }
         }
         if (unpromised.update(missing >= 0, view.nowNanos)) {
-actions.warn("Host " + settings.name(missing) + " has not promised to follow this master, so no VM is assigned; check whether it can" + " write to the statefile.");
-}
-if (missing < 0) {
+            actions.warn("Host " + settings.name(missing)
+                    + " has not promised to follow this master, so no VM is assigned; check whether it can"
+                    + " write to the statefile.");
+        }
+        if (missing < 0) {
             settledStamp = readStamp;
             settledEpoch = table.epoch();
             return true;
@@ -114,15 +116,17 @@ if (missing < 0) {
         return false;
     }
 
-/**
- * Reports each lost host whose last manifest stays unknown, and so keeps VMs from restarting (E4). No wake time is
- * needed, because the region is read repeatedly and each read causes a pass.
- */
-void reportUnknown(RecoveryView view, RecoveryActions actions) {
-for (int host = 0; host < settings.hostCount(); host++) {
-if (unknown[host].update(assignmentFacts.isUnknown(host, view), view.nowNanos)) {
-actions.warn("The statefile does not show which VMs may be running on host " + settings.name(host) + ", so those VMs are not started elsewhere. Bring that host back," + " or make sure that it is off and confirm that.");
-}
-}
-}
+    /**
+     * Reports each lost host whose last manifest stays unknown, and so keeps VMs from restarting (E4). No wake time is
+     * needed, because the region is read repeatedly and each read causes a pass.
+     */
+    void reportUnknown(RecoveryView view, RecoveryActions actions) {
+        for (int host = 0; host < settings.hostCount(); host++) {
+            if (unknown[host].update(assignmentFacts.isUnknown(host, view), view.nowNanos)) {
+                actions.warn("The statefile does not show which VMs may be running on host " + settings.name(host)
+                        + ", so those VMs are not started elsewhere. Bring that host back,"
+                        + " or make sure that it is off and confirm that.");
+            }
+        }
+    }
 }

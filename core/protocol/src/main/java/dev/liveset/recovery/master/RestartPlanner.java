@@ -42,9 +42,9 @@ final class RestartPlanner {
     private final PoolModel model;
     private final RestartPacer pacer;
     private final RestartFailureReporter news = new RestartFailureReporter();
-private final FailureRecords failures;
+    private final FailureRecords failures;
     private final Map<VmId, Wish> preferred = new HashMap<>();
-private final Map<VmId, Integer> lastHosts = new HashMap<>();
+    private final Map<VmId, Integer> lastHosts = new HashMap<>();
     /** When each VM was shut down. If another tool was moving it at the time, it soon appears on another host. */
     private final Map<VmId, Long> shutDown = new HashMap<>();
     /** For each VM: the permit under which it left its host, and when this master first saw that. */
@@ -119,16 +119,18 @@ private final Map<VmId, Integer> lastHosts = new HashMap<>();
         return preferred.containsKey(vm) ? preferred.get(vm).host() : -1;
     }
 
-Placing placing(RecoveryView view) {
-return model.withPreferences(view, false, lastHosts);
-}
+    Placing placing(RecoveryView view) {
+        return model.withPreferences(view, false, lastHosts);
+    }
 
     /** Remembers where the VM last ran, before a start command clears its assignment. */
     void rememberHost(VmRecord record) {
-        lastHosts.keySet().removeIf(vm -> table.find(vm) == null || table.find(vm).assignment() != null);
-if (record.assignment() != null) {
-lastHosts.put(record.vm(), record.assignment().host());
-}
+        lastHosts
+                .keySet()
+                .removeIf(vm -> table.find(vm) == null || table.find(vm).assignment() != null);
+        if (record.assignment() != null) {
+            lastHosts.put(record.vm(), record.assignment().host());
+        }
     }
 
     /** Remembers that an operator has just shut the VM down. */
@@ -156,7 +158,7 @@ lastHosts.put(record.vm(), record.assignment().host());
                 tell(record, view, actions);
                 shutDownAgain(record, view);
                 // A VM that has failed stays unsettled until it has run long enough for that to be forgotten.
-if (!failures.of(record.vm()).isActive() && assignmentFacts.isSettled(table.at(place), view)) {
+                if (!failures.of(record.vm()).isActive() && assignmentFacts.isSettled(table.at(place), view)) {
                     table.settle(place);
                 }
             }
@@ -178,21 +180,22 @@ if (!failures.of(record.vm()).isActive() && assignmentFacts.isSettled(table.at(p
     }
 
     /** Updates the table for what was done to a VM outside the pool: a halt after which it stays down, or a move. */
-private VmRecord heed(VmRecord record, RecoveryView view) {
-if (!record.desiredRunning() || record.assignment() == null || record.move() != null) {
-return record;
-}
-// A VM that is held down is not restarted when its host is lost, so nothing else would find it.
-if (assignmentFacts.answer(record) == null && (record.isToRunNow() || !assignmentFacts.isEnded(record.vm(), record.assignment(), view))) {
-return record;
-}
-if (assignmentFacts.isAnswered(record, Answer.Kind.HALTED)) {
-table.put(record.withDesired(false));
-} else if (assignmentFacts.isFound(record.vm(), view)) {
-goesWhereItIsClaimed(record, view);
-}
-return table.find(record.vm());
-}
+    private VmRecord heed(VmRecord record, RecoveryView view) {
+        if (!record.desiredRunning() || record.assignment() == null || record.move() != null) {
+            return record;
+        }
+        // A VM that is held down is not restarted when its host is lost, so nothing else would find it.
+        if (assignmentFacts.answer(record) == null
+                && (record.isToRunNow() || !assignmentFacts.isEnded(record.vm(), record.assignment(), view))) {
+            return record;
+        }
+        if (assignmentFacts.isAnswered(record, Answer.Kind.HALTED)) {
+            table.put(record.withDesired(false));
+        } else if (assignmentFacts.isFound(record.vm(), view)) {
+            goesWhereItIsClaimed(record, view);
+        }
+        return table.find(record.vm());
+    }
 
     private void tell(VmRecord record, RecoveryView view, RecoveryActions actions) {
         int claimer = assignmentFacts.claimer(record.vm(), view);
@@ -216,17 +219,18 @@ return table.find(record.vm());
         if (blocked != null) {
             news.held(record, blocked, actions);
         } else if (record.move() == null) {
-reportFailedStart(record, actions);
-}
+            reportFailedStart(record, actions);
+        }
     }
 
-private void reportFailedStart(VmRecord record, RecoveryActions actions) {
-if (assignmentFacts.isAnswered(record, Answer.Kind.FAILED)) {
-String host = settings.name(record.assignment().host());
-String words = assignmentFacts.answer(record).words();
-news.failed(record.vm(), "its start failed on host " + host + (words.isBlank() ? "" : ": " + words), actions);
-}
-}
+    private void reportFailedStart(VmRecord record, RecoveryActions actions) {
+        if (assignmentFacts.isAnswered(record, Answer.Kind.FAILED)) {
+            String host = settings.name(record.assignment().host());
+            String words = assignmentFacts.answer(record).words();
+            news.failed(
+                    record.vm(), "its start failed on host " + host + (words.isBlank() ? "" : ": " + words), actions);
+        }
+    }
 
     /**
      * Repeats a shutdown that did not reach the VM, because another tool had moved it or a previous master's permit
@@ -257,8 +261,6 @@ news.failed(record.vm(), "its start failed on host " + host + (words.isBlank() ?
             assign(record, last.host(), view);
         }
     }
-
-
 
     /** Leaves a VM on the member that already claims it, under a new permit. */
     private boolean goesWhereItIsClaimed(VmRecord record, RecoveryView view) {
@@ -379,7 +381,7 @@ news.failed(record.vm(), "its start failed on host " + host + (words.isBlank() ?
     /** Handles a VM that no host can take now. If it is being moved, it goes back or waits for a host. */
     private void leaveOver(VmRecord record, LeftOver leftOver, RecoveryView view, RecoveryActions actions) {
         reportFailedStart(record, actions); // Only the first reason is reported.
-news.failed(record.vm(), why(leftOver), actions);
+        news.failed(record.vm(), why(leftOver), actions);
         failures.of(record.vm()).exhaust();
         if (!record.hold().isMoving() || assignmentFacts.claimer(record.vm(), view) >= 0) {
             return;
@@ -441,8 +443,9 @@ news.failed(record.vm(), why(leftOver), actions);
         heeded.remove(record.vm());
         Permit permit = table.permit(host, view.incarnation[host]);
         // A VM that the pool owes a start stays owed until it runs, if it has already failed somewhere.
-        boolean isOwed =
-                record.hold().isMoving() || record.hold() == VmRecord.Hold.RESUME && failures.of(record.vm()).hasFailed();
+        boolean isOwed = record.hold().isMoving()
+                || record.hold() == VmRecord.Hold.RESUME
+                        && failures.of(record.vm()).hasFailed();
         VmRecord.Hold hold = record.hold().isOff() ? record.hold() : isOwed ? VmRecord.Hold.MOVING : VmRecord.Hold.NONE;
         table.put(record.withAssignment(permit).withMove(null).withHold(hold));
     }

@@ -324,8 +324,7 @@ final class TableEditor {
      */
     private int finderBesideAssignedHost(VmRecord record, RecoveryView view) {
         Permit given = record.assignment();
-        Claim claim =
-                record.move() != null ? null : assignmentFacts.assignedClaim(record, view);
+        Claim claim = record.move() != null ? null : assignmentFacts.assignedClaim(record, view);
         int finder = claim != null && claim.permit().equals(given)
                 ? assignmentFacts.finder(record.vm(), given.host(), view)
                 : -1;

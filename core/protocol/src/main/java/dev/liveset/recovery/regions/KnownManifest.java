@@ -78,8 +78,7 @@ public final class KnownManifest {
     public boolean mayRunUnarmed(VmRecord record) {
         Permit given = record.assignment();
         boolean mayStillClaim = manifest.mayClaim()
-                && given != null
-                && given.host() == manifest.host()
+                && record.isAssignedTo(manifest.host())
                 && given.incarnation() >= manifest.incarnation()
                 && answer(record.vm(), given) == null;
         return !manifest.armed() && (claims.containsKey(record.vm()) || mayStillClaim);

@@ -137,23 +137,23 @@ public final class RegionCache {
         return manifestReads[host].answeredAskNanos() - sinceNanos >= 0;
     }
 
-/** Requests the manifest until {@link #isManifestAnswered} holds, and returns whether it does. */
-public boolean tryManifest(int host, long sinceNanos, RecoveryView view, RecoveryActions actions) {
-boolean isAnswered = isManifestAnswered(host, sinceNanos);
-if (!isAnswered) {
-wantManifest(host, view, actions);
-}
-return isAnswered;
-}
+    /** Requests the manifest until {@link #isManifestAnswered} holds, and returns whether it does. */
+    public boolean tryManifest(int host, long sinceNanos, RecoveryView view, RecoveryActions actions) {
+        boolean isAnswered = isManifestAnswered(host, sinceNanos);
+        if (!isAnswered) {
+            wantManifest(host, view, actions);
+        }
+        return isAnswered;
+    }
 
-/** Like {@link #tryManifest}, but for the master region. */
-public boolean tryTable(int host, long sinceNanos, RecoveryView view, RecoveryActions actions) {
-boolean isAnswered = tableReads[host].answeredAskNanos() - sinceNanos >= 0;
-if (!isAnswered) {
-wantTable(host, view, actions);
-}
-return isAnswered;
-}
+    /** Like {@link #tryManifest}, but for the master region. */
+    public boolean tryTable(int host, long sinceNanos, RecoveryView view, RecoveryActions actions) {
+        boolean isAnswered = tableReads[host].answeredAskNanos() - sinceNanos >= 0;
+        if (!isAnswered) {
+            wantTable(host, view, actions);
+        }
+        return isAnswered;
+    }
 
     private static boolean isBefore(long incarnation, long sequence, long otherIncarnation, long otherSequence) {
         return incarnation != otherIncarnation ? incarnation < otherIncarnation : sequence < otherSequence;
@@ -241,15 +241,15 @@ return isAnswered;
         return manifests[host];
     }
 
-/** Returns the claim in {@link #anyManifest}. Null does not prove that the host has none. */
-public Claim anyClaim(int host, VmId vm) {
-return manifests[host] == null ? null : manifests[host].claim(vm);
-}
+    /** Returns the claim in {@link #anyManifest}. Null does not prove that the host has none. */
+    public Claim anyClaim(int host, VmId vm) {
+        return manifests[host] == null ? null : manifests[host].claim(vm);
+    }
 
-/** Returns the epoch that {@link #anyManifest} promises, or 0. */
-public long anyPromise(int host) {
-return manifests[host] == null ? 0 : manifests[host].manifest().promisedEpoch();
-}
+    /** Returns the epoch that {@link #anyManifest} promises, or 0. */
+    public long anyPromise(int host) {
+        return manifests[host] == null ? 0 : manifests[host].manifest().promisedEpoch();
+    }
 
     /** Whether the host's trailer names a newer region than this manifest, which means that the read was stale. */
     public boolean isOlderThanTrailer(KnownManifest known, int host) {
@@ -262,14 +262,14 @@ return manifests[host] == null ? 0 : manifests[host].manifest().promisedEpoch();
         return manifest(host) != null && read.wasOut() && read.countsSince(view.leftNanos[host]);
     }
 
-/** Requests the manifest until it comes from a read that started after the given time, and returns whether it does. */
-public boolean readSince(int host, long nanos, RecoveryView view, RecoveryActions actions) {
-boolean isRead = manifest(host) != null && manifestReads[host].countsSince(nanos);
-if (!isRead) {
-wantManifest(host, view, actions);
-}
-return isRead;
-}
+    /** Requests the manifest until it comes from a read that started after the given time, and returns whether it does. */
+    public boolean readSince(int host, long nanos, RecoveryView view, RecoveryActions actions) {
+        boolean isRead = manifest(host) != null && manifestReads[host].countsSince(nanos);
+        if (!isRead) {
+            wantManifest(host, view, actions);
+        }
+        return isRead;
+    }
 
     /** Whether the manifest was read in this master's term. */
     public boolean isManifestOfTenure(int host) {

@@ -17,7 +17,7 @@ final class RegionRead {
     private long askedTenure;
 
     // The fields below describe the last read that was accepted.
-private long beganNanos;
+    private long beganNanos;
     private boolean wasOut;
     private long tenure = -1;
 

@@ -1,7 +1,6 @@
 package dev.liveset.recovery.regions;
 
 import dev.liveset.VmId;
-import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import java.util.BitSet;
@@ -38,14 +37,10 @@ public final class TableIndex {
             VmRecord record = after.get(place);
             if (place >= before.size() || record != before.get(place)) {
                 hasSameIds = hasSameIds && record.vm().equals(before.get(place).vm());
-                nowGiven.set(place, isFor(host, record.assignment()) || isFor(host, record.move()));
+                nowGiven.set(place, record.isAssignedTo(host) || record.isMovingTo(host));
             }
         }
         return new TableIndex(newer, hasSameIds ? places : placesIn(after), nowGiven);
-    }
-
-    private static boolean isFor(int host, Permit permit) {
-        return permit != null && permit.host() == host;
     }
 
     private static Map<VmId, Integer> placesIn(List<VmRecord> vms) {

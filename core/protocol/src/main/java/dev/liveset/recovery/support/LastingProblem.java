@@ -4,34 +4,34 @@ import dev.liveset.recovery.RecoveryView;
 
 /** A problem that is reported once, after it has lasted for a while. */
 public final class LastingProblem {
-private final long limitNanos;
-private long dueNanos = RecoveryView.NEVER;
-private boolean isReported;
+    private final long limitNanos;
+    private long dueNanos = RecoveryView.NEVER;
+    private boolean isReported;
 
-public LastingProblem(long limitNanos) {
-this.limitNanos = limitNanos;
-}
+    public LastingProblem(long limitNanos) {
+        this.limitNanos = limitNanos;
+    }
 
-/** Records whether the problem exists now, and returns whether to report it. */
-public boolean update(boolean exists, long nowNanos) {
-if (!exists) {
-dueNanos = RecoveryView.NEVER;
-} else if (dueNanos == RecoveryView.NEVER) {
-dueNanos = nowNanos + limitNanos;
-}
-boolean wasReported = isReported;
-isReported = exists && nowNanos - dueNanos >= 0;
-return isReported && !wasReported;
-}
+    /** Records whether the problem exists now, and returns whether to report it. */
+    public boolean update(boolean exists, long nowNanos) {
+        if (!exists) {
+            dueNanos = RecoveryView.NEVER;
+        } else if (dueNanos == RecoveryView.NEVER) {
+            dueNanos = nowNanos + limitNanos;
+        }
+        boolean wasReported = isReported;
+        isReported = exists && nowNanos - dueNanos >= 0;
+        return isReported && !wasReported;
+    }
 
-/** Requests a pass for the time of the report. */
-public void remind(WakeTime wake) {
-if (dueNanos != RecoveryView.NEVER && !isReported) {
-wake.at(dueNanos);
-}
-}
+    /** Requests a pass for the time of the report. */
+    public void remind(WakeTime wake) {
+        if (dueNanos != RecoveryView.NEVER && !isReported) {
+            wake.at(dueNanos);
+        }
+    }
 
-public boolean isReported() {
-return isReported;
-}
+    public boolean isReported() {
+        return isReported;
+    }
 }
