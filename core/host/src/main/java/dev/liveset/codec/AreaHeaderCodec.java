@@ -99,7 +99,7 @@ final class AreaHeaderCodec {
     /** Returns {@code valid}, or a description of what is wrong with the header. */
     String verdict(CheckedMemory memory, int at) {
         if (memory.getInt(at + MAGIC) == 0) {
-            return "never written";
+            return StatefileDump.Part.NEVER_WRITTEN;
         }
         if (memory.getInt(at + MAGIC) != MAGIC_VALUE) {
             return "wrong signature: no extension area";
@@ -116,7 +116,7 @@ final class AreaHeaderCodec {
         if (sealed(memory, at) == Seal.Verdict.FORGED) {
             return "the HMAC fits no key that was given";
         }
-        return decode(memory, at).isPresent() ? "valid" : "a field is out of range";
+        return decode(memory, at).isPresent() ? StatefileDump.Part.VALID : "a field is out of range";
     }
 
     /** Returns all fields by name, even if the header is invalid. The map is empty if there is no header. */

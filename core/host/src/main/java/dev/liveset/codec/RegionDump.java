@@ -72,7 +72,7 @@ final class RegionDump {
         try (CheckedMemory memory = CheckedMemory.allocate(slotBytes)) {
             image.read(offset, memory.buffer(0, slotBytes));
             if (memory.getInt(SlotLayout.MAGIC) == 0) {
-                return new StatefileDump.Part(name, offset, "never written", Map.of());
+                return new StatefileDump.Part(name, offset, StatefileDump.Part.NEVER_WRITTEN, Map.of());
             }
             Object content = fits(memory) ? decode(memory, host, kind) : null;
             return new StatefileDump.Part(
@@ -99,7 +99,7 @@ final class RegionDump {
             case FORGED -> "the HMAC fits no key that was given";
             case AUTHENTIC ->
                 makesSense && slot.isValid(memory, 0, memory.sizeBytes(), kind, host)
-                        ? "valid"
+                        ? StatefileDump.Part.VALID
                         : "a field is out of range";
         };
     }

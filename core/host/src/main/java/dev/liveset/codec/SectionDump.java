@@ -82,10 +82,10 @@ final class SectionDump {
                 }
                 continue;
             }
-            String verdict = judgeHost(host, at);
+            StatefileDump.Part part = new StatefileDump.Part(name, at, judgeHost(host, at), hostFields(at));
             // Show the section of an unconfigured host only if it has been written or is damaged.
-            if (host < hosts || !verdict.startsWith("never written")) {
-                parts.add(new StatefileDump.Part(name, at, verdict, hostFields(at)));
+            if (host < hosts || !part.isNeverWritten()) {
+                parts.add(part);
             }
         }
     }
@@ -109,7 +109,7 @@ final class SectionDump {
             return "unknown version " + memory.getInt(GlobalSectionLayout.VERSION);
         }
         return switch (new GlobalSectionCodec(ids, trailer).decode(memory, 0, new GlobalSection())) {
-            case VALID -> "valid, " + vouched(0, GlobalSectionLayout.TRAILER, TrailerLayout.GLOBAL_MAGIC);
+            case VALID -> StatefileDump.Part.VALID + ", " + vouched(0, GlobalSectionLayout.TRAILER, TrailerLayout.GLOBAL_MAGIC);
             case UNTRUSTED -> "the HMAC fits no key that was given";
             default -> "a field is out of range";
         };
@@ -134,8 +134,8 @@ final class SectionDump {
         Arrays.fill(found, id);
         PoolIds alone = new PoolIds(ids.generation, found, false);
         return switch (new HostSectionCodec(alone, trailer).decode(host, memory, at, new HostSection())) {
-            case VALID -> "valid, " + vouched(at, HostSectionLayout.TRAILER, TrailerLayout.HOST_MAGIC);
-            case NEVER_WRITTEN -> "never written";
+            case VALID -> StatefileDump.Part.VALID + ", " + vouched(at, HostSectionLayout.TRAILER, TrailerLayout.HOST_MAGIC);
+            case NEVER_WRITTEN -> StatefileDump.Part.NEVER_WRITTEN;
             case UNTRUSTED -> "the HMAC fits no key that was given";
             default ->
                 memory.getInt(at + HostSectionLayout.HOST_INDEX) == host

@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 public final class VmNotStartedException extends IOException {
     private static final long serialVersionUID = 1;
 
-    private static final String LOCKED = "a disk is locked: ";
-    /** What {@link #diskLocked}, QEMU and virtlockd say about a lock that another process holds. */
-    private static final Pattern LOCK_MESSAGE = Pattern.compile(LOCKED
-            + "|Failed to get (shared )?\"[a-z ]+\" lock|Failed to lock byte [0-9]+(?![0-9:])|Is another process using the image"
+    /** What QEMU and virtlockd say about a lock that another process holds. */
+    private static final Pattern LOCK_MESSAGE = Pattern.compile("Failed to get (shared )?\"[a-z ]+\" lock|Failed to lock byte [0-9]+(?![0-9:])|Is another process using the image"
             + "|Lockspace resource '[^']*' is locked");
+
+/** Whether this exception or its cause comes from {@link #diskLocked}. */
+private boolean locked;
 
     /** Creates the exception with a message for the operator. */
     public VmNotStartedException(String reason) {
@@ -27,6 +28,7 @@ public final class VmNotStartedException extends IOException {
 
     public VmNotStartedException(String reason, @Nullable Throwable cause) {
         super(reason, cause);
+locked = cause instanceof VmNotStartedException inner && inner.locked;
     }
 
     /**
@@ -34,12 +36,14 @@ public final class VmNotStartedException extends IOException {
      * whose NFS lease has not expired. Liveset retries such a start on the same host for as long as the lock lasts.
      */
     public static VmNotStartedException diskLocked(String detail) {
-        return new VmNotStartedException(LOCKED + detail);
+        VmNotStartedException failure = new VmNotStartedException("a disk is locked: " + detail);
+failure.locked = true;
+return failure;
     }
 
     /** Returns whether this comes from {@link #diskLocked}, or quotes a lock error from QEMU or virtlockd. */
     public boolean isDiskLocked() {
-        return getMessage() != null && LOCK_MESSAGE.matcher(getMessage()).find();
+        return locked || getMessage() != null && LOCK_MESSAGE.matcher(getMessage()).find();
     }
 
     /** Wraps the cause of a failed start. Call this only after making sure that the VM is not running. */

@@ -102,7 +102,8 @@ class GuestFaultsTest {
                 "resource busy: Lockspace resource '/srv/db.qcow2' is locked")) {
             assertTrue(new VmNotStartedException(message).isDiskLocked(), message);
         }
-        assertFalse(new VmNotStartedException("Cannot access storage file '/srv/lock.qcow2'").isDiskLocked());
+        assertTrue(new VmNotStartedException("wrapped", VmNotStartedException.diskLocked("lease")).isDiskLocked());
+assertFalse(new VmNotStartedException("Cannot access storage file '/srv/lock.qcow2'").isDiskLocked());
         assertFalse(new VmNotStartedException("Failed to lock byte 100: No locks available").isDiskLocked());
     }
 

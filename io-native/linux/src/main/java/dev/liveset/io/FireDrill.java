@@ -201,6 +201,11 @@ public final class FireDrill {
                 .orElse("no fire drill was made on this machine");
     }
 
+/** Returns whether the {@link #result} is that the drill has passed. */
+public boolean hasPassed() {
+return outcome().filter(drill -> drill.state() == State.PASSED).isPresent();
+}
+
     /**
      * Returns how late the watchdog fired in the drill, as a line of text that {@link dev.liveset.MeasuredTimes} can
      * parse. The result is empty if no drill has passed. The measurement is valid for timeouts up to the one that was

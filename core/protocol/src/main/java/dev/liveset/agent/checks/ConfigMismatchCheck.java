@@ -17,8 +17,6 @@ import java.util.Arrays;
  * are ignored.
  */
 public final class ConfigMismatchCheck {
-    private static final String OTHER_HOSTS = "another list of hosts";
-    private static final String OTHER_TIMINGS = "other timings";
 
     private final PoolConfig pool;
     private final int self;
@@ -101,7 +99,7 @@ public final class ConfigMismatchCheck {
         int differs = beat.configDigest == 0 ? 0 : beat.configDigest ^ inBeats;
         return differs == 0 || !HostSet.contains(beat.currentLiveset, beat.hostIndex)
                 ? null
-                : runsWith(beat.hostIndex, (differs & 0xFFFF) != 0 ? OTHER_HOSTS : OTHER_TIMINGS);
+                : runsWith(beat.hostIndex, (differs & 0xFFFF) != 0);
     }
 
     /** Whether it is still unknown if a host with a different configuration is running. */
@@ -142,20 +140,16 @@ public final class ConfigMismatchCheck {
             return null;
         }
         HostSection section = snapshot.section[place];
-        String what = section.hostsDigest != 0 && section.hostsDigest != hosts
-                ? OTHER_HOSTS
-                : section.timingsDigest != 0 && section.timingsDigest != timings ? OTHER_TIMINGS : null;
-        return what == null ? null : runsWith(place, what);
+        boolean hasOtherHosts = section.hostsDigest != 0 && section.hostsDigest != hosts;
+boolean hasOtherTimings = section.timingsDigest != 0 && section.timingsDigest != timings;
+return hasOtherHosts || hasOtherTimings ? runsWith(place, hasOtherHosts) : null;
     }
 
-    private String runsWith(int host, String what) {
-        String advice = what.equals(OTHER_HOSTS)
-                ? ", or another version of the pool's configuration. If the pool has just changed, start this host"
-                        + " again; otherwise give every host the same list."
-                : "; give every host the same.";
+    private String runsWith(int host, boolean hasOtherHosts) {
+String what = hasOtherHosts ? "another list of hosts than this host, or another version of the pool's configuration. If the pool" + " has just changed, start this host again; otherwise give every host the same list." : "other timings than this host; give every host the same.";
         String who = HostSet.contains(pool.countedHosts(), host)
                 ? "Host " + pool.host(host).name()
                 : "The host in slot " + host + ", which is vacant in this host's configuration,";
-        return who + " runs with " + what + " than this host" + advice;
+        return who + " runs with " + what;
     }
 }

@@ -108,10 +108,9 @@ public final class WatchdogCommand implements Runnable {
                             description = "The file that the drill wrote; default: ${DEFAULT-VALUE}")
                     Path record) {
         FireDrill drill = FireDrill.of(device, record);
-        String result = drill.result();
         PrintWriter out = spec.commandLine().getOut();
-        out.println(result);
+        out.println(drill.result());
         drill.measured().ifPresent(line -> out.println("for 'liveset timings --measured': " + line));
-        return result.startsWith("PASSED") ? ExitCode.OK : ExitCode.SOFTWARE;
+        return drill.hasPassed() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 }

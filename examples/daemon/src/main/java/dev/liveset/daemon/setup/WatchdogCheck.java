@@ -34,8 +34,8 @@ final class WatchdogCheck {
             return WatchdogModules.missing(device, XenHost.find(root).isPresent());
         }
         Path record = settings.path("watchdog-proof").orElse(Path.of(StatePaths.DEFAULT_DRILL));
-        String result = FireDrill.of(device, record).result();
-        if (result.startsWith("PASSED")) {
+        FireDrill last = FireDrill.of(device, record);
+        if (last.hasPassed()) {
             return Finding.ok("The watchdog " + device + " has passed its drill.");
         }
         String drill = "liveset watchdog drill" + option("--device", device, "/dev/watchdog")
@@ -45,7 +45,7 @@ final class WatchdogCheck {
                 accepted(settings).stream().anyMatch(doubt -> doubt.name().contains("DRILL"));
         return new Finding(
                 isAccepted ? Finding.Level.WARNING : Finding.Level.PROBLEM,
-                "The watchdog " + device + " has not passed a drill (" + result + ").",
+                "The watchdog " + device + " has not passed a drill (" + last.result() + ").",
                 "The drill RESETS the machine, so run it while no VM runs here: " + drill);
     }
 

@@ -39,7 +39,7 @@ final class SectionActivity {
             boolean moved = !before.sequence.equals(sequence);
             boolean older = incarnation < before.incarnation
                     || incarnation == before.incarnation && longSequence < before.longSequence;
-            boolean comparable = incarnation > 0 || part.verdict().startsWith("never written"); // not xhad's
+            boolean comparable = incarnation > 0 || part.isNeverWritten(); // not xhad's
             now = new Beat(
                     sequence,
                     moved ? nowNanos : before.changedNanos,
