@@ -2,11 +2,10 @@ package dev.liveset.daemon.admin;
 
 import dev.liveset.daemon.support.OwnProcess;
 import dev.liveset.daemon.support.Programs;
+import dev.liveset.runtime.files.AtomicFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,11 +49,9 @@ final class ClassArchive {
             // A static archive, because a dynamic one leaves out picocli, whose class files are too old.
             java(jar, scratch, "-Xshare:dump", "-XX:SharedClassListFile=" + list, "-XX:SharedArchiveFile=" + draft);
             // The JVM does not check the archive's content, and the watchdog drill resets the machine next.
-            try (FileChannel file = FileChannel.open(draft)) {
-                file.force(true);
-            }
+            AtomicFiles.sync(draft);
             Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rw-r--r--"));
-            Files.move(draft, archive, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFiles.rename(draft, archive);
         } finally {
             try (Stream<Path> files = Files.walk(scratch)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

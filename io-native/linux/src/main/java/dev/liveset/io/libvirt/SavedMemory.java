@@ -3,12 +3,12 @@ package dev.liveset.io.libvirt;
 import dev.liveset.IoReason;
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.HomeRecord.Saved;
+import dev.liveset.runtime.files.AtomicFiles;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
 
@@ -101,7 +101,7 @@ final class SavedMemory {
             channel.force(true);
             synchronized (this) {
                 if (saved.equals(copied) && files.home(vm).saved().equals(saved)) {
-                    Files.move(temporary, shared, StandardCopyOption.ATOMIC_MOVE);
+                    AtomicFiles.rename(temporary, shared);
                 }
             }
         } finally {
