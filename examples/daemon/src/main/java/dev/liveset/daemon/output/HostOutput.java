@@ -1,5 +1,6 @@
 package dev.liveset.daemon.output;
 
+import dev.liveset.LivesetException;
 import dev.liveset.runtime.PoolListener;
 
 /** Prints a host's state changes, the pool's events, and the replies to commands from standard input. */
@@ -11,7 +12,7 @@ public interface HostOutput extends PoolListener {
     void joined();
 
     /** The host could not join, or has stopped since. Waits briefly until the line is written. */
-    void stopped(String why);
+    void stopped(LivesetException.Code code, String why);
 
     /** The host has left the pool cleanly. Waits briefly until the line is written. */
     void left();

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.output;
 
+import dev.liveset.LivesetException;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.daemon.support.PlainText;
@@ -28,8 +29,8 @@ public final class MessageOutput implements HostOutput {
     }
 
     @Override
-    public void stopped(String why) {
-        outbox.send(Message.of("failed", "why", why).line(), FAILED_MILLIS);
+    public void stopped(LivesetException.Code code, String why) {
+        outbox.send(Message.of("failed", "why", why, "code", code).line(), FAILED_MILLIS);
     }
 
     @Override

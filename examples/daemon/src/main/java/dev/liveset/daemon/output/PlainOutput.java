@@ -1,6 +1,7 @@
 package dev.liveset.daemon.output;
 
 import dev.liveset.HostSet;
+import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolEvent;
@@ -78,7 +79,7 @@ public final class PlainOutput implements HostOutput {
 
     /** Each reason is printed once, however often the start is tried again. */
     @Override
-    public void stopped(String why) {
+    public void stopped(LivesetException.Code code, String why) {
         if (!why.equals(lastFailure)) {
             lastFailure = why;
             say((joined ? "stopped: " : "not joined: ") + why, LAST_LINE_MILLIS);

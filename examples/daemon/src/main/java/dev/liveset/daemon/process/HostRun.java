@@ -370,7 +370,7 @@ final class HostRun {
         boolean isNews = !failure.equals(joinFailure);
         joinFailure = failure;
         firstStart.complete(null);
-        output.stopped(failure);
+        output.stopped(cause.code(), failure);
         if (!options.retry() && isNews) {
             System.err.println(failure);
         }

@@ -3,6 +3,7 @@ package dev.liveset.daemon.output;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.LivesetException;
 import dev.liveset.Phase;
 import dev.liveset.PoolState;
 import dev.liveset.VmId;
@@ -98,10 +99,10 @@ class PlainOutputTest {
 
     @Test
     void shouldSayOnceWhyItCannotJoinHoweverOftenItTries() {
-        lines.stopped("no disk");
-        lines.stopped("no disk");
+        lines.stopped(LivesetException.Code.CANNOT_ACCESS_STATEFILE, "no disk");
+        lines.stopped(LivesetException.Code.CANNOT_ACCESS_STATEFILE, "no disk");
         lines.joined();
-        lines.stopped("no disk");
+        lines.stopped(LivesetException.Code.CANNOT_ACCESS_STATEFILE, "no disk");
         assertEquals(List.of("not joined: no disk", "joined", "stopped: no disk"), said());
     }
 }

@@ -1,5 +1,6 @@
 package dev.liveset.tools.lab;
 
+import dev.liveset.LivesetException;
 import dev.liveset.VmId;
 import dev.liveset.daemon.output.Message;
 import java.io.IOException;
@@ -184,7 +185,7 @@ final class LabScript {
                 "storage cable",
                 in -> victim.storage(in ? "PLUGGED" : storageOut),
                 "reports that it cannot reach the statefile",
-                () -> victim.lastFailure().contains("could not access the statefile"),
+                () -> victim.hasFailedWith(LivesetException.Code.CANNOT_ACCESS_STATEFILE),
                 List.of("HOST_REMOVED", "HOST_RESTARTED"),
                 List.of("STATEFILE_LOST", "WATCHDOG_STARVED", "FENCE_REQUESTED", "NO_LAST_WORDS"));
         begin(step + " Storage cable of " + victim.name + (master ? ", the master" : ""), victim, master);

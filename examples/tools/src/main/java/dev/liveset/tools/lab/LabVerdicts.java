@@ -44,7 +44,7 @@ final class LabVerdicts {
 
     private static boolean tells(List<String> lines, String... codes) {
         for (String code : codes) {
-            if (lines.stream().anyMatch(line -> line.contains(" told " + code + ": "))) {
+            if (lines.stream().anyMatch(line -> line.contains(" " + code + ": "))) {
                 return true;
             }
         }

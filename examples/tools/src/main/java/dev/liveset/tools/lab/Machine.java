@@ -1,6 +1,7 @@
 package dev.liveset.tools.lab;
 
 import dev.liveset.HostSet;
+import dev.liveset.LivesetException;
 import dev.liveset.daemon.output.Message;
 import dev.liveset.daemon.support.OwnProcess;
 import dev.liveset.io.ProcessGroup;
@@ -34,7 +35,7 @@ final class Machine {
     private Process process;
     private PrintStream orders;
     private Message status = Message.of("status");
-    private String lastFailure = "";
+    private Message lastFailure;
     private String fenceReason = "";
     private int resets;
 
@@ -66,7 +67,7 @@ final class Machine {
     void network(boolean in) {
         synchronized (lab) {
             networkIn = in;
-            lastFailure = "";
+            lastFailure = null;
             cable(in, name + " without network");
             send(Message.of("network", "plugged", in));
         }
@@ -76,7 +77,7 @@ final class Machine {
     void storage(String state) {
         synchronized (lab) {
             storage = state;
-            lastFailure = "";
+            lastFailure = null;
             cable(state.equals("PLUGGED"), name + " without storage");
             send(Message.of("storage", "state", state));
         }
@@ -132,9 +133,15 @@ final class Machine {
     /** Why the host could not join; empty if it has reported nothing since the last boot or cable change. */
     String lastFailure() {
         synchronized (lab) {
-            return lastFailure;
+            return lastFailure == null ? "" : lastFailure.text("why");
         }
     }
+
+boolean hasFailedWith(LivesetException.Code code) {
+synchronized (lab) {
+return lastFailure != null && lastFailure.text("code").equals(code.name());
+}
+}
 
     /** Why the host fenced itself in this incarnation, if it had time to report that. */
     String fenceReason() {
@@ -165,7 +172,7 @@ final class Machine {
             errors = ProcessBuilder.Redirect.INHERIT;
         }
         status = Message.of("status");
-        lastFailure = "";
+        lastFailure = null;
         fenceReason = "";
         process = new ProcessBuilder(lab.setup().around(name, id, command))
                 .redirectError(errors)
@@ -218,7 +225,7 @@ final class Machine {
             }
             switch (message.verb()) {
                 case "status" -> status = message;
-                case "failed" -> lastFailure = message.text("why");
+                case "failed" -> lastFailure = message;
                 case "fencing" -> fenceReason = message.text("reason");
                 default -> {}
             }

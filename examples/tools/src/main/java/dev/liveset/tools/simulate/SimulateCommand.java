@@ -242,7 +242,7 @@ public final class SimulateCommand implements Callable<Integer> {
             story.forEach(out::println);
             out.println();
             if (!story.isEmpty()) {
-                incidents.add(incident(each, given == null ? SimPools.fast(each.hosts()) : given, story));
+                incidents.add(incident(each, given == null ? SimPools.fast(each.hosts()) : given, story, story.get(0)));
             }
         }
         for (CampaignTotals.Failing each : failing) {
@@ -253,7 +253,7 @@ public final class SimulateCommand implements Callable<Integer> {
             int size = sizes.fewest();
             List<String> story = simulations.apply(size).tell(seed).story();
             CampaignTotals.Failing none = new CampaignTotals.Failing(size, seed);
-            incidents.add(incident(none, given == null ? SimPools.fast(size) : given, story));
+            incidents.add(incident(none, given == null ? SimPools.fast(size) : given, story, "Every rule held."));
         }
         draw("Simulated schedules", incidents);
         List<String> missing = mixed ? List.of() : CoverageGoals.missing(totals.coverage(), otherHands);
@@ -273,11 +273,10 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     /** @param story what {@link Simulation#explain} or {@link Simulation#tell} has told */
-    private static Incident incident(CampaignTotals.Failing schedule, PoolConfig pool, List<String> story) {
+    private static Incident incident(CampaignTotals.Failing schedule, PoolConfig pool, List<String> story, String outcome) {
         List<String> names = pool.hosts().stream().map(HostConfig::name).toList();
         Incident incident = SimLogParser.read("Seed " + schedule.seed(), names, story, 0);
-        boolean isExplained = !story.isEmpty() && story.get(0).startsWith("Seed ");
-        incident.ends(isExplained ? story.get(0) : "Every rule held.");
+        incident.ends(outcome);
         return incident;
     }
 
