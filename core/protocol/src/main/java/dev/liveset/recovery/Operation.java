@@ -13,6 +13,26 @@ import java.util.Set;
 @Internal
 public sealed interface Operation {
     /**
+     * An operation on a VM that the pool must have.
+     *
+     * @hidden
+     */
+    @Internal
+    interface OnVm {
+        VmId vm();
+    }
+
+    /**
+     * An operation on a host that the pool must have.
+     *
+     * @hidden
+     */
+    @Internal
+    interface OnHost {
+        int host();
+    }
+
+    /**
      * Switches HA on or off.
      *
      * @hidden
@@ -50,7 +70,12 @@ public sealed interface Operation {
      * @hidden
      */
     @Internal
-    record EditVm(VmRecord values, Set<VmSetting> settings) implements Operation {}
+    record EditVm(VmRecord values, Set<VmSetting> settings) implements Operation, OnVm {
+@Override
+public VmId vm() {
+return values.vm();
+}
+}
 
     /**
      * Changes attributes of a host.
@@ -58,7 +83,7 @@ public sealed interface Operation {
      * @hidden
      */
     @Internal
-    record EditHost(int host, Attributes changes) implements Operation {}
+    record EditHost(int host, Attributes changes) implements Operation, OnHost {}
 
     /**
      * Changes attributes of the pool.
@@ -74,7 +99,7 @@ public sealed interface Operation {
      * @hidden
      */
     @Internal
-    record RemoveVm(VmId vm) implements Operation {}
+    record RemoveVm(VmId vm) implements Operation, OnVm {}
 
     /**
      * Starts a VM. The preferred host is -1 for any.
@@ -82,7 +107,7 @@ public sealed interface Operation {
      * @hidden
      */
     @Internal
-    record StartVm(VmId vm, int preferredHost) implements Operation {}
+    record StartVm(VmId vm, int preferredHost) implements Operation, OnVm {}
 
     /**
      * Shuts a VM down.
@@ -90,7 +115,7 @@ public sealed interface Operation {
      * @hidden
      */
     @Internal
-    record ShutdownVm(VmId vm) implements Operation {}
+    record ShutdownVm(VmId vm) implements Operation, OnVm {}
 
     /**
      * Moves a running VM.
@@ -98,7 +123,7 @@ public sealed interface Operation {
      * @hidden
      */
     @Internal
-    record MoveVm(VmId vm, int toHost) implements Operation {}
+    record MoveVm(VmId vm, int toHost) implements Operation, OnVm {}
 
     /**
      * Puts a host into maintenance.
@@ -106,7 +131,7 @@ public sealed interface Operation {
      * @hidden
      */
     @Internal
-    record Maintenance(int host) implements Operation {}
+    record Maintenance(int host) implements Operation, OnHost {}
 
     /**
      * Empties a host that is about to shut down.
@@ -114,7 +139,7 @@ public sealed interface Operation {
      * @hidden
      */
     @Internal
-    record LeaveForReboot(int host) implements Operation {}
+    record LeaveForReboot(int host) implements Operation, OnHost {}
 
     /**
      * Ends a host's maintenance, and calls off its reboot.
@@ -122,7 +147,7 @@ public sealed interface Operation {
      * @hidden
      */
     @Internal
-    record HostOn(int host) implements Operation {}
+    record HostOn(int host) implements Operation, OnHost {}
 
     /**
      * Stops all VMs.

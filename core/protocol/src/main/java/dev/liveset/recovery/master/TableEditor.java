@@ -56,7 +56,11 @@ final class TableEditor {
     }
 
     String apply(Operation operation, RecoveryView view, RecoveryActions actions) {
-        if (operation instanceof Operation.EnableHa enable) {
+        if (operation instanceof Operation.OnVm on && table.find(on.vm()) == null) {
+return "The pool knows no VM " + on.vm() + "; define it first.";
+} else if (operation instanceof Operation.OnHost on && !isHost(on.host(), view)) {
+return noHost(on.host());
+} else if (operation instanceof Operation.EnableHa enable) {
             table.enableHa(enable.enabled());
             return null;
         } else if (operation instanceof Operation.Tolerate tolerate) {
@@ -82,9 +86,12 @@ final class TableEditor {
         } else if (operation instanceof Operation.Maintenance maintenance) {
             return maintenance(maintenance.host(), view, actions);
         } else if (operation instanceof Operation.LeaveForReboot reboot) {
-            return reboot(reboot.host(), view);
+            evacuation.tryAgain(reboot.host());
+maintenanceFlags.reboot(reboot.host(), view);
+return null;
         } else if (operation instanceof Operation.HostOn on) {
-            return hostOn(on.host(), view);
+            maintenanceFlags.on(on.host(), view);
+return null;
         } else if (operation instanceof Operation.PoolOff) {
             stops.poolOff(view);
             return null;
@@ -108,9 +115,6 @@ final class TableEditor {
     }
 
     private String maintenance(int host, RecoveryView view, RecoveryActions actions) {
-        if (!isHost(host, view)) {
-            return noHost(host, view);
-        }
         evacuation.tryAgain(host);
         String refusal = evacuation.refusal(host, view, actions);
         if (refusal == null) {
@@ -119,27 +123,11 @@ final class TableEditor {
         return refusal;
     }
 
-    private String reboot(int host, RecoveryView view) {
-        if (!isHost(host, view)) {
-            return noHost(host, view);
-        }
-        evacuation.tryAgain(host);
-        maintenanceFlags.reboot(host, view);
-        return null;
-    }
 
-    private String hostOn(int host, RecoveryView view) {
-        if (!isHost(host, view)) {
-            return noHost(host, view);
-        }
-        maintenanceFlags.on(host, view);
-        return null;
-    }
+
+
 
     private String editHost(int host, Attributes changes, RecoveryView view) {
-        if (!isHost(host, view)) {
-            return noHost(host, view);
-        }
         Attributes after = table.hostAttributes(host).merge(changes);
         String refusal = attributeCheck.refusal(Attribute.Scope.HOST, table.hostAttributes(host), after, false, view);
         if (refusal == null) {
@@ -174,10 +162,8 @@ final class TableEditor {
     }
 
     private String edit(Operation.EditVm command, RecoveryView view) {
-        VmRecord known = table.find(command.values().vm());
-        return known == null
-                ? unknown(command.values().vm())
-                : store(VmNote.strip(known.withSettings(command.values(), command.settings())), view);
+        VmRecord known = table.find(command.vm());
+return store(VmNote.strip(known.withSettings(command.values(), command.settings())), view);
     }
 
     private String store(VmRecord vm, RecoveryView view) {
@@ -216,9 +202,6 @@ final class TableEditor {
 
     private String remove(VmId vm, RecoveryView view) {
         VmRecord record = table.find(vm);
-        if (record == null) {
-            return unknown(vm);
-        }
         if (record.desiredRunning() || record.hold().isOff()) {
             return "VM " + record.name() + " is to run; shut it down first.";
         }
@@ -235,11 +218,8 @@ final class TableEditor {
 
     private String start(VmId vm, int preferredHost, RecoveryView view) {
         VmRecord record = table.find(vm);
-        if (record == null) {
-            return unknown(vm);
-        }
         if (preferredHost != -1 && !isHost(preferredHost, view)) {
-            return noHost(preferredHost, view);
+            return noHost(preferredHost);
         }
         if (record.hold().isOff()) {
             stops.release(record, view);
@@ -297,9 +277,6 @@ final class TableEditor {
 
     private String shutdown(VmId vm, RecoveryView view) {
         VmRecord record = table.find(vm);
-        if (record == null) {
-            return unknown(vm);
-        }
         VmRecord halted = record.withDesired(false);
         int claimer = assignmentFacts.claimer(vm, view);
         if (assignmentFacts.isFound(vm, view) && assignmentFacts.isEnded(vm, record.assignment(), view)) {
@@ -333,11 +310,8 @@ final class TableEditor {
 
     private String move(VmId vm, int toHost, RecoveryView view) {
         VmRecord record = table.find(vm);
-        if (record == null) {
-            return unknown(vm);
-        }
         if (!isHost(toHost, view)) {
-            return noHost(toHost, view);
+            return noHost(toHost);
         }
         String where = settings.name(toHost);
         Permit assignment = record.assignment();
@@ -403,7 +377,7 @@ final class TableEditor {
 
     private String confirm(int host, RecoveryView view) {
         if (host < 0 || host >= settings.hostCount()) {
-            return noHost(host, view);
+            return noHost(host);
         }
         if (HostSet.contains(view.liveset, host)) {
             return "Host " + settings.name(host) + " is in the liveset, so it is not off.";
@@ -421,14 +395,12 @@ final class TableEditor {
         return host >= 0 && host < settings.hostCount() && !HostSet.contains(view.vacant, host);
     }
 
-    private String noHost(int host, RecoveryView view) {
-        if (host >= 0 && host < settings.hostCount() && HostSet.contains(view.vacant, host)) {
+    private String noHost(int host) {
+        if (host >= 0 && host < settings.hostCount()) {
             return "Host " + host + " was removed from the pool; name another one.";
         }
         return "The pool has no host " + host + "; its hosts are 0 to " + (settings.hostCount() - 1) + ".";
     }
 
-    private static String unknown(VmId vm) {
-        return "The pool knows no VM " + vm + "; define it first.";
-    }
+
 }
