@@ -46,6 +46,11 @@ final class HostRequests {
         runner = effects;
     }
 
+/** Only the agent's thread may ask. */
+boolean hasAgentThrown() {
+return runner != null && runner.hasThrown();
+}
+
     /**
      * @param patienceNanos how long a pool command may wait for a master to accept it
      */

@@ -172,6 +172,11 @@ public final class VirtualHost {
         return new LivesetHost(parts);
     }
 
+/** Returns whether the host has fenced itself because its agent threw an exception. */
+public boolean hasAgentThrown() {
+return parts.requests().hasAgentThrown();
+}
+
     /** Like {@link LivesetHost#startInvoked}. */
     public CompletableFuture<StartResult> start() {
         CompletableFuture<StartResult> result = parts.start(false);

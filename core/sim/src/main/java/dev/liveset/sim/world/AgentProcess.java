@@ -377,7 +377,7 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
         pool.log().add(host.index(), () -> "agent ended: " + why);
         pool.tally().count("ended " + end.code());
         pool.reports().add(why);
-        if (why.contains("The agent failed")) {
+        if (agent != null && agent.hasBrokenInvariant()) {
             pool.claims().violated("Invariants", host.name() + ": " + why);
         }
         if (!working) {
@@ -396,7 +396,7 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
     }
 
     void reset(String reason) {
-        if (fence == null && reason.startsWith("the agent failed")) {
+        if (fence == null && virtual != null && virtual.hasAgentThrown()) {
             pool.claims().violated("NothingThrown", host.name() + ": " + reason);
         }
         host.fence(fence == null ? VerdictCode.AGENT_FAILED : fence);
