@@ -109,7 +109,8 @@ final class SectionDump {
             return "unknown version " + memory.getInt(GlobalSectionLayout.VERSION);
         }
         return switch (new GlobalSectionCodec(ids, trailer).decode(memory, 0, new GlobalSection())) {
-            case VALID -> StatefileDump.Part.VALID + ", " + vouched(0, GlobalSectionLayout.TRAILER, TrailerLayout.GLOBAL_MAGIC);
+            case VALID ->
+                StatefileDump.Part.VALID + ", " + vouched(0, GlobalSectionLayout.TRAILER, TrailerLayout.GLOBAL_MAGIC);
             case UNTRUSTED -> "the HMAC fits no key that was given";
             default -> "a field is out of range";
         };
@@ -134,7 +135,8 @@ final class SectionDump {
         Arrays.fill(found, id);
         PoolIds alone = new PoolIds(ids.generation, found, false);
         return switch (new HostSectionCodec(alone, trailer).decode(host, memory, at, new HostSection())) {
-            case VALID -> StatefileDump.Part.VALID + ", " + vouched(at, HostSectionLayout.TRAILER, TrailerLayout.HOST_MAGIC);
+            case VALID ->
+                StatefileDump.Part.VALID + ", " + vouched(at, HostSectionLayout.TRAILER, TrailerLayout.HOST_MAGIC);
             case NEVER_WRITTEN -> StatefileDump.Part.NEVER_WRITTEN;
             case UNTRUSTED -> "the HMAC fits no key that was given";
             default ->

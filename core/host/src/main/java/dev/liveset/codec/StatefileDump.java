@@ -35,19 +35,19 @@ public record StatefileDump(List<Part> parts) {
      * @param fields its fields by name, in disk order; each value is a number, a string or a list of strings
      */
     public record Part(String name, long offset, String verdict, Map<String, Object> fields) {
-// The codes with which a verdict begins. They are released, and this record cannot get a component for them.
-static final String VALID = "valid";
-static final String NEVER_WRITTEN = "never written";
+        // The codes with which a verdict begins. They are released, and this record cannot get a component for them.
+        static final String VALID = "valid";
+        static final String NEVER_WRITTEN = "never written";
 
         /** Returns whether this part is valid or has never been written. */
         public boolean isValid() {
             return verdict.startsWith(VALID) || isNeverWritten();
-}
+        }
 
-/** Returns whether this part is as it was when the statefile was formatted. */
-public boolean isNeverWritten() {
-return verdict.startsWith(NEVER_WRITTEN);
-}
+        /** Returns whether this part is as it was when the statefile was formatted. */
+        public boolean isNeverWritten() {
+            return verdict.startsWith(NEVER_WRITTEN);
+        }
     }
 
     public StatefileDump {

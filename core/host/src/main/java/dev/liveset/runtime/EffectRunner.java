@@ -56,7 +56,7 @@ final class EffectRunner implements Effect.Taker {
     private List<Effect> heldUp = List.of();
 
     private boolean ended;
-private boolean hasThrown;
+    private boolean hasThrown;
     /** Null in a pool with xhad, whose configuration never changes. */
     private ChangeRunner changes;
 
@@ -163,14 +163,14 @@ private boolean hasThrown;
     void fenceAfter(Throwable trouble) {
         if (!ended) {
             hasThrown = true;
-log.error("The agent failed by a programmer error; this host fences itself.", trouble);
+            log.error("The agent failed by a programmer error; this host fences itself.", trouble);
             fence(null, "the agent failed: " + trouble);
         }
     }
 
-boolean hasThrown() {
-return hasThrown;
-}
+    boolean hasThrown() {
+        return hasThrown;
+    }
 
     /** Fences the host. {@code fence} is null if the fence was not decided by a step. */
     private void fence(Effect.SelfFence fence, String reason) {

@@ -46,10 +46,10 @@ final class HostRequests {
         runner = effects;
     }
 
-/** Only the agent's thread may ask. */
-boolean hasAgentThrown() {
-return runner != null && runner.hasThrown();
-}
+    /** Only the agent's thread may ask. */
+    boolean hasAgentThrown() {
+        return runner != null && runner.hasThrown();
+    }
 
     /**
      * @param patienceNanos how long a pool command may wait for a master to accept it

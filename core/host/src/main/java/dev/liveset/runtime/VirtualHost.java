@@ -172,10 +172,10 @@ public final class VirtualHost {
         return new LivesetHost(parts);
     }
 
-/** Returns whether the host has fenced itself because its agent threw an exception. */
-public boolean hasAgentThrown() {
-return parts.requests().hasAgentThrown();
-}
+    /** Returns whether the host has fenced itself because its agent threw an exception. */
+    public boolean hasAgentThrown() {
+        return parts.requests().hasAgentThrown();
+    }
 
     /** Like {@link LivesetHost#startInvoked}. */
     public CompletableFuture<StartResult> start() {

@@ -133,10 +133,10 @@ public final class HostAgent {
         return lifecycle.is(AgentState.ENDED);
     }
 
-/** Returns whether the agent has caught itself violating one of its invariants. */
-public boolean hasBrokenInvariant() {
-return parts.invariants.broken() != null;
-}
+    /** Returns whether the agent has caught itself violating one of its invariants. */
+    public boolean hasBrokenInvariant() {
+        return parts.invariants.broken() != null;
+    }
 
     private RuleBranch proceed(long nowNanos) {
         if (quorum.fence() != LivesetQuorum.Fence.NONE) {

@@ -71,11 +71,11 @@ public sealed interface Operation {
      */
     @Internal
     record EditVm(VmRecord values, Set<VmSetting> settings) implements Operation, OnVm {
-@Override
-public VmId vm() {
-return values.vm();
-}
-}
+        @Override
+        public VmId vm() {
+            return values.vm();
+        }
+    }
 
     /**
      * Changes attributes of a host.

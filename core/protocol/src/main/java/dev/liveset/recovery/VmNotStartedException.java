@@ -15,11 +15,12 @@ public final class VmNotStartedException extends IOException {
     private static final long serialVersionUID = 1;
 
     /** What QEMU and virtlockd say about a lock that another process holds. */
-    private static final Pattern LOCK_MESSAGE = Pattern.compile("Failed to get (shared )?\"[a-z ]+\" lock|Failed to lock byte [0-9]+(?![0-9:])|Is another process using the image"
-            + "|Lockspace resource '[^']*' is locked");
+    private static final Pattern LOCK_MESSAGE = Pattern.compile(
+            "Failed to get (shared )?\"[a-z ]+\" lock|Failed to lock byte [0-9]+(?![0-9:])|Is another process using the image"
+                    + "|Lockspace resource '[^']*' is locked");
 
-/** Whether this exception or its cause comes from {@link #diskLocked}. */
-private boolean locked;
+    /** Whether this exception or its cause comes from {@link #diskLocked}. */
+    private boolean locked;
 
     /** Creates the exception with a message for the operator. */
     public VmNotStartedException(String reason) {
@@ -28,7 +29,7 @@ private boolean locked;
 
     public VmNotStartedException(String reason, @Nullable Throwable cause) {
         super(reason, cause);
-locked = cause instanceof VmNotStartedException inner && inner.locked;
+        locked = cause instanceof VmNotStartedException inner && inner.locked;
     }
 
     /**
@@ -37,13 +38,14 @@ locked = cause instanceof VmNotStartedException inner && inner.locked;
      */
     public static VmNotStartedException diskLocked(String detail) {
         VmNotStartedException failure = new VmNotStartedException("a disk is locked: " + detail);
-failure.locked = true;
-return failure;
+        failure.locked = true;
+        return failure;
     }
 
     /** Returns whether this comes from {@link #diskLocked}, or quotes a lock error from QEMU or virtlockd. */
     public boolean isDiskLocked() {
-        return locked || getMessage() != null && LOCK_MESSAGE.matcher(getMessage()).find();
+        return locked
+                || getMessage() != null && LOCK_MESSAGE.matcher(getMessage()).find();
     }
 
     /** Wraps the cause of a failed start. Call this only after making sure that the VM is not running. */

@@ -103,7 +103,7 @@ class GuestFaultsTest {
             assertTrue(new VmNotStartedException(message).isDiskLocked(), message);
         }
         assertTrue(new VmNotStartedException("wrapped", VmNotStartedException.diskLocked("lease")).isDiskLocked());
-assertFalse(new VmNotStartedException("Cannot access storage file '/srv/lock.qcow2'").isDiskLocked());
+        assertFalse(new VmNotStartedException("Cannot access storage file '/srv/lock.qcow2'").isDiskLocked());
         assertFalse(new VmNotStartedException("Failed to lock byte 100: No locks available").isDiskLocked());
     }
 

@@ -201,10 +201,10 @@ public final class FireDrill {
                 .orElse("no fire drill was made on this machine");
     }
 
-/** Returns whether the {@link #result} is that the drill has passed. */
-public boolean hasPassed() {
-return outcome().filter(drill -> drill.state() == State.PASSED).isPresent();
-}
+    /** Returns whether the {@link #result} is that the drill has passed. */
+    public boolean hasPassed() {
+        return outcome().filter(drill -> drill.state() == State.PASSED).isPresent();
+    }
 
     /**
      * Returns how late the watchdog fired in the drill, as a line of text that {@link dev.liveset.MeasuredTimes} can

@@ -57,15 +57,15 @@ public final class AtomicFiles {
             write.run(draft);
             sync(draft);
             lastCheck.run(draft);
-rename(draft, file);
-} finally {
-Files.deleteIfExists(draft);
-}
-}
+            rename(draft, file);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+    }
 
-/** Durably replaces a file with a draft that the caller has written and {@linkplain #sync synced}. */
-public static void rename(Path draft, Path file) throws IOException {
-Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    /** Durably replaces a file with a draft that the caller has written and {@linkplain #sync synced}. */
+    public static void rename(Path draft, Path file) throws IOException {
+        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         try {
             sync(directoryOf(file));
         } catch (IOException e) {

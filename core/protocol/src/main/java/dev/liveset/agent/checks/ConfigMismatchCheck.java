@@ -141,12 +141,15 @@ public final class ConfigMismatchCheck {
         }
         HostSection section = snapshot.section[place];
         boolean hasOtherHosts = section.hostsDigest != 0 && section.hostsDigest != hosts;
-boolean hasOtherTimings = section.timingsDigest != 0 && section.timingsDigest != timings;
-return hasOtherHosts || hasOtherTimings ? runsWith(place, hasOtherHosts) : null;
+        boolean hasOtherTimings = section.timingsDigest != 0 && section.timingsDigest != timings;
+        return hasOtherHosts || hasOtherTimings ? runsWith(place, hasOtherHosts) : null;
     }
 
     private String runsWith(int host, boolean hasOtherHosts) {
-String what = hasOtherHosts ? "another list of hosts than this host, or another version of the pool's configuration. If the pool" + " has just changed, start this host again; otherwise give every host the same list." : "other timings than this host; give every host the same.";
+        String what = hasOtherHosts
+                ? "another list of hosts than this host, or another version of the pool's configuration. If the pool"
+                        + " has just changed, start this host again; otherwise give every host the same list."
+                : "other timings than this host; give every host the same.";
         String who = HostSet.contains(pool.countedHosts(), host)
                 ? "Host " + pool.host(host).name()
                 : "The host in slot " + host + ", which is vacant in this host's configuration,";

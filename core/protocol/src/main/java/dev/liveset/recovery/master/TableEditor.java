@@ -57,10 +57,10 @@ final class TableEditor {
 
     String apply(Operation operation, RecoveryView view, RecoveryActions actions) {
         if (operation instanceof Operation.OnVm on && table.find(on.vm()) == null) {
-return "The pool knows no VM " + on.vm() + "; define it first.";
-} else if (operation instanceof Operation.OnHost on && !isHost(on.host(), view)) {
-return noHost(on.host());
-} else if (operation instanceof Operation.EnableHa enable) {
+            return "The pool knows no VM " + on.vm() + "; define it first.";
+        } else if (operation instanceof Operation.OnHost on && !isHost(on.host(), view)) {
+            return noHost(on.host());
+        } else if (operation instanceof Operation.EnableHa enable) {
             table.enableHa(enable.enabled());
             return null;
         } else if (operation instanceof Operation.Tolerate tolerate) {
@@ -87,11 +87,11 @@ return noHost(on.host());
             return maintenance(maintenance.host(), view, actions);
         } else if (operation instanceof Operation.LeaveForReboot reboot) {
             evacuation.tryAgain(reboot.host());
-maintenanceFlags.reboot(reboot.host(), view);
-return null;
+            maintenanceFlags.reboot(reboot.host(), view);
+            return null;
         } else if (operation instanceof Operation.HostOn on) {
             maintenanceFlags.on(on.host(), view);
-return null;
+            return null;
         } else if (operation instanceof Operation.PoolOff) {
             stops.poolOff(view);
             return null;
@@ -122,10 +122,6 @@ return null;
         }
         return refusal;
     }
-
-
-
-
 
     private String editHost(int host, Attributes changes, RecoveryView view) {
         Attributes after = table.hostAttributes(host).merge(changes);
@@ -163,7 +159,7 @@ return null;
 
     private String edit(Operation.EditVm command, RecoveryView view) {
         VmRecord known = table.find(command.vm());
-return store(VmNote.strip(known.withSettings(command.values(), command.settings())), view);
+        return store(VmNote.strip(known.withSettings(command.values(), command.settings())), view);
     }
 
     private String store(VmRecord vm, RecoveryView view) {
@@ -401,6 +397,4 @@ return store(VmNote.strip(known.withSettings(command.values(), command.settings(
         }
         return "The pool has no host " + host + "; its hosts are 0 to " + (settings.hostCount() - 1) + ".";
     }
-
-
 }

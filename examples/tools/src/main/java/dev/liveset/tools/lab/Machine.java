@@ -137,11 +137,11 @@ final class Machine {
         }
     }
 
-boolean hasFailedWith(LivesetException.Code code) {
-synchronized (lab) {
-return lastFailure != null && lastFailure.text("code").equals(code.name());
-}
-}
+    boolean hasFailedWith(LivesetException.Code code) {
+        synchronized (lab) {
+            return lastFailure != null && lastFailure.text("code").equals(code.name());
+        }
+    }
 
     /** Why the host fenced itself in this incarnation, if it had time to report that. */
     String fenceReason() {

@@ -273,7 +273,8 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     /** @param story what {@link Simulation#explain} or {@link Simulation#tell} has told */
-    private static Incident incident(CampaignTotals.Failing schedule, PoolConfig pool, List<String> story, String outcome) {
+    private static Incident incident(
+            CampaignTotals.Failing schedule, PoolConfig pool, List<String> story, String outcome) {
         List<String> names = pool.hosts().stream().map(HostConfig::name).toList();
         Incident incident = SimLogParser.read("Seed " + schedule.seed(), names, story, 0);
         incident.ends(outcome);
