@@ -8,6 +8,7 @@ import com.sun.jna.Native;
 import dev.liveset.PoolConfig;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.io.HardwareWatchdog;
+import dev.liveset.member.FailoverTime;
 import dev.liveset.observer.Fate;
 import dev.liveset.runtime.LivesetHost;
 import java.io.IOException;
@@ -96,6 +97,7 @@ final class MachineImage implements HostImage {
                 PoolConfig.class,
                 Fate.class,
                 FailoverPlanner.class,
+                FailoverTime.class,
                 Native.class);
         List<String> classpath = new ArrayList<>();
         for (Class<?> type : oneTypePerJar) {
