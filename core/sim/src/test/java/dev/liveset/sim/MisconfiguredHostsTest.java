@@ -32,8 +32,8 @@ class MisconfiguredHostsTest {
     @ParameterizedTest
     @CsvSource({
         "COPY_TAKEN_FOR_ITS_ORIGINAL, 2, 1, 20",
-        "OTHER_CONFIGURATION_JOINS, 2, 1, 20",
-        "OTHER_HOSTS_JOIN, 2, 1, 20",
+        "OTHER_CONFIGURATION_JOINS, 2, 14, 20",
+        "OTHER_HOSTS_JOIN, 2, 14, 20",
         "LOST_ANSWER_TAKEN_FOR_A_FAILURE, 2, 1, 20",
         "LATER_START_FORGOTTEN, 2, 1, 20"
     })

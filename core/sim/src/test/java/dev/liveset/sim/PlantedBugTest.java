@@ -31,13 +31,13 @@ class PlantedBugTest {
                 Arguments.of(PlantedBug.WAIT_AN_INTERVAL_SHORT, 2, 10, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.NO_MARGIN, 3, 1, 40, "MarginKept"),
                 Arguments.of(PlantedBug.WAIT_FROM_VERDICT, 3, 335, 20, "RemovedIsDead"),
-                Arguments.of(PlantedBug.SIGN_OF_LIFE_IGNORED, 2, 1, 60, "RemovedIsDead"),
+                Arguments.of(PlantedBug.SIGN_OF_LIFE_IGNORED, 2, 30, 60, "RemovedIsDead"),
                 Arguments.of(PlantedBug.FED_BEFORE_SUCCESS, 2, 1, 20, "FedByWrites"),
                 Arguments.of(PlantedBug.DOMAINS_OPEN_IN_FAULT_HANDLING, 2, 120, 20, "BlastRadius"),
                 Arguments.of(PlantedBug.GRANT_GIVEN_TWICE, 3, 1, 20, "OneMaster"),
                 Arguments.of(PlantedBug.CLAIM_AFTER_START, 2, 1, 10, "ClaimBeforeStart"),
                 Arguments.of(PlantedBug.LOWER_EPOCH_ACCEPTED, 3, 113, 20, "ClaimBeforeStart"),
-                Arguments.of(PlantedBug.ASSIGNED_BEFORE_ALL_PROMISED, 2, 1, 20, "AssignedAfterPromises"),
+                Arguments.of(PlantedBug.ASSIGNED_BEFORE_ALL_PROMISED, 2, 12, 20, "AssignedAfterPromises"),
                 Arguments.of(PlantedBug.ANSWER_NOT_AWAITED, 2, 1, 20, "VmsRun"),
                 Arguments.of(PlantedBug.TIMED_OUT_START_GIVEN_AWAY, 2, 60, 80, "ClaimBeforeStart"),
                 Arguments.of(PlantedBug.TIE_BROKEN_BOTH_WAYS, 2, 40, 20, "SplitsEnd"),
@@ -100,7 +100,7 @@ class PlantedBugTest {
     @Test
     void shouldSeeAWrappedTimeoutThatIsTakenForAFailure() {
         PlantedBug bug = PlantedBug.WRAPPED_TIMEOUT_TAKEN_FOR_A_FAILURE;
-        isSeen(simulation(bug, 3).withStrangeHosts(), bug, 30, OPERATION_SEEDS, "AssignedUnclaimed");
+        isSeen(simulation(bug, 3).withStrangeHosts(), bug, 43, OPERATION_SEEDS, "AssignedUnclaimed");
     }
 
     private static Simulation simulation(PlantedBug bug, int hosts) {
@@ -157,7 +157,7 @@ class PlantedBugTest {
                                 "20.8 freeze h2 for 60")),
                 Arguments.of(
                         PlantedBug.STALE_READ_BELIEVED,
-                        1,
+                        18,
                         1,
                         "AssignedUnclaimed",
                         List.of(
