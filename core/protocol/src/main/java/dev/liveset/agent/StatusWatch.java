@@ -113,7 +113,7 @@ final class StatusWatch {
                 quorum.hbdomain(),
                 quorum.sfdomain(),
                 quorum.excluded(),
-                quorum.statefileAccess(),
+                hasStatefile(),
                 quorum.sr2(),
                 quorum.master(),
                 isArmed(),
@@ -122,6 +122,11 @@ final class StatusWatch {
                 recovery.table(),
                 recovery.manifest().claims(),
                 isOnline());
+    }
+
+    /** Until a round ends, a host whose storage is back has access only in the step after each read. */
+    private boolean hasStatefile() {
+        return quorum.statefileAccess() && HostSet.contains(quorum.sfdomain(), parts.config.self());
     }
 
     private boolean isArmed() {
@@ -143,7 +148,7 @@ final class StatusWatch {
                 || told.hbdomain() != quorum.hbdomain()
                 || told.sfdomain() != quorum.sfdomain()
                 || told.excluded() != quorum.excluded()
-                || told.statefileAccess() != quorum.statefileAccess()
+                || told.statefileAccess() != hasStatefile()
                 || told.sr2() != quorum.sr2()
                 || told.armed() != isArmed()
                 || told.master() != quorum.master()

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.agent.PoolEvent;
 import dev.liveset.member.HostView;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.Problem.Code;
 import dev.liveset.member.VmView;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -116,6 +118,29 @@ class PoolViewTest {
             pool.run(Duration.ofMillis(50));
         }
         change.join();
+    }
+
+    @Test
+    void storageThatReturnsBeforeADeadHostIsRemovedIsReportedOnce() {
+        List<Boolean> access = new ArrayList<>(List.of(true));
+        pool.eachHost((host, member) -> member.vms(host.hypervisor(), 4096)
+                .customize(agent -> agent.listener(event -> {
+                    if (host.name().equals("h2")
+                            && event instanceof PoolEvent.StatusChanged changed
+                            && changed.status().statefileAccess() != access.get(access.size() - 1)) {
+                        access.add(changed.status().statefileAccess());
+                    }
+                })));
+        pool.startVm("db", "h1");
+        pool.await(pool.member("h1").change(config -> config.withPolicy(PoolConfig.Policy.MAJORITY)));
+        pool.run(Duration.ofSeconds(20));
+        access.subList(1, access.size()).clear();
+
+        // The others see the last write of h1 only after the stall, so they wait for its watchdog from then on.
+        pool.play("0 hang-storage h2 for 26", "0 hang-storage h3 for 26", "1 lose-host h1")
+                .run(Duration.ofSeconds(60));
+
+        assertEquals(List.of(true, false, true), access);
     }
 
     @Test
