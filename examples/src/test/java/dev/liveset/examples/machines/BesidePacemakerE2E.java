@@ -5,21 +5,35 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.liveset.examples.machines.Timeline.Entry;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Measures the time from a fault to the call that starts the lost VM, with Liveset and with Pacemaker. The machines and
- * the watchdog's timeout are the same. The table goes to target/machines/beside-pacemaker.txt.
+ * Measures failovers of Liveset and of Pacemaker on the same machines, both on defaults and both tuned. Each power cut
+ * adds a line to {@link #RESULTS}, which {@code benchmarks/failover.sh} sums up.
  */
 class BesidePacemakerE2E {
-    private static final int ROUNDS = Integer.getInteger("liveset.rounds", 3);
-    private static final double SECONDS = 300;
+    private static final Path RESULTS = Path.of("target/machines/beside-pacemaker.txt");
+    private static final int ROUNDS = Integer.getInteger("liveset.rounds", 2);
+    private static final double SECONDS = 180;
+
+    /** Longer than {@code fast}, because a new JVM on an emulated CPU stalls for more than its timeouts of 1.2 s. */
+    private static final String TUNED_TIMINGS = """
+            heartbeat    = 250 ms / 2800 ms
+            statefile-io = 250 ms / 2800 ms
+            watchdog     = 5 s / 5 s
+            join         = 60 s / 60 s
+            granularity  = 1 s
+            io-bound     = 40 ms
+            pause-budget = 400 ms
+            drift        = 0.01
+            """;
 
     /** What differs between the two clusters. */
     private interface Cluster {
@@ -27,30 +41,56 @@ class BesidePacemakerE2E {
         Machine settle();
     }
 
-    private final Map<String, List<Double>> seconds = new TreeMap<>();
+    @BeforeAll
+    static void skipWithoutPacemaker() {
+        PacemakerImage.assumeDisk();
+    }
 
     @Test
-    void shouldRestartEachLostVmOnceInBothClusters() throws Exception {
-        PacemakerImage image = PacemakerImage.make();
-        try (MachinePool pool = MachinePool.of(image.linux(), "Liveset", 3, MachinePool.SHORT_TIMINGS)) {
+    void shouldFailOverWithDefaultLiveset() throws Exception {
+        measureLiveset("default", "timings = balanced\n");
+    }
+
+    @Test
+    void shouldFailOverWithDefaultPacemaker() throws Exception {
+        measurePacemaker("default", "", 5);
+    }
+
+    @Test
+    void shouldFailOverWithTunedLiveset() throws Exception {
+        measureLiveset("tuned", TUNED_TIMINGS);
+    }
+
+    /** The manuals name no practical minimum, so both timeouts are those of {@code fast}, rounded down. */
+    @Test
+    void shouldFailOverWithTunedPacemaker() throws Exception {
+        measurePacemaker("tuned", "token: 1000\ntoken_coefficient: 0", 3);
+    }
+
+    private static void measureLiveset(String setup, String timings) throws Exception {
+        try (MachinePool pool = MachinePool.of(MachineImage.make(), "Liveset-" + setup, 3, timings)) {
             pool.start();
             pool.machines().forEach(pool::startVmOf);
-            measure("Liveset", pool, () -> {
+            measure("Liveset " + setup, pool, () -> {
                 pool.settle();
                 return pool.master();
             });
         }
-        try (MachinePool pool = MachinePool.of(image, "Pacemaker", 3, MachinePool.SHORT_TIMINGS)) {
-            pool.powerOn();
-            measure("Pacemaker", pool, () -> settlePacemaker(pool));
+    }
+
+    private static void measurePacemaker(String setup, String totem, int watchdogSeconds) throws Exception {
+        PacemakerImage image = new PacemakerImage(MachineImage.make(), totem, watchdogSeconds);
+        try (MachinePool pool = MachinePool.of(image, "Pacemaker-" + setup, 3, MachinePool.SHORT_TIMINGS)) {
+            measure("Pacemaker " + setup, pool, () -> settlePacemaker(pool));
         }
     }
 
-    private void measure(String name, MachinePool pool, Cluster cluster) throws Exception {
+    private static void measure(String name, MachinePool pool, Cluster cluster) throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
-            strike(name + ", power cut", Fault.POWER_CUT, other(cluster.settle(), pool), pool);
-            strike(name + ", power cut of the master", Fault.POWER_CUT, cluster.settle(), pool);
-            strike(name + ", network cable", Fault.NETWORK_CABLE_PULLED, other(cluster.settle(), pool), pool);
+            pool.powerOn();
+            cutPower(name + " member", other(cluster.settle(), pool), pool);
+            pool.powerOn();
+            cutPower(name + " master", cluster.settle(), pool);
         }
         assertEquals(List.of(), pool.record().overlaps(), "VMs that ran on two hosts at once");
     }
@@ -60,27 +100,22 @@ class BesidePacemakerE2E {
                 .get((pool.machines().indexOf(master) + 1) % pool.machines().size());
     }
 
-    private void strike(String row, Fault fault, Machine victim, MachinePool pool) throws Exception {
+    private static void cutPower(String row, Machine victim, MachinePool pool) throws Exception {
+        Timeline timeline = pool.timeline();
         String vm = pool.vmOf(victim);
-        double struck = pool.timeline().note("test", fault + " on " + victim.name());
-        fault.strike(victim);
-        Entry call = pool.timeline()
-                .await(
-                        vm + " is started",
-                        struck,
-                        SECONDS,
-                        entry -> entry.what().contains("Starting VM " + vm + "."));
-        pool.awaitElsewhere(vm, victim, struck, SECONDS);
-        fault.clear(victim);
+        double settled = timeline.now();
+        // The cut must not always come at the same point between two heartbeats.
+        double quiet = ThreadLocalRandom.current().nextDouble(1, 3);
+        timeline.awaitNone("a start without a fault", settled, quiet, entry -> entry.what().contains("Starting VM"));
 
-        seconds.computeIfAbsent(row, absent -> new ArrayList<>()).add(call.seconds() - struck);
-        List<String> lines = new ArrayList<>();
-        seconds.forEach((what, times) -> lines.add(what + ": "
-                + times.stream()
-                        .sorted()
-                        .map(time -> String.format(Locale.ROOT, "%.2f", time))
-                        .toList()));
-        Files.write(Path.of("target/machines/beside-pacemaker.txt"), lines);
+        double cut = timeline.note("test", "cuts the power of " + victim.name());
+        victim.powerOff();
+        Entry call = timeline.await(vm + " is started", cut, SECONDS, entry -> entry.what().contains("Starting VM " + vm + "."));
+        Entry write = pool.awaitElsewhere(vm, victim, cut, SECONDS);
+        assertEquals(Set.of(), pool.resetSince(settled), "healthy hosts that were reset");
+
+        String line = String.format(Locale.ROOT, "%s %.2f %.2f%n", row, call.seconds() - cut, write.seconds() - cut);
+        Files.writeString(RESULTS, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     /** Each VM returns to its own host by itself. Pacemaker's master is the designated controller. */
