@@ -1,5 +1,5 @@
 #!/bin/sh
-# Prints the table of host sections and statefile cycles beside C, for the JVM that is `java` (or $JAVA). Needs gcc and
+# Prints the tables of statefile cycles and host sections beside C, for the JVM that is `java` (or $JAVA). Needs gcc and
 # libssl-dev. usage: ratios.sh [ROUNDS [CONTENDER...]]   A round with all contenders takes about a minute.
 set -e
 here=$(cd "$(dirname "$0")" && pwd)
@@ -7,4 +7,5 @@ target=$here/target
 [ -f "$target/benchmarks.jar" ] || (cd "$here/.." && mvn -q -pl benchmarks -am -DskipTests package)
 gcc -O3 -march=native -Wall -Wextra -o "$target/section" "$here/src/main/c/section.c" -lcrypto
 [ $# -gt 0 ] || set -- 5
+"${JAVA:-java}" -cp "$target/benchmarks.jar" dev.liveset.codec.CycleRatios "$target/section"
 "${JAVA:-java}" -cp "$target/benchmarks.jar" dev.liveset.codec.CodecRatios "$target/section" "$@"

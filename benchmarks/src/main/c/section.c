@@ -8,6 +8,8 @@
 #include <immintrin.h>
 #include <openssl/crypto.h>
 #include <openssl/hmac.h>
+#include <pthread.h>
+#include <semaphore.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -273,30 +275,57 @@ static void prepare_files(void) {
     }
 }
 
-static void cycle(int keyed) {
+static void write_section(void) {
+    if (pwrite(files[turn], at(1), SECTION, 2 * SECTION) != SECTION) {
+        abort();
+    }
+}
+
+static void read_sections(void) {
+    if (pread(files[turn], buffers[turn], (HOSTS + 1) * SECTION, 0) != (HOSTS + 1) * SECTION) {
+        abort();
+    }
+}
+
+/* The parameters of CycleBenchmark. With a deadline, a second thread does the I/O, as in DeadlineVdi. */
+static int keyed, deadline;
+static sem_t asked, answered;
+static void (*call)(void);
+
+static void *serve(void *unused) {
+    while (sem_wait(&asked) == 0) {
+        call();
+        sem_post(&answered);
+    }
+    return unused;
+}
+
+static void perform(void (*io)(void)) {
+    if (!deadline) {
+        io();
+        return;
+    }
+    struct timespec limit = {.tv_sec = time(NULL) + 60};
+    call = io;
+    if (sem_post(&asked) != 0 || sem_timedwait(&answered, &limit) != 0) {
+        abort();
+    }
+}
+
+static void cycle(void) {
     turn ^= 1;
     contents[1].sequence++;
     encode(1, &contents[1], at(1));
     if (keyed) {
         authenticate(at(1), (unsigned char *) at(1)->hmac);
     }
-    if (pwrite(files[turn], at(1), SECTION, 2 * SECTION) != SECTION
-            || pread(files[turn], buffers[turn], (HOSTS + 1) * SECTION, 0) != (HOSTS + 1) * SECTION) {
-        abort();
-    }
+    perform(write_section);
+    perform(read_sections);
     for (int host = 0; host < HOSTS; host++) {
         if (!decode(host, (disk_section *) (buffers[turn] + (host + 1) * SECTION), &decoded[host], keyed)) {
             abort();
         }
     }
-}
-
-static void cycle_plain(void) {
-    cycle(0);
-}
-
-static void cycle_keyed(void) {
-    cycle(1);
 }
 
 /* The least and the median of 61 short rounds. */
@@ -314,7 +343,28 @@ static void measure(const char *name, void (*work)(void), long count) {
     printf("%-12s %10.2f ns/op, median %10.2f\n", name, times[0], times[ROUNDS / 2]);
 }
 
-int main(void) {
+static double micros_per_cycle(double nanos) {
+    double begin = now();
+    long count = 0;
+    do {
+        cycle();
+        count++;
+    } while (now() - begin < nanos);
+    return (now() - begin) / 1e3 / (double) count;
+}
+
+static void measure_cycle(void) {
+    pthread_t thread;
+    if (sem_init(&asked, 0, 0) != 0 || sem_init(&answered, 0, 0) != 0 || pthread_create(&thread, NULL, serve, NULL) != 0) {
+        abort();
+    }
+    prepare_files();
+    micros_per_cycle(1e7); /* Maps the buffers and fills the caches. */
+    printf("%.2f\n", micros_per_cycle(5e7));
+}
+
+/* Without arguments, measures sections. With KEYED and DEADLINE, each true or false, measures that cycle. */
+int main(int count, char **arguments) {
     prepare_shifts();
     disk = aligned_alloc(SECTION, (HOSTS + 1) * SECTION);
     memset(disk, 0, (HOSTS + 1) * SECTION);
@@ -337,13 +387,16 @@ int main(void) {
         fprintf(stderr, "the CRC is wrong\n");
         return 1;
     }
+    if (count == 3) {
+        keyed = strcmp(arguments[1], "true") == 0;
+        deadline = strcmp(arguments[2], "true") == 0;
+        measure_cycle();
+        return 0;
+    }
     measure("encodeOne", encode_one, 30000);
     measure("decodeOne", decode_one, 30000);
     measure("decodePool", decode_pool, 500);
     measure("crc", crc_one, 30000);
     measure("validate", validate_one, 30000);
-    prepare_files();
-    measure("cycle", cycle_plain, 100);
-    measure("cycleKeyed", cycle_keyed, 40);
     return 0;
 }

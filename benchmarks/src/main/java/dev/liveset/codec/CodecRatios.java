@@ -32,7 +32,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  */
 final class CodecRatios {
     private static final List<String> WORK =
-            List.of("encodeOne", "decodeOne", "decodePool", "crc", "validate", "cycle", "cycleKeyed");
+            List.of("encodeOne", "decodeOne", "decodePool", "crc", "validate");
 
     private final String program;
     private final Map<String, List<Double>> times = new TreeMap<>();
@@ -49,19 +49,9 @@ final class CodecRatios {
         int rounds = Integer.parseInt(args[1]);
         for (int round = 0; round < rounds; round++) {
             for (String contender : contenders) {
-                ratios.measure(contender, options(SectionBenchmark.class).param("contender", contender), "");
+                ratios.measure(contender, options(SectionBenchmark.class).param("contender", contender));
             }
-            ratios.measure("codec", options(FloorBenchmark.class), "");
-            for (boolean keyed : new boolean[] {true, false}) {
-                ratios.measure(
-                        "codec",
-                        options(CycleBenchmark.class)
-                                .exclude("asShipped")
-                                .param("deadline", "false")
-                                .param("folder", "/dev/shm")
-                                .param("keyed", String.valueOf(keyed)),
-                        keyed ? "Keyed" : "");
-            }
+            ratios.measure("codec", options(FloorBenchmark.class));
         }
         ratios.print(rounds, contenders);
     }
@@ -78,13 +68,12 @@ final class CodecRatios {
                 .verbosity(VerboseMode.SILENT);
     }
 
-    /** @param variant completes the name of the benchmark to the name of the same work in C */
-    private void measure(String contender, ChainedOptionsBuilder options, String variant)
+    private void measure(String contender, ChainedOptionsBuilder options)
             throws IOException, RunnerException {
         Map<String, Double> baseline = runC();
         for (RunResult result : new Runner(options.build()).run()) {
             BenchmarkParams params = result.getParams();
-            String work = params.getBenchmark().substring(params.getBenchmark().lastIndexOf('.') + 1) + variant;
+            String work = params.getBenchmark().substring(params.getBenchmark().lastIndexOf('.') + 1);
             double least = result.getBenchmarkResults().stream()
                     .flatMap(fork -> fork.getIterationResults().stream())
                     .map(IterationResult::getPrimaryResult)

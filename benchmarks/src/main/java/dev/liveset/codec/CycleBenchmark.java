@@ -4,6 +4,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.runtime.disk.DeadlineVdi;
 import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.statefile.StatefileVdi;
@@ -86,6 +87,8 @@ public class CycleBenchmark {
         }
         disk = deadline ? new DeadlineVdi("disk", new Turns(), pool.longestWatchdogNanos()) : new Turns();
         store = new StatefileStore(new PoolCodec(pool, 1, keys), 5, disk);
+        store.keepCopy();
+        store.talkOfPool(new NoChanges());
     }
 
     @Benchmark
@@ -105,7 +108,7 @@ public class CycleBenchmark {
     @Benchmark
     @Fork(
             value = 1,
-            jvmArgsAppend = {"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xms16m", "-Xmx256m"})
+            jvmArgsAppend = {"-XX:+UseSerialGC", "-Xms16m", "-Xmx256m", "-XX:CompileCommand=quiet", "-XX:CompileCommand=MaxNodeLimit,*::*,0", "-XX:CompileCommand=MaxNodeLimit,dev.liveset.codec.*::*,80000", "-XX:CompileCommand=MaxNodeLimit,sun.security.provider.*::*,80000", "-XX:CompileCommand=MaxNodeLimit,java.util.zip.CRC32C::*,80000"})
     public StatefileSnapshot asShipped() throws IOException {
         return cycle();
     }
@@ -117,6 +120,17 @@ public class CycleBenchmark {
         for (int file = 0; file < 2; file++) {
             files[file].close();
             Files.delete(paths[file]);
+        }
+    }
+
+    /** Makes the store look for configuration changes, as it does in a host. */
+    private static final class NoChanges implements PoolWords {
+        @Override
+        public void read(StatefileSnapshot snapshot, PoolWord[] words) {}
+
+        @Override
+        public PoolWord say(HostSection section) {
+            return null;
         }
     }
 
