@@ -59,7 +59,8 @@ class SystemdIT {
         systemd = new PrivateSystemd(Files.createDirectory(directory.resolve("units")));
         hosts = new CliPool(directory, systemd.shell());
         hosts.program("systemctl", "#!/bin/sh\nexec /usr/bin/systemctl --user \"$@\"\n");
-        hosts.program("java", "#!/bin/sh\nexec '" + System.getProperty("java.home") + "/bin/java' \"$@\"\n");
+        // A takeover has a deadline, and these daemons have no class archive and share the CPUs with other tests.
+        hosts.program("java", "#!/bin/sh\nexec '" + System.getProperty("java.home") + "/bin/java' -XX:TieredStopAtLevel=1 \"$@\"\n");
         Files.writeString(directory.resolve("pool.conf"), POOL);
         hosts.done(INSTALL);
         awaitBothIn();
