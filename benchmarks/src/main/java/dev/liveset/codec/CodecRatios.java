@@ -31,8 +31,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * first ratio compares these times. The second is the median of the ratios within each round.
  */
 final class CodecRatios {
-    private static final List<String> WORK =
-            List.of("encodeOne", "decodeOne", "decodePool", "crc", "validate");
+    private static final List<String> WORK = List.of("encodeOne", "decodeOne", "decodePool", "crc", "validate");
 
     private final String program;
     private final Map<String, List<Double>> times = new TreeMap<>();
@@ -68,8 +67,7 @@ final class CodecRatios {
                 .verbosity(VerboseMode.SILENT);
     }
 
-    private void measure(String contender, ChainedOptionsBuilder options)
-            throws IOException, RunnerException {
+    private void measure(String contender, ChainedOptionsBuilder options) throws IOException, RunnerException {
         Map<String, Double> baseline = runC();
         for (RunResult result : new Runner(options.build()).run()) {
             BenchmarkParams params = result.getParams();

@@ -108,7 +108,19 @@ public class CycleBenchmark {
     @Benchmark
     @Fork(
             value = 1,
-            jvmArgsAppend = {"-XX:+UseSerialGC", "-Xms16m", "-Xmx256m", "-XX:CompileCommand=quiet", "-XX:CompileCommand=MaxNodeLimit,*::*,0", "-XX:CompileCommand=MaxNodeLimit,dev.liveset.codec.*::*,80000", "-XX:CompileCommand=MaxNodeLimit,sun.security.provider.*::*,80000", "-XX:CompileCommand=MaxNodeLimit,java.util.zip.CRC32C::*,80000"})
+            jvmArgsAppend = {
+                "-XX:+UseSerialGC",
+                "-Xms16m",
+                "-Xmx256m",
+                "-XX:CompileCommand=quiet",
+                "-XX:CompileCommand=MaxNodeLimit,*::*,0",
+                "-XX:CompileCommand=MaxNodeLimit,dev.liveset.codec.*::*,80000",
+                "-XX:CompileCommand=MaxNodeLimit,sun.security.provider.*::*,80000",
+                "-XX:CompileCommand=MaxNodeLimit,java.util.zip.CRC32C::*,80000",
+                "-XX:+IgnoreUnrecognizedVMOptions",
+                "-XX:+UnlockExperimentalVMOptions",
+                "-XX:TrimNativeHeapInterval=60000"
+            })
     public StatefileSnapshot asShipped() throws IOException {
         return cycle();
     }

@@ -49,11 +49,16 @@ public final class CycleRatios implements InternalProfiler {
         System.out.println("|---|---|---|---|---|");
         for (RunResult result : results) {
             Statistics ratio = result.getSecondaryResults().get("ratio").getStatistics();
-            System.out.printf(Locale.ROOT, "| %s | %s | %.0f | %.0f | %.2f (%.2f-%.2f) |%n",
-                    result.getParams().getParam("keyed"), result.getParams().getParam("deadline"),
+            System.out.printf(
+                    Locale.ROOT,
+                    "| %s | %s | %.0f | %.0f | %.2f (%.2f-%.2f) |%n",
+                    result.getParams().getParam("keyed"),
+                    result.getParams().getParam("deadline"),
                     result.getSecondaryResults().get("C").getStatistics().getPercentile(50),
                     result.getPrimaryResult().getStatistics().getPercentile(50),
-                    ratio.getPercentile(50), ratio.getPercentile(25), ratio.getPercentile(75));
+                    ratio.getPercentile(50),
+                    ratio.getPercentile(25),
+                    ratio.getPercentile(75));
         }
     }
 
@@ -66,13 +71,17 @@ public final class CycleRatios implements InternalProfiler {
     public void beforeIteration(BenchmarkParams benchmark, IterationParams iteration) {}
 
     @Override
-    public List<ScalarResult> afterIteration(BenchmarkParams benchmark, IterationParams iteration, IterationResult result) {
+    public List<ScalarResult> afterIteration(
+            BenchmarkParams benchmark, IterationParams iteration, IterationResult result) {
         try {
-            Process process = new ProcessBuilder(program, benchmark.getParam("keyed"), benchmark.getParam("deadline")).start();
-            double micros = Double.parseDouble(new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII));
+            Process process =
+                    new ProcessBuilder(program, benchmark.getParam("keyed"), benchmark.getParam("deadline")).start();
+            double micros =
+                    Double.parseDouble(new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII));
             return List.of(
                     new ScalarResult("C", micros, "us/op", AggregationPolicy.AVG),
-                    new ScalarResult("ratio", result.getPrimaryResult().getScore() / micros, "", AggregationPolicy.AVG));
+                    new ScalarResult(
+                            "ratio", result.getPrimaryResult().getScore() / micros, "", AggregationPolicy.AVG));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

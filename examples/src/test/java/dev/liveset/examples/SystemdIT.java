@@ -60,7 +60,9 @@ class SystemdIT {
         hosts = new CliPool(directory, systemd.shell());
         hosts.program("systemctl", "#!/bin/sh\nexec /usr/bin/systemctl --user \"$@\"\n");
         // A takeover has a deadline, and these daemons have no class archive and share the CPUs with other tests.
-        hosts.program("java", "#!/bin/sh\nexec '" + System.getProperty("java.home") + "/bin/java' -XX:TieredStopAtLevel=1 \"$@\"\n");
+        hosts.program(
+                "java",
+                "#!/bin/sh\nexec '" + System.getProperty("java.home") + "/bin/java' -XX:TieredStopAtLevel=1 \"$@\"\n");
         Files.writeString(directory.resolve("pool.conf"), POOL);
         hosts.done(INSTALL);
         awaitBothIn();

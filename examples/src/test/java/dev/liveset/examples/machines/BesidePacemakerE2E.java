@@ -106,11 +106,13 @@ class BesidePacemakerE2E {
         double settled = timeline.now();
         // The cut must not always come at the same point between two heartbeats.
         double quiet = ThreadLocalRandom.current().nextDouble(1, 3);
-        timeline.awaitNone("a start without a fault", settled, quiet, entry -> entry.what().contains("Starting VM"));
+        timeline.awaitNone(
+                "a start without a fault", settled, quiet, entry -> entry.what().contains("Starting VM"));
 
         double cut = timeline.note("test", "cuts the power of " + victim.name());
         victim.powerOff();
-        Entry call = timeline.await(vm + " is started", cut, SECONDS, entry -> entry.what().contains("Starting VM " + vm + "."));
+        Entry call = timeline.await(
+                vm + " is started", cut, SECONDS, entry -> entry.what().contains("Starting VM " + vm + "."));
         Entry write = pool.awaitElsewhere(vm, victim, cut, SECONDS);
         assertEquals(Set.of(), pool.resetSince(settled), "healthy hosts that were reset");
 
