@@ -150,7 +150,7 @@ public final class Arming {
         unproven &= !ready;
     }
 
-    /** Records whether this host is running without the statefile, or the statefile has stalled. */
+    /** Records whether this host is running without the statefile, under survival rule 2 or the majority policy. */
     void onOutage(boolean outage) {
         inOutage = outage;
     }
