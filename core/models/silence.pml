@@ -7,7 +7,7 @@
 
 mtype = { READ_BACK, FROM_WRITE_START, ECHO_FROM_SENDING, ECHO_BY_ALL, SAFETY_MARGIN, NEW_SECTION_IS_A_SIGN,
           OLD_SECTION_IS_A_SIGN, TORN_SECTION_IS_A_SIGN, PACKET_IS_A_SIGN, FROM_READ_START, STALE_READ_IS_IGNORED,
-          NO_FEED_AFTER_ANNOUNCING };
+          NO_FEED_AFTER_ANNOUNCING, INHERIT_ONLY_READ_BACK };
 
 #ifndef TRACE
 #ifndef W
@@ -18,6 +18,9 @@ mtype = { READ_BACK, FROM_WRITE_START, ECHO_FROM_SENDING, ECHO_BY_ALL, SAFETY_MA
 #endif
 #ifndef PACKETS
 #define PACKETS 0                    /* how many heartbeats it sends */
+#endif
+#ifndef RESUMES
+#define RESUMES 0                    /* whether its agent may be replaced */
 #endif
 #define LATE 1                       /* how late its watchdog may fire, including the drift of its clock */
 #define MARGIN (OFF(SAFETY_MARGIN) -> 1 : LATE + 1)
@@ -32,6 +35,7 @@ mtype = { READ_BACK, FROM_WRITE_START, ECHO_FROM_SENDING, ECHO_BY_ALL, SAFETY_MA
 typedef Lease {
     NUMBER durable;                  /* the last write that the disk acknowledged */
     NUMBER durableAge = OLD;         /* the time since that write started */
+    NUMBER readBackAge = OLD;        /* the same for the last write that was read back */
     NUMBER echoAge[N] = OLD;         /* for each peer, the time since the newest packet that it has echoed was sent */
     NUMBER evidenceAge               /* the deadline counts from here */
 };
@@ -39,6 +43,7 @@ Lease lease;
 
 #define SHOWS_OWN_WRITE(version) (version >= lease.durable)
 #define MAY_FEED(ticks, timeout) (ticks <= timeout - lease.evidenceAge)
+#define MAY_PASS_ON(age) (age >= lease.readBackAge)
 
 inline written(version, age) {
     lease.durable = version;
@@ -48,9 +53,16 @@ inline written(version, age) {
 inline readOwnSection(version) {
     if
     :: lease.durable > 0 && (SHOWS_OWN_WRITE(version) || OFF(READ_BACK)) ->
+        lease.readBackAge = (RESUMES -> lease.durableAge : OLD);
         lease.evidenceAge = MIN(lease.evidenceAge, lease.durableAge)
     :: else
     fi
+}
+
+/* An agent that resumes may rely on its predecessor's last write that was read back. */
+inline inherit(age) {
+    lease.readBackAge = age;
+    lease.evidenceAge = MIN(lease.evidenceAge, age)
 }
 
 inline echoed(by, age) {
@@ -70,6 +82,7 @@ inline useEchoes(peers) {
 inline ageLease(ticks) {
     for (i : 0 .. N - 1) { AGE(lease.echoAge[i], ticks) }
     AGE(lease.durableAge, ticks);
+    AGE(lease.readBackAge, ticks);
     AGE(lease.evidenceAge, ticks)
 }
 
@@ -142,11 +155,22 @@ short result[N];
 
 inline finishWrite() { io = IDLE; writeAge = 0 }
 
-inline reset() {
-    alive = false; watchdog = 0; lease.durable = 0; lease.durableAge = OLD; lease.evidenceAge = OLD;
+inline endAgent() {
+    lease.durable = 0; lease.durableAge = OLD; lease.readBackAge = OLD; lease.evidenceAge = OLD;
     for (i : 0 .. N - 1) { lease.echoAge[i] = OLD }
     lateWrite = (io == WRITING && lateWrite == 0 -> writes : lateWrite);
     finishWrite()
+}
+
+inline reset() { alive = false; watchdog = 0; endAgent() }
+
+/* The watchdog keeps running between the two agents. */
+hidden int passedOn;
+inline resume() {
+    passedOn = (OFF(INHERIT_ONLY_READ_BACK) -> lease.durableAge : lease.readBackAge);
+    endAgent();
+    lease.evidenceAge = W - watchdog;
+    inherit(passedOn)
 }
 
 active proctype watched() {
@@ -168,6 +192,7 @@ end:do
     :: d_step { FAULT(lateWrite != 0); disk = -lateWrite; lateWrite = 0 }
 
     :: d_step { FAULT(alive && !fencing); fencing = true }
+    :: d_step { alive && RESUMES -> resume() }
     :: d_step { alive -> reset() }
     od
 }

@@ -6,6 +6,7 @@
 #define N 8
 #define OLD 1000000000               /* times are in microseconds */
 #define SLOWEST_READ OLD
+#define RESUMES 1
 #define SMALL short
 #define PERMITS 1024
 
@@ -38,6 +39,7 @@ inline silenceAction() {
     if
     :: IS("time") -> ageLease(a[0]); for (j : 0 .. N - 1) { ageWatch(j, a[0]) }
     :: IS("armed") -> lease.evidenceAge = a[0]
+    :: IS("inherited") -> inherit(a[0])
     :: IS("written") -> written(a[0], a[1])
     :: IS("own-section") -> counts = SHOWS_OWN_WRITE(a[0]); readOwnSection(a[0])
     :: IS("echo") -> echoed(a[0], a[1])
@@ -51,6 +53,7 @@ inline silenceAction() {
     :: IS("echoing") -> seeEcho(a[0], a[1])
     :: IS("goodbye") -> seeGoodbye(a[0], a[1])
     :: IS("FEED") -> REQUIRE(MAY_FEED(a[0], a[1]))
+    :: IS("PASS-ON") -> REQUIRE(MAY_PASS_ON(a[0]))
     :: IS("REMOVE") -> REQUIRE((MAY_REMOVE(a[0], a[1]) || HAS_LEFT(a[0])))
     :: else -> lockAction()
     fi

@@ -85,6 +85,13 @@ class PairMatrixTest {
     }
 
     @Test
+    void aRestartedDaemonOutlastsAnOutageThatIsNoticedLaterThanALostNetwork() {
+        PairMatrix.of(TimingPresets.patient())
+                .play("2/xenserver/pool/restart-daemon:h2/storage-outage/+1")
+                .check();
+    }
+
+    @Test
     void theManualShowsTheLimits() throws IOException {
         String rows = Limit.table().stream()
                 .map(limit -> "| " + limit.situation() + " | " + limit.result() + " | " + limit.remedy() + " |\n")

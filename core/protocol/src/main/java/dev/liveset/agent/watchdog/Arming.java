@@ -150,7 +150,7 @@ public final class Arming {
         unproven &= !ready;
     }
 
-    /** Records whether this host is running without the statefile, under survival rule 2 or the majority policy. */
+    /** Records whether this host is running without the statefile, or the statefile has stalled. */
     void onOutage(boolean outage) {
         inOutage = outage;
     }

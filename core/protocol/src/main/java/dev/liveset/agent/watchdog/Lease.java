@@ -23,6 +23,8 @@ import java.util.List;
  * them into one deadline, which {@link Arming} passes to the watchdog.
  */
 public final class Lease {
+    private static final int STALLED_CYCLES = 3;
+
     private final int self;
     private final DeadManSwitch deadMan;
     private final ReadBack readBack;
@@ -41,6 +43,8 @@ public final class Lease {
      * majority policy uses it.
      */
     private long majorityNanos = Sightings.NEVER;
+
+    private long beganNanos;
 
     public Lease(AgentConfig config, Arming arming, QuorumView quorum, OutageReporter outages) {
         this.self = config.self();
@@ -86,6 +90,7 @@ public final class Lease {
 
     /** Called before this host can first write its section. */
     public void begin(long nowNanos) {
+        beganNanos = nowNanos;
         readBack.begin(nowNanos);
     }
 
@@ -93,6 +98,9 @@ public final class Lease {
     public void goOn(OutageFacts facts) {
         readBackNanos = facts.readBackNanos;
         readBack.goOn(facts.listed);
+        if (pool.edition().others() == null) { // Otherwise that write may have been made under a shorter timeout.
+            deadMan.statefileExcused(readBackNanos);
+        }
     }
 
     /** Fills in the facts that a resuming agent needs. A slot that the next edition adds has had no host so far. */
@@ -145,7 +153,9 @@ public final class Lease {
             deadMan.statefileExcused(majorityNanos);
         }
         boolean inOutage = quorum.sr2() || majorityNanos != Sightings.NEVER && !quorum.statefileAccess();
-        arming.onOutage(inOutage);
+        // An inherited deadline may be too close to wait until an outage is certain.
+        long stallNanos = nowNanos - Math.max(readBackNanos, beganNanos);
+        arming.onOutage(inOutage || stallNanos > STALLED_CYCLES * pool.timings().statefileIntervalNanos());
         return arming.feed(nowNanos, quorum.feedCapNanos(), effects);
     }
 

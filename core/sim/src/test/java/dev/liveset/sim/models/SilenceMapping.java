@@ -61,6 +61,9 @@ final class SilenceMapping implements Mapping {
             toldMicros = nowMicros;
             boolean resumes = config.goesOn() != null;
             add("armed", resumes ? timeoutMicros + age(config.goesOn().deadlineNanos) : OLD_MICROS);
+            if (resumes) {
+                add("inherited", age(config.goesOn().facts.readBackNanos));
+            }
         }
         if (event instanceof Event.PacketReceived packet) {
             onPacket(nowNanos, packet.message());
@@ -81,6 +84,7 @@ final class SilenceMapping implements Mapping {
                 writing = version(write.section);
             } else if (effect instanceof Effect.SendHeartbeat beat) {
                 sentNanos.put(HeartbeatMessage.echo(beat.message.incarnation, beat.message.longSequence), nowNanos);
+                add("PASS-ON", age(beat.facts.readBackNanos));
             } else if (effect instanceof Effect.FeedWatchdog feed) {
                 add("FEED", -age(feed.deadlineNanos), timeoutMicros + ROUNDING_MICROS);
             }

@@ -1,0 +1,40 @@
+package dev.liveset.agent.watchdog;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.liveset.agent.AgentConfig;
+import dev.liveset.agent.LifeNote;
+import dev.liveset.quorum.QuorumFixture;
+import java.util.ArrayList;
+import org.junit.jupiter.api.Test;
+
+/** An agent has resumed at 100 s, and has not read its manifest. t2 = 250 ms. */
+class InheritedDeadlineTest {
+    private static final long MILLI = 1_000_000L;
+
+    private final QuorumFixture fixture = QuorumFixture.online(2, 0);
+    private final AgentConfig config = new AgentConfig(fixture.pool, 0, 100, true);
+    private final Arming arming = new Arming(fixture.pool.timings());
+    private final Lease lease = new Lease(config, arming, fixture.quorum, new OutageReporter(config, fixture.quorum));
+
+    @Test
+    void shouldMoveOnlyWhenTheStatefileStallsAndOnlyAsFarAsTheLastWriteAllows() {
+        LifeNote note = new LifeNote();
+        note.deadlineNanos = 101_500 * MILLI;
+        note.facts.readBackNanos = 99_000 * MILLI;
+        lease.begin(100_000 * MILLI);
+        arming.goOn(100_000 * MILLI, note);
+        lease.goOn(note.facts);
+        long allowedNanos = note.facts.readBackNanos + fixture.pool.timings().statefileWatchdogTimeoutNanos();
+
+        assertEquals(note.deadlineNanos, deadlineAt(100_700), "agents that keep crashing must end in a reset");
+        assertEquals(allowedNanos, deadlineAt(100_800));
+        assertEquals(allowedNanos, deadlineAt(102_000));
+    }
+
+    private long deadlineAt(long millis) {
+        lease.beatSent(millis * MILLI, millis);
+        lease.feed(millis * MILLI, false, new ArrayList<>());
+        return arming.deadMan().deadlineNanos();
+    }
+}
