@@ -94,6 +94,10 @@ class LibvirtDisksIT {
         machines.virsh(host, "attach-device", vm.name(), file.toString(), "--live");
     }
 
+    private static String nextDefinition(VmRecord vm) throws Exception {
+        return machines.virsh("h1", "dumpxml", "--inactive", vm.name());
+    }
+
     /** Ends the VM behind its host's back, starts it on the other host, and returns its XML there. */
     private static String failOver(VmRecord vm, String from, String to) throws Exception {
         machines.virsh(from, "destroy", vm.name());
@@ -108,6 +112,7 @@ class LibvirtDisksIT {
         Path file = machines.definition(vm.vm());
         pair.host("h1").start(vm, PERMIT);
         Files.writeString(file, Files.readString(file).replace(">16<", ">24<"));
+        await(() -> nextDefinition(vm).contains(">24576<")); // libvirtd can crash if the two coincide.
         snapshot("h1", vm, "top");
         write("h1", vm);
         awaitStored(vm, path("top"));
@@ -120,6 +125,27 @@ class LibvirtDisksIT {
         assertFalse(machines.virsh("h1", "dumpxml", vm.name()).contains(path("top")));
         pair.host("h1").stop(vm.vm(), PERMIT);
         run("qemu-io", "-r", "-c", "read -P 0x77 64k 4k", path("base"));
+    }
+
+    @Test
+    void shouldPassOnAnEditOnlyAfterTheDomainsJobHasEnded() throws Exception {
+        VmRecord vm = define(5, OS, disk("busy", "vda", ""));
+        Path file = machines.definition(vm.vm());
+        pair.host("h1").start(vm, PERMIT);
+        Path backup = Files.writeString(
+                directory.resolve("backup"),
+                "<domainbackup mode='pull'><server transport='unix' socket='" + path("nbd") + "'/></domainbackup>");
+        machines.virsh("h1", "backup-begin", vm.name(), backup.toString());
+        Files.writeString(file, Files.readString(file).replace(">16<", ">24<"));
+        for (String description : List.of("one poll", "another poll")) {
+            machines.virsh("h1", "desc", vm.name(), "--config", description);
+            awaitStored(vm, description);
+        }
+        assertFalse(nextDefinition(vm).contains(">24576<"));
+
+        machines.virsh("h1", "domjobabort", vm.name());
+        await(() -> nextDefinition(vm).contains(">24576<"));
+        pair.host("h1").stop(vm.vm(), PERMIT);
     }
 
     @Test

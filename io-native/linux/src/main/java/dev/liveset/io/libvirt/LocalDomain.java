@@ -72,12 +72,18 @@ final class LocalDomain {
 
     /**
      * Sets the definition for the next start, and returns it as libvirt has completed it. Throws if the domain was edited
-     * after {@code seen}.
+     * after {@code seen}, or if libvirtd is working on it.
      */
     String define(Xml definition, Optional<View> seen) throws IOException, InterruptedException {
         // A domain cannot be renamed while it runs or has saved memory.
         String xml = (seen.isPresent() ? definition.put(seen.get().xml().child("name")) : definition).text();
         return libvirtd.command(connection -> {
+            // QEMU's driver replaces the definition even under a snapshot that is using it, and then crashes.
+            if (seen.filter(view -> view.isActive() && view.isDefined()).isPresent()
+                    && Domains.driver(connection).equals("QEMU")
+                    && Domains.hasJob(connection, vm)) {
+                throw LibvirtException.notAsked("a snapshot, backup or migration of the domain is in progress");
+            }
             if (!Domains.on(connection, vm, LocalDomain::definition).equals(seen.map(View::text))) {
                 throw LibvirtException.notAsked("the domain was edited meanwhile");
             }
