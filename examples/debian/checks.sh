@@ -51,7 +51,7 @@ reports() { remote "$1" liveset status --json </dev/null 2>/dev/null | jq -en "i
 # usage: await_healthy HOST [HOSTS]   Each question starts a JVM, which competes with the hosts, so the pause is long.
 await_healthy() {
     await "the pool is healthy" 8 reports "$1" \
-        ".ha_enabled and .troubles == [] and ([.hosts[] | select(.in and .armed)] | length) == ${2:-3}"
+        ".ha_enabled and .troubles == [] and ([.hosts[] | select(.in and .armed)] | length) == ${2:-${#HOSTS[@]}}"
 }
 
 # The machine that has a QEMU process for the guest.

@@ -1,7 +1,8 @@
-# Three Debian machines under QEMU, and their storage server, all in one network namespace.
+# Up to three Debian machines under QEMU, and their storage server, all in one network namespace.
 # The pool uses 10.0.0.N and the storage 10.0.1.N. The test logs in through 10.0.2.N, which is never unplugged.
 
-readonly HOSTS=(alpha beta gamma)
+readonly MACHINES=(alpha beta gamma)
+readonly HOSTS=("${MACHINES[@]:0:${LIVESET_DEBIAN_HOSTS:-3}}")
 declare -rA NUMBER=([alpha]=1 [beta]=2 [gamma]=3)
 readonly NETNS=liveset-debian
 readonly RUN=$WORK/run
@@ -109,7 +110,7 @@ END
 
 stop_everything() {
     local host
-    for host in "${HOSTS[@]}"; do power_off "$host"; done
+    for host in "${MACHINES[@]}"; do power_off "$host"; done
     end_process ganesha
     end_process rpcbind
     end_process tgtd
