@@ -142,11 +142,7 @@ public final class PoolCreateCommand implements Callable<Integer> {
     private Settings settings(Path shared, HostStorage storage) throws IOException, InterruptedException {
         String named = statefile == null ? shared.resolve("statefile").toString() : statefile;
         Path disk = StatefileDisk.named(Path.of("here"), named);
-        if (disk.toString().matches("/dev/(s|v|xv)d[a-z]+[0-9]*|/dev/nvme.*|/dev/dm-.*|/dev/rbd[0-9].*")) {
-            throw Settings.invalid(
-                    "The name " + disk + " can change at the next boot, and differs between hosts. Use the"
-                            + " disk's name in /dev/disk/by-id, /dev/mapper or /dev/rbd.");
-        }
+        storage.requireStableName(disk);
         List<String> addresses = host.givenAddresses(HostSetup.PORT);
         if (addresses.isEmpty()) {
             addresses = List.of(HostSetup.detectedAddress(null, HostSetup.PORT));

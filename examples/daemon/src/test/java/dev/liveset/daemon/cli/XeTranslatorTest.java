@@ -51,6 +51,7 @@ class XeTranslatorTest {
         means("host-enable", "host", "enable");
         means("vm-start name-label=web", "vm", "start", "web");
         means("vm-param-set uuid=web name-label=www", "vm", "put", "web", "name-label=www");
+        means("host-forget uuid=" + UUID + " --force", "host", "remove", UUID);
         means("pool-eject host-uuid=" + UUID, "host", "remove", UUID);
     }
 

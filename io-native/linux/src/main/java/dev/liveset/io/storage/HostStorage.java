@@ -92,6 +92,16 @@ public final class HostStorage {
         }
     }
 
+    /** Throws {@link LivesetException}, with the fix, for a name that the kernel gives out in the order of discovery. */
+    public void requireStableName(Path disk) {
+        if (disk.toString().matches("/dev/(s|v|xv)d[a-z]+[0-9]*|/dev/nvme.*|/dev/dm-.*|/dev/rbd[0-9].*")) {
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_CONFIG,
+                    "The name " + disk + " can change at the next boot, and differs between hosts. Use the"
+                            + " disk's name in /dev/disk/by-id, /dev/mapper or /dev/rbd.");
+        }
+    }
+
     private Optional<StorageFinding> examinePaths(Path statefile, Timings timings) {
         try {
             return pathFailover(statefile)

@@ -129,6 +129,14 @@ class HostStorageTest {
     }
 
     @Test
+    void shouldRefuseADiskNameThatCanChangeAtTheNextBoot() {
+        for (String name : List.of("/dev/sdb", "/dev/vda1", "/dev/nvme0n1", "/dev/dm-3", "/dev/rbd0")) {
+            assertThrows(LivesetException.class, () -> storage.requireStableName(Path.of(name)), name);
+        }
+        storage.requireStableName(Path.of("/dev/rbd/pool/statefile"));
+    }
+
+    @Test
     void shouldRefuseAnRbdImageWithExclusiveLockEvenBelowAnotherDevice() throws IOException {
         Path disk = Path.of("/dev/dm-77");
         write("sys/class/block/dm-77/slaves/rbd3p1", "");
