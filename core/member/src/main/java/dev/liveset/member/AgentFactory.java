@@ -97,7 +97,8 @@ final class AgentFactory {
             throw new LivesetException(
                     LivesetException.Code.CANNOT_JOIN_EXISTING_LIVESET,
                     "Pool '" + pool.name() + "' has not admitted host " + given.name() + " (" + self.uuid()
-                            + "). Call Member.admit on a host that is in the pool.");
+                            + "). Call Member.admit on a host that is in the pool."
+ + " If the statefile has moved, give this host the new disk.");
         }
     }
 }
