@@ -98,7 +98,7 @@ final class AgentFactory {
                     LivesetException.Code.CANNOT_JOIN_EXISTING_LIVESET,
                     "Pool '" + pool.name() + "' has not admitted host " + given.name() + " (" + self.uuid()
                             + "). Call Member.admit on a host that is in the pool."
- + " If the statefile has moved, give this host the new disk.");
+                            + " If the statefile has moved, give this host the new disk.");
         }
     }
 }
