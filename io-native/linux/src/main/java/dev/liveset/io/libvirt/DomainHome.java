@@ -190,15 +190,29 @@ final class DomainHome {
         if (view.filter(View::isDefined).isPresent()) {
             keepUnknownDefinition(record, view.get());
         }
+        HomeRecord claimed = view.filter(View::isActive).isPresent() ? claim(record) : record;
         ownDefinition = domain.define(file, view);
         addPoints(record.points());
         files.write(
                 vm,
-                record,
+                claimed,
                 record.at(host.id(), ownDefinition, HomeRecord.digest(file.text()), domain.points())
                         .withState(Saved.NONE, view.map(View::runningMib).orElse(0L), false));
         Files.deleteIfExists(files.savePath(vm));
         role = Role.HOME;
+    }
+
+    /**
+     * Takes the record from the former home, which may still be writing it. Losing that race after defining the domain
+     * would make its next edit look like an edit on the wrong host.
+     */
+    private HomeRecord claim(HomeRecord record) throws IOException, InterruptedException {
+        if (record.host().isEmpty() || record.host().equals(host.id())) {
+            return record;
+        }
+        HomeRecord claimed = record.at(host.id(), "", "", record.points());
+        files.write(vm, record, claimed);
+        return claimed;
     }
 
     /** A point that libvirt refuses must not keep the VM from having a home. */
