@@ -172,9 +172,13 @@ final class DomainHome {
 
     /** Records that libvirt is about to lose the points, so that their absence is not mirrored. */
     private HomeRecord release(HomeRecord record) throws IOException {
-        HomeRecord released = record.at(record.host(), "", "", record.points());
-        files.write(vm, record, released);
-        return released;
+        return markIncomplete(record, record.host());
+    }
+
+    private HomeRecord markIncomplete(HomeRecord record, String home) throws IOException {
+        HomeRecord incomplete = record.at(home, "", "", record.points());
+        files.write(vm, record, incomplete);
+        return incomplete;
     }
 
     /** Makes this host the home. Points that only its libvirt has are kept. */
@@ -190,29 +194,20 @@ final class DomainHome {
         if (view.filter(View::isDefined).isPresent()) {
             keepUnknownDefinition(record, view.get());
         }
-        HomeRecord claimed = view.filter(View::isActive).isPresent() ? claim(record) : record;
+        // The former home may still be writing the record. Such a conflict must come before libvirt is changed.
+        boolean hasArrived = view.filter(View::isActive).isPresent()
+                && !record.host().isEmpty()
+                && !record.host().equals(host.id());
+        HomeRecord stored = hasArrived ? markIncomplete(record, host.id()) : record;
         ownDefinition = domain.define(file, view);
         addPoints(record.points());
         files.write(
                 vm,
-                claimed,
+                stored,
                 record.at(host.id(), ownDefinition, HomeRecord.digest(file.text()), domain.points())
                         .withState(Saved.NONE, view.map(View::runningMib).orElse(0L), false));
         Files.deleteIfExists(files.savePath(vm));
         role = Role.HOME;
-    }
-
-    /**
-     * Takes the record from the former home, which may still be writing it. Losing that race after defining the domain
-     * would make its next edit look like an edit on the wrong host.
-     */
-    private HomeRecord claim(HomeRecord record) throws IOException, InterruptedException {
-        if (record.host().isEmpty() || record.host().equals(host.id())) {
-            return record;
-        }
-        HomeRecord claimed = record.at(host.id(), "", "", record.points());
-        files.write(vm, record, claimed);
-        return claimed;
     }
 
     /** A point that libvirt refuses must not keep the VM from having a home. */

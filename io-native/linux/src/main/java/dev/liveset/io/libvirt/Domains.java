@@ -187,6 +187,10 @@ final class Domains {
         return driver;
     }
 
+    static boolean isQemu(long connection) throws LibvirtException {
+        return driver(connection).equals("QEMU");
+    }
+
     static boolean isXen(long connection) throws LibvirtException {
         return driver(connection).equals("Xen");
     }

@@ -78,9 +78,9 @@ final class LocalDomain {
         // A domain cannot be renamed while it runs or has saved memory.
         String xml = (seen.isPresent() ? definition.put(seen.get().xml().child("name")) : definition).text();
         return libvirtd.command(connection -> {
-            // QEMU's driver replaces the definition even under a snapshot that is using it, and then crashes.
+            // libvirtd crashes if the definition is replaced while it takes a snapshot.
             if (seen.filter(view -> view.isActive() && view.isDefined()).isPresent()
-                    && Domains.driver(connection).equals("QEMU")
+                    && Domains.isQemu(connection)
                     && Domains.hasJob(connection, vm)) {
                 throw LibvirtException.notAsked("a snapshot, backup or migration of the domain is in progress");
             }
@@ -120,7 +120,7 @@ final class LocalDomain {
         forgetPoints();
         change(domain -> {
             int keep = Libvirt.UNDEFINE_KEEP_NVRAM | (losesTpm ? Libvirt.UNDEFINE_KEEP_TPM : 0);
-            boolean isQemu = Domains.driver(Libvirt.virDomainGetConnect(domain)).equals("QEMU");
+            boolean isQemu = Domains.isQemu(Libvirt.virDomainGetConnect(domain));
             Libvirt.checked(
                     Libvirt.virDomainUndefineFlags(domain, Libvirt.UNDEFINE_MANAGED_SAVE | (isQemu ? keep : 0)),
                     "libvirt did not remove its old definition");
