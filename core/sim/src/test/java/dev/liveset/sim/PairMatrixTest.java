@@ -92,6 +92,13 @@ class PairMatrixTest {
     }
 
     @Test
+    void anAgentThatHasJustTakenOnNewTimingsOutlastsAnOutage() {
+        PairMatrix.of(TimingPresets.patient())
+                .play("2/xenserver/pool/change-timings/storage-outage/+20")
+                .check();
+    }
+
+    @Test
     void theManualShowsTheLimits() throws IOException {
         String rows = Limit.table().stream()
                 .map(limit -> "| " + limit.situation() + " | " + limit.result() + " | " + limit.remedy() + " |\n")

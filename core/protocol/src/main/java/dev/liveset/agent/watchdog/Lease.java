@@ -2,6 +2,7 @@ package dev.liveset.agent.watchdog;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.Timings;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.OutageFacts;
 import dev.liveset.agent.Output;
@@ -12,6 +13,7 @@ import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Decides how long this host may keep running (PROTOCOL.md §3, dead-man switch). Two things extend the lease: sending a
@@ -98,9 +100,10 @@ public final class Lease {
     public void goOn(OutageFacts facts) {
         readBackNanos = facts.readBackNanos;
         readBack.goOn(facts.listed);
-        if (pool.edition().others() == null) { // Otherwise that write may have been made under a shorter timeout.
-            deadMan.statefileExcused(readBackNanos);
-        }
+        // During a change of timings, that write may have been made under either timeout, so the shorter one counts.
+        Timings others = Objects.requireNonNullElse(pool.edition().others(), pool.timings());
+        long longerNanos = pool.timings().statefileWatchdogTimeoutNanos() - others.statefileWatchdogTimeoutNanos();
+        deadMan.statefileExcused(readBackNanos - Math.max(0, longerNanos));
     }
 
     /** Fills in the facts that a resuming agent needs. A slot that the next edition adds has had no host so far. */
