@@ -1,5 +1,6 @@
 package dev.liveset.agent;
 
+import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.agent.watchdog.Arming;
 import dev.liveset.agent.watchdog.Lease;
@@ -13,7 +14,7 @@ import dev.liveset.recovery.RecoveryView;
  */
 final class AgentResume {
     private final LifeNote note;
-    private final Timings timings;
+    private final PoolConfig pool;
     private final Arming arming;
     private final QuorumInput quorum;
     private final Lease lease;
@@ -24,7 +25,7 @@ final class AgentResume {
 
     AgentResume(AgentParts parts) {
         note = parts.config.goesOn();
-        timings = parts.config.pool().timings();
+        pool = parts.config.pool();
         arming = parts.arming;
         quorum = parts.quorum;
         lease = parts.lease;
@@ -49,9 +50,10 @@ final class AgentResume {
         OutageFacts facts = note.facts;
         quorum.recall(facts.gone, facts.leftBehind, facts.excluded, stoodNanos(nowNanos));
         lease.goOn(facts);
-        quorum.onOwnStall(nowNanos + Math.max(timings.heartbeatIntervalNanos(), 2 * timings.statefileIntervalNanos()));
+        long cycleNanos = pool.paceNanos(Timings::statefileIntervalNanos);
+        quorum.onOwnStall(nowNanos + Math.max(pool.paceNanos(Timings::heartbeatIntervalNanos), 2 * cycleNanos));
         long lastSignNanos = note.deadlineNanos - note.livedBy.watchdogTimeoutNanos();
-        if (nowNanos - lastSignNanos > timings.heartbeatTimeoutNanos() / 2) {
+        if (nowNanos - lastSignNanos > pool.timings().heartbeatTimeoutNanos() / 2) {
             evidence.onStall(nowNanos);
         }
         return true;

@@ -68,7 +68,7 @@ final class Domains {
             stallNanos = Math.min(stallNanos, seen.heardStallNanos[host]);
             isLostByOne |= !HostSet.contains(seen.heardSfdomain[host], host);
         }
-        return isLostByOne && stallNanos > state.timings.statefileTimeoutNanos() / 4;
+        return isLostByOne && stallNanos > state.stallNanos();
     }
 
     /** Whether the host's section has changed recently enough for it to enter the statefile domain. */

@@ -18,6 +18,9 @@ final class FaultHandler {
     private final LivesetState state;
     private final Sightings seen;
     private final Timings timings;
+    /** The timings that limit a round. Of two sets it is the slower, because members on that one answer later. */
+    private final Timings limits;
+
     private final long capSlackNanos;
     private final FreshLook look;
     private final RemovalWait removal;
@@ -40,6 +43,8 @@ final class FaultHandler {
         this.state = state;
         this.seen = state.seen;
         this.timings = state.timings;
+        Timings others = state.pool.edition().others();
+        this.limits = others != null && others.longestTimeoutNanos() > timings.longestTimeoutNanos() ? others : timings;
         this.look = new FreshLook(state);
         this.removal = new RemovalWait(state, silence);
         this.network = new NetworkLoss(state);
@@ -48,7 +53,7 @@ final class FaultHandler {
         boolean besideXhad = state.pool.mode() == PoolConfig.Mode.INTEROP;
         long cycleOfXhad = timings.statefileIntervalNanos() + SECOND;
         // An xhad may see each phase a cycle late. If this host moved on before that, the xhad would wait forever.
-        this.capSlackNanos = timings.capSlackNanos() + (besideXhad ? 4 * cycleOfXhad : 0);
+        this.capSlackNanos = limits.capSlackNanos() + (besideXhad ? 4 * cycleOfXhad : 0);
     }
 
     /**
@@ -227,7 +232,7 @@ final class FaultHandler {
     private void begin(long nowNanos) {
         called = false;
         roundNanos = nowNanos;
-        capNanos = nowNanos + timings.rendezvous2LimitNanos() + capSlackNanos;
+        capNanos = nowNanos + limits.rendezvous2LimitNanos() + capSlackNanos;
         state.joinBlock = true;
         state.meetsOnStatefile = false;
         enterFirst(Rendezvous.FIRST);
@@ -251,7 +256,7 @@ final class FaultHandler {
         stepNanos = nowNanos;
         switch (rendezvous) {
             case FIRST -> look.begin(nowNanos);
-            case SECOND -> capNanos = nowNanos + timings.longestTimeoutNanos() + capSlackNanos;
+            case SECOND -> capNanos = nowNanos + limits.longestTimeoutNanos() + capSlackNanos;
             case FOURTH -> state.rules.hit(removal.begin(nowNanos));
             case THIRD, FIFTH -> {}
         }
@@ -292,7 +297,7 @@ final class FaultHandler {
     private RuleBranch finishViews(long nowNanos) {
         boolean consistent = viewsConsistent();
         boolean split = !consistent && SplitViews.areSettled(state);
-        if (!consistent && !split && nowNanos - stepNanos < timings.longestTimeoutNanos()) {
+        if (!consistent && !split && nowNanos - stepNanos < limits.longestTimeoutNanos()) {
             return null;
         }
         takeSnapshot();
@@ -466,11 +471,11 @@ final class FaultHandler {
             return null;
         }
         long sinceRound = nowNanos - roundNanos;
-        if (rendezvous == Rendezvous.FIRST && !stepDone && sinceRound > timings.rendezvous1LimitNanos()) {
+        if (rendezvous == Rendezvous.FIRST && !stepDone && sinceRound > limits.rendezvous1LimitNanos()) {
             return RuleBranch.RENDEZVOUS_1_LIMIT;
         }
         boolean second = rendezvous == Rendezvous.FIRST || (rendezvous == Rendezvous.SECOND && !stepDone);
-        if (second && sinceRound > timings.rendezvous2LimitNanos()) {
+        if (second && sinceRound > limits.rendezvous2LimitNanos()) {
             return RuleBranch.RENDEZVOUS_2_LIMIT;
         }
         return nowNanos > capNanos ? RuleBranch.ROUND_CAP : null;

@@ -29,7 +29,7 @@ final class FreshLook {
             if (host != state.self && HostSet.contains(state.hbdomain, host) && late) {
                 unheard = HostSet.with(unheard, host);
             }
-            boolean still = nowNanos - seen.movedNanos[host] > state.timings.statefileTimeoutNanos() / 4;
+            boolean still = nowNanos - seen.movedNanos[host] > state.stallNanos();
             // A resumed agent knows nothing about the sections until its first cycle.
             boolean isNew = host == state.self && seen.goesOnUnread();
             if (HostSet.contains(state.sfdomain, host) && (still || isNew)) {

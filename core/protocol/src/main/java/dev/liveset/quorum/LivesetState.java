@@ -168,6 +168,14 @@ final class LivesetState {
         return seen.signNanos[host] + (goodbyes.hasLeft(host) ? 0 : timings.statefileTimeoutNanos());
     }
 
+    /**
+     * Returns how long a section may stand still before a round suspects the storage. Of two sets of timings the faster
+     * counts, because members on that one cannot wait for the other.
+     */
+    long stallNanos() {
+        return pool.paceNanos(Timings::statefileTimeoutNanos) / 4;
+    }
+
     /** Returns the hosts that this host's section lists as excluded. */
     long listed() {
         return seen.excluded | confirmedHosts.listed();

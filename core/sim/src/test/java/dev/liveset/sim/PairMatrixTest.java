@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plays a sample of the matrix. {@code liveset simulate --pairs} plays all of it. */
@@ -91,10 +92,21 @@ class PairMatrixTest {
                 .check();
     }
 
-    @Test
-    void anAgentThatHasJustTakenOnNewTimingsOutlastsAnOutage() {
-        PairMatrix.of(TimingPresets.patient())
-                .play("2/xenserver/pool/change-timings/storage-outage/+20")
+    @ParameterizedTest
+    @CsvSource({
+        // The hosts are left on different timings.
+        "balanced, 2, storage-outage/+9",
+        "patient, 2, storage-path:h2/+26",
+        // A new agent has only the write of its predecessor.
+        "balanced, 3, storage-outage/+12",
+        "patient, 2, storage-outage/+20",
+        "fast, 2, storage-stall/+3.5",
+        // The switch is due right after a stall that the new timings do not allow.
+        "patient, 2, storage-stall/+22.8",
+    })
+    void aChangeOfTimingsSurvivesAStorageFault(String timings, int hosts, String fault) {
+        PairMatrix.of(TimingPresets.named(timings))
+                .play(hosts + "/xenserver/pool/change-timings/" + fault)
                 .check();
     }
 

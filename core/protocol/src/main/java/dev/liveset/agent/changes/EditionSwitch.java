@@ -33,8 +33,10 @@ final class EditionSwitch {
     private boolean mayDelayArming = true;
     /** When a switch last failed. This host retries Tboot later. */
     private long failedNanos;
-    /** When a read last found that the resume record did not show a stable pool. */
-    private long unrestNanos;
+    /** When the last read ended. */
+    private long readNanos;
+    /** Until when the members need to settle, because the statefile has stalled or was replaced. */
+    private long settledNanos;
     /** When a read last found no switch pending. */
     private long levelNanos;
 
@@ -54,7 +56,8 @@ final class EditionSwitch {
         failedNanos = nowNanos;
         levelNanos = nowNanos;
         idleNanos = nowNanos;
-        unrestNanos = nowNanos;
+        readNanos = nowNanos;
+        settledNanos = nowNanos;
     }
 
     boolean isUnderWay() {
@@ -71,13 +74,13 @@ final class EditionSwitch {
 
     void onDiskReplaced(long nowNanos) {
         isOnNewDisk = true;
-        unrestNanos = nowNanos;
+        letSettle(nowNanos);
     }
 
     /** {@code facts} is null until a change has started. */
     void onRead(long nowNanos, ChangeInput.Facts facts, StatefileSnapshot read, long liveset) {
         boolean isDue = vote.isDue(nowNanos) && facts != null && !facts.inOutage() && !isUnderWay;
-        boolean isAtRest = facts != null && isAtRest(nowNanos, facts);
+        boolean isAtRest = isAtRest(nowNanos, facts != null && facts.showsRest());
         boolean isPatient = nowNanos - levelNanos < PATIENCE_NANOS;
         levelNanos = vote.isAhead() ? levelNanos : nowNanos;
         idleNanos = vote.pending() == null ? nowNanos : idleNanos;
@@ -101,16 +104,20 @@ final class EditionSwitch {
 
     /**
      * The next agent resumes from the last heartbeat, which may be older than the section and still report a lost disk.
-     * That agent would then start a round. After a replacement, the other members also need a moment to settle.
+     * That agent would then start a round. So would one whose timeout is shorter than a stall that has just ended.
      */
-    private boolean isAtRest(long nowNanos, ChangeInput.Facts facts) {
-        if (!facts.showsRest()) {
-            unrestNanos = nowNanos;
-            return false;
+    private boolean isAtRest(long nowNanos, boolean showsRest) {
+        boolean hasStalled = nowNanos - readNanos > running.paceNanos(Timings::statefileTimeoutNanos) / 2;
+        readNanos = nowNanos;
+        if (hasStalled || isOnNewDisk && !showsRest) {
+            letSettle(nowNanos);
         }
+        return showsRest && nowNanos - settledNanos > 0;
+    }
+
+    private void letSettle(long nowNanos) {
         Timings timings = running.timings();
-        long cycleNanos = Math.max(timings.heartbeatIntervalNanos(), timings.statefileIntervalNanos());
-        return !isOnNewDisk || nowNanos - unrestNanos > 3 * cycleNanos;
+        settledNanos = nowNanos + 3 * Math.max(timings.heartbeatIntervalNanos(), timings.statefileIntervalNanos());
     }
 
     /**

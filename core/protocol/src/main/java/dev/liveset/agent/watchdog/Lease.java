@@ -100,10 +100,13 @@ public final class Lease {
     public void goOn(OutageFacts facts) {
         readBackNanos = facts.readBackNanos;
         readBack.goOn(facts.listed);
-        // During a change of timings, that write may have been made under either timeout, so the shorter one counts.
+        // That write may state the shorter of two timeouts. The peers wait for the longer one anyway, but then
+        // without this watchdog's own lateness (R4).
         Timings others = Objects.requireNonNullElse(pool.edition().others(), pool.timings());
-        long longerNanos = pool.timings().statefileWatchdogTimeoutNanos() - others.statefileWatchdogTimeoutNanos();
-        deadMan.statefileExcused(readBackNanos - Math.max(0, longerNanos));
+        long timeoutNanos = pool.timings().watchdogTimeoutNanos();
+        long lateNanos = arming.timeoutMillis() * 1_000_000L - timeoutNanos;
+        long unstatedNanos = Math.min(lateNanos, timeoutNanos - others.watchdogTimeoutNanos());
+        deadMan.statefileExcused(readBackNanos - Math.max(0, unstatedNanos));
     }
 
     /** Fills in the facts that a resuming agent needs. A slot that the next edition adds has had no host so far. */
@@ -158,7 +161,7 @@ public final class Lease {
         boolean inOutage = quorum.sr2() || majorityNanos != Sightings.NEVER && !quorum.statefileAccess();
         // An inherited deadline may be too close to wait until an outage is certain.
         long stallNanos = nowNanos - Math.max(readBackNanos, beganNanos);
-        arming.onOutage(inOutage || stallNanos > STALLED_CYCLES * pool.timings().statefileIntervalNanos());
+        arming.onOutage(inOutage || stallNanos > STALLED_CYCLES * pool.paceNanos(Timings::statefileIntervalNanos));
         return arming.feed(nowNanos, quorum.feedCapNanos(), effects);
     }
 

@@ -2,6 +2,10 @@ package dev.liveset.agent.watchdog;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.liveset.PoolConfig;
+import dev.liveset.PoolSteps;
+import dev.liveset.TimingPresets;
+import dev.liveset.Timings;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.LifeNote;
 import dev.liveset.quorum.QuorumFixture;
@@ -30,6 +34,26 @@ class InheritedDeadlineTest {
         assertEquals(note.deadlineNanos, deadlineAt(100_700), "agents that keep crashing must end in a reset");
         assertEquals(allowedNanos, deadlineAt(100_800));
         assertEquals(allowedNanos, deadlineAt(102_000));
+    }
+
+    @Test
+    void shouldEndWithinWhatThePeersWaitIfTheLastWriteStatedAShorterTimeout() {
+        Timings patient = TimingPresets.patient();
+        PoolConfig changing = PoolSteps.between(fixture.pool, fixture.pool.withTimings(patient))
+                .get(1);
+        AgentConfig next = new AgentConfig(changing, 0, 100, true);
+        Arming late = new Arming(patient);
+        Lease longer = new Lease(next, late, fixture.quorum, new OutageReporter(next, fixture.quorum));
+        LifeNote note = new LifeNote();
+        note.deadlineNanos = 101_500 * MILLI;
+        note.facts.readBackNanos = 99_000 * MILLI;
+        note.watchdogGranularityNanos = 4_000 * MILLI; // The pool allows for 1 s.
+
+        late.goOn(100_000 * MILLI, note);
+        longer.goOn(note.facts);
+        longer.beatSent(170_000 * MILLI, 1);
+
+        assertEquals((99_000 + 85_000 - 3_000) * MILLI, late.deadMan().allowedDeadlineNanos(Long.MAX_VALUE));
     }
 
     private long deadlineAt(long millis) {

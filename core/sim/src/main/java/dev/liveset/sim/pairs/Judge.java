@@ -30,10 +30,10 @@ final class Judge extends Checker {
     private boolean faultLasts;
     private long longestDownNanos;
 
-    Judge(SimPool pool, Wishes wishes) {
+    Judge(SimPool pool, Wishes wishes, long limitNanos) {
         super(pool);
         this.wishes = wishes;
-        limitNanos = Pace.recoveryNanos(pool.config().timings());
+        this.limitNanos = limitNanos;
     }
 
     void onFault(Half begun, Fault.Cost mayCost) {

@@ -25,7 +25,7 @@ enum Operation implements Happening {
     RESTART_DAEMON(Target.EACH_HOST, State.IDLE, 1, 4),
     YIELD_MASTER(Target.POOL, State.IDLE, 0.3, 3),
     CHANGE_KEY(Target.POOL, State.IDLE, 7, 30),
-    CHANGE_TIMINGS(Target.POOL, State.IDLE, 1, 4, 30),
+    CHANGE_TIMINGS(Target.POOL, State.IDLE, 1, 4, 9, 100, 230),
     CHANGE_POLICY(Target.POOL, State.IDLE, 1, 4, 15),
     MOVE_STATEFILE(Target.POOL, State.IDLE, 1, 4, 15),
     ADD_HOST(Target.ONE_HOST, State.REMOVED, 1, 4, 15),

@@ -1,5 +1,6 @@
 package dev.liveset.sim.pairs;
 
+import dev.liveset.Timings;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ public final class PairRun {
     private final Wishes wishes;
     private final Procedures procedures;
     private final Judge judge;
+    private final Timings timings;
     private final long limitNanos;
     private final List<CompletableFuture<Boolean>> operations = new ArrayList<>();
     private Runnable repair;
@@ -33,8 +35,9 @@ public final class PairRun {
         this.pool = pool;
         wishes = new Wishes(pool);
         procedures = new Procedures(pool, stack, wishes);
-        judge = new Judge(pool, wishes);
-        limitNanos = Pace.BOOT_NANOS + Pace.recoveryNanos(pool.config().timings());
+        timings = Pace.slowest(pair, pool.config().timings());
+        judge = new Judge(pool, wishes, Pace.recoveryNanos(timings));
+        limitNanos = Pace.BOOT_NANOS + Pace.recoveryNanos(timings);
     }
 
     /** Prepares a pool that has not started yet. */
@@ -98,7 +101,7 @@ public final class PairRun {
         pool.queue().after(Math.max(0, -offset), () -> begin(pair.first()));
         pool.queue().after(Math.max(0, offset), () -> begin(pair.second()));
         // By then a host that has stopped feeding its watchdog is reset, and every fault has been noticed.
-        pass(Math.abs(offset) + pool.config().timings().watchdogTimeoutNanos());
+        pass(Math.abs(offset) + timings.watchdogTimeoutNanos());
     }
 
     private void begin(Half half) {

@@ -3,7 +3,6 @@ package dev.liveset.sim.pairs;
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
-import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.member.Member;
 import dev.liveset.observer.Fate;
@@ -200,16 +199,8 @@ final class Procedures {
     }
 
     CompletableFuture<Boolean> changeTimings() {
-        Timings now = pool.config().timings();
-        Timings slower = now.toBuilder()
-                .watchdog(
-                        Duration.ofNanos(now.heartbeatWatchdogTimeoutNanos() + Pace.SECOND),
-                        Duration.ofNanos(now.statefileWatchdogTimeoutNanos() + Pace.SECOND))
-                .join(
-                        Duration.ofNanos(now.bootJoinTimeoutNanos() + 2 * Pace.SECOND),
-                        Duration.ofNanos(now.enableJoinTimeoutNanos()))
-                .build();
-        return change(config -> config.withTimings(slower));
+        return change(
+                config -> config.withTimings(Pace.distantPreset(pool.config().timings())));
     }
 
     CompletableFuture<Boolean> changePolicy() {
