@@ -82,7 +82,7 @@ public final class CliPool {
         return new Answer(process.exitValue(), Files.readString(said, StandardCharsets.UTF_8));
     }
 
-    private String logs() throws Exception {
+    String logs() throws Exception {
         return type("tail -n 30 *.log */*.log").text();
     }
 

@@ -2,6 +2,7 @@ package dev.liveset.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.liveset.daemon.admin.PackagedTool;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,13 +26,17 @@ class SystemdIT {
             host.beta  = 00000000-0000-4000-8000-00000000000b 127.0.0.2:21694
             """;
 
-    /** One unit for each host, because both are on this machine. */
+    /**
+     * One unit for each host, because both are on this machine. An installation under another root has no class
+     * archive, so it borrows that of the tests.
+     */
     private static final String INSTALL = """
             set -e
             liveset install --root machine
-            sed -i "s,/usr/local,$PWD/machine/usr/local,g" machine/usr/local/bin/liveset
+            sed -i -e 's,/usr/local/lib/liveset/liveset.jar,%s,' -e 's,/var/cache/liveset/classes.jsa,%s,' \\
+                machine/usr/local/bin/liveset machine/etc/systemd/system/liveset.service
             for host in alpha beta; do
-                sed -e "s,/usr/local,$PWD/machine/usr/local,g" -e "s,/etc/liveset.conf,$PWD/$host.conf," \\
+                sed -e "s,/usr/local/bin,$PWD/machine&," -e "s,/etc/liveset.conf,$PWD/$host.conf," \\
                     -e "s,host stop,host stop --config $PWD/$host.conf," \\
                     -e "/^Type=/a StandardOutput=append:$PWD/$host.log" \\
                     machine/etc/systemd/system/liveset.service >units/liveset-$host.service
@@ -44,7 +49,7 @@ class SystemdIT {
             systemctl daemon-reload
             systemctl set-environment PATH="$PWD:$PATH"
             systemctl start liveset-alpha liveset-beta
-            """;
+            """.formatted(PackagedTool.JAR, PackagedTool.archive());
 
     private static final String MAIN_PID = "$(systemctl show -P MainPID liveset-beta)";
 
@@ -59,10 +64,7 @@ class SystemdIT {
         systemd = new PrivateSystemd(Files.createDirectory(directory.resolve("units")));
         hosts = new CliPool(directory, systemd.shell());
         hosts.program("systemctl", "#!/bin/sh\nexec /usr/bin/systemctl --user \"$@\"\n");
-        // A takeover has a deadline, and these daemons have no class archive and share the CPUs with other tests.
-        hosts.program(
-                "java",
-                "#!/bin/sh\nexec '" + System.getProperty("java.home") + "/bin/java' -XX:TieredStopAtLevel=1 \"$@\"\n");
+        hosts.program("java", "#!/bin/sh\nexec '" + System.getProperty("java.home") + "/bin/java' \"$@\"\n");
         Files.writeString(directory.resolve("pool.conf"), POOL);
         hosts.done(INSTALL);
         awaitBothIn();
@@ -104,11 +106,11 @@ class SystemdIT {
         List<String> first = hosts.instances();
         hosts.done("systemctl restart liveset-beta");
         awaitTheUnitsProcess();
-        assertEquals(first, hosts.instances(), "after a restart");
+        assertEquals(first, hosts.instances(), "after a restart\n" + hosts.logs());
 
         hosts.done("kill -9 " + MAIN_PID);
         awaitTheUnitsProcess();
-        assertEquals(first, hosts.instances(), "after a crash");
+        assertEquals(first, hosts.instances(), "after a crash\n" + hosts.logs());
 
         hosts.done("systemctl stop liveset-beta");
         awaitBetaGone();

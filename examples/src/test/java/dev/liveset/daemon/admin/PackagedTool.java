@@ -12,24 +12,29 @@ import java.util.List;
 
 /** Runs the packaged jar as an installation does: with a class archive, which saves most of each start's CPU time. */
 public final class PackagedTool {
-    private static final Path JAR = Path.of("target/liveset.jar").toAbsolutePath();
+    public static final Path JAR = Path.of("target/liveset.jar").toAbsolutePath();
     private static final Path ARCHIVE = JAR.resolveSibling("liveset-" + Runtime.version() + ".jsa");
 
     private PackagedTool() {}
 
     /** Returns the command line of {@code liveset}, to which the caller may add arguments. */
     public static List<String> command(int heapMib) {
-        updateArchive();
         return new ArrayList<>(List.of(
                 OwnProcess.java(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-XX:-UsePerfData",
-                "-XX:SharedArchiveFile=" + ARCHIVE,
+                "-XX:SharedArchiveFile=" + archive(),
                 "-Xlog:disable",
                 "-Xmx" + heapMib + "m",
                 "-jar",
                 JAR.toString()));
+    }
+
+    /** Returns the class archive, which is valid only for {@link #JAR}. */
+    public static Path archive() {
+        updateArchive();
+        return ARCHIVE;
     }
 
     /** The lock keeps out the other JVMs that run tests. */
