@@ -394,11 +394,11 @@ final class StartCriteria {
                     ? RuleBranch.START_TAKEN_AT_LAST
                     : fail(RuleBranch.START_FAILED_JOIN_NOT_ACKED, Code.CANNOT_JOIN_EXISTING_LIVESET);
         }
-        if (running == 0 || !HostSet.isSubset(running, state.hbdomain)) {
-            return null;
+        boolean hearsAll = running != 0 && HostSet.isSubset(running, state.hbdomain);
+        if (hearsAll) {
+            propose(running);
         }
-        propose(running);
-        if (!proposedByAll(running)) {
+        if (!hearsAll || !proposedByAll(running)) {
             return !besideXhad && isTakenDespiteSilentMember(running) ? RuleBranch.START_TAKEN_BY_LOWEST : null;
         }
         long counted = 0;

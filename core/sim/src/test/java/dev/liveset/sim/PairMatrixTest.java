@@ -92,6 +92,13 @@ class PairMatrixTest {
                 .check();
     }
 
+    @Test
+    void aJoiningHostDoesNotWaitForAMemberThatTheOthersHaveRemoved() {
+        PairMatrix.of(TimingPresets.patient())
+                .play("3/xenserver/pool/host-on:h2/cable:h1/+2.466")
+                .check();
+    }
+
     @ParameterizedTest
     @CsvSource({
         // The hosts are left on different timings.
