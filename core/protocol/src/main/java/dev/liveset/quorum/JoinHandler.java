@@ -148,11 +148,12 @@ final class JoinHandler {
     }
 
     /**
-     * A host may have given up while it waited for a round. Admitting it would cause another round, during which the
-     * next host gives up, and so on.
+     * A host is accepted only in reply to its request. Any later, it may have given up or the network may have failed,
+     * and the members would count a host that never enters. Interop pools keep pace with xhad instead.
      */
     private boolean isStillAsking(long nowNanos, int host) {
-        return nowNanos - seen.heardNanos[host] <= 2 * state.timings.heartbeatIntervalNanos();
+        boolean besideXhad = state.pool.mode() == PoolConfig.Mode.INTEROP;
+        return nowNanos - seen.heardNanos[host] <= (besideXhad ? 2 * state.timings.heartbeatIntervalNanos() : 0);
     }
 
     /**

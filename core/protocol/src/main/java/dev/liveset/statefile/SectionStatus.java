@@ -36,7 +36,7 @@ public enum SectionStatus {
      */
     UNTRUSTED("The statefile is not signed with a key that this host has; give this host the same key"
             + " file as the pool's other hosts, or none if they have none. If you are changing the key, put the old key"
-            + " back as the second line.");
+            + " back as the second line. If the statefile has moved, give this host the new disk.");
 
     private final String sentence;
 

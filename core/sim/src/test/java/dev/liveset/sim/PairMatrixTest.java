@@ -78,6 +78,8 @@ class PairMatrixTest {
                 // A member fails when only the other one has accepted a joining host.
                 "3/majority/pool/power-on:h2/power-cut:h3/+0.958",
                 "3/majority/pool/power-on:h2/cable:h1/+3.424",
+                // The network fails between a request to join and the first write that the members see.
+                "3/xenserver/pool/power-on:h2/switch-down/+1.3",
                 // The next process finishes a departure whose answer is lost.
                 "2/majority/pool/reboot:h2/daemon-crash:h2/+20.325",
             })
