@@ -80,6 +80,8 @@ class PairMatrixTest {
                 "3/majority/pool/power-on:h2/cable:h1/+3.424",
                 // The network fails between a request to join and the first write that the members see.
                 "3/xenserver/pool/power-on:h2/switch-down/+1.3",
+                // A VM has arrived on a host that is about to arm.
+                "3/xenserver/pool/reboot:h1/ha-on/+20.88",
                 // The next process finishes a departure whose answer is lost.
                 "2/majority/pool/reboot:h2/daemon-crash:h2/+20.325",
             })

@@ -291,12 +291,14 @@ public final class ClaimLedger {
             return isLastInOrder(record) ? end : Wish.STAY;
         }
         boolean turned = record.hasMoveTurned();
+        // A guest that has arrived is kept like any other, even if HA was just switched on and this host is not armed.
+        boolean keeps = claim.state() == ClaimState.INCOMING && claim.hasArrived() && !own.hasAnnouncedLeave();
         if (!turned && record.isAssignedTo(settings.self()) && usable) {
-            rules.hit(permits.adopt(claim, record.assignment(), record.isToRunNow(), mayClaim));
+            rules.hit(permits.adopt(claim, record.assignment(), record.isToRunNow(), mayClaim || keeps));
         }
         if (claim.state() == ClaimState.INCOMING) {
             boolean moving = record.isToRunNow() && claim.permit().equals(record.move());
-            return moving && isArmedOrNeedNotBe(view.watchdogTimeoutMillis > 0) ? Wish.STAY : Wish.DROP;
+            return moving && (keeps || isArmedOrNeedNotBe(view.watchdogTimeoutMillis > 0)) ? Wish.STAY : Wish.DROP;
         }
         if (!record.isToRunNow()) {
             // If stopped before it has arrived, the VM would keep running on its source, or arrive all the same.
