@@ -87,7 +87,7 @@ public interface PoolNews {
      */
     record StatefileRestored(String sentence) implements PoolNews {}
 
-    /** A VM could not be moved to another host and keeps running where it was. */
+    /** A migration failed or missed its deadline. The VM usually stays where it was, but it may still arrive. */
     record MoveFailed(VmId vm, int host, int to, String sentence) implements PoolNews {}
 
     /** A guest did not shut down when asked, so its power was cut. */

@@ -258,7 +258,8 @@ public final class VmCalls {
             return null;
         }
         if (claim.move.hasBegun() && !claim.stop.hasBegun()) {
-            keepWords(vm, outcome, claim.move.destination().host(), "could not be moved and runs on: ", why);
+            String what = "could not be moved, or its move was not confirmed: ";
+            keepWords(vm, outcome, claim.move.destination().host(), what, why);
             return onMoved(claim, outcome);
         }
         keepWords(vm, outcome, -1, "could not be stopped: ", why);
