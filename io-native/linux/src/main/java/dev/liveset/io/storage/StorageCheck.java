@@ -138,13 +138,16 @@ public final class StorageCheck {
         }
     }
 
-    /** Creates the file if necessary, and refuses to overwrite other data. Returns the storage's warnings. */
+    /**
+     * Creates the file if necessary, and refuses to overwrite other data. Returns the storage's warnings. Another machine
+     * may be at any point of its own check, so this must not write to any participant's block.
+     */
     private List<String> prepare(boolean overwrite) throws IOException {
-        if (isMissing() || path != null && Files.isRegularFile(path)) {
-            // The other machine may be creating the file at the same moment.
+        boolean isFile = isMissing() || path != null && Files.isRegularFile(path);
+        if (isFile) {
             try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 if (file.size() == 0) {
-                    file.write(ByteBuffer.allocate(1), BYTES - 1);
+                    file.write(ByteBuffer.allocate(CheckBlock.BYTES), BYTES);
                     return List.of();
                 }
             }
@@ -171,8 +174,8 @@ public final class StorageCheck {
                                     + " --overwrite.");
                 }
             }
-            // In etcd another machine that checks too would look like a running pool.
-            if (vdi instanceof FormatGuard guard && path != null) {
+            // A file's guard writes zeros to reserve space, and etcd's would take the other machine for a pool.
+            if (vdi instanceof FormatGuard guard && path != null && !isFile) {
                 guard.requireFormattable(BYTES);
             }
             return subject.warnings(vdi);

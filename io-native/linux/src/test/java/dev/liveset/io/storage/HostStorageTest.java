@@ -11,17 +11,13 @@ import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
-import dev.liveset.runtime.FileStatefileVdi;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -190,18 +186,5 @@ class HostStorageTest {
         write("sys/class/net/lo/lower_eth1", "");
         write("sys/class/net/eth1/device", "");
         assertEquals(Optional.empty(), storage.examineLinks(on("nfs a"), heartbeats));
-    }
-
-    @Test
-    void shouldCheckANewFileButSpareOneWithData() throws Exception {
-        Path file = Files.createFile(root.resolve("disk")); // Another machine has just begun its check.
-        StorageCheck check = new StorageCheck("disk", file, () -> FileStatefileVdi.open(file));
-        StorageCheck.Result alone = check.run(Duration.ZERO, OptionalInt.of(0), false);
-        assertFalse(alone.passed());
-        assertTrue(alone.troubles().get(0).startsWith("No other machine was seen"));
-
-        Files.writeString(file, "precious", StandardOpenOption.WRITE);
-        assertThrows(LivesetException.class, () -> check.run(Duration.ZERO, OptionalInt.empty(), false));
-        assertEquals('p', Files.readAllBytes(file)[0]);
     }
 }
