@@ -18,7 +18,7 @@ final class FaultHandler {
     private final LivesetState state;
     private final Sightings seen;
     private final Timings timings;
-    /** The timings that limit a round. Of two sets it is the slower, because members on that one answer later. */
+    /** The timings that limit a round: during a change, the slower set, because its members answer later. */
     private final Timings limits;
 
     private final long capSlackNanos;

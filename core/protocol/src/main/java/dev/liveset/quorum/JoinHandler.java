@@ -148,8 +148,8 @@ final class JoinHandler {
     }
 
     /**
-     * A host is accepted only in reply to its request. Any later, it may have given up or the network may have failed,
-     * and the members would count a host that never enters. Interop pools keep pace with xhad instead.
+     * A host is accepted only at the moment when its request arrives. Later, it may have given up or the network may
+     * have failed, and the members would count a host that never enters. Interop pools keep pace with xhad instead.
      */
     private boolean isStillAsking(long nowNanos, int host) {
         boolean besideXhad = state.pool.mode() == PoolConfig.Mode.INTEROP;

@@ -31,9 +31,13 @@ final class LivesetState {
     long proposed;
     long hbdomain;
     long sfdomain;
+    /** Whether this host has yet to enter a liveset. It stays set if the start is aborted. */
     boolean starting = true;
+    /** Whether this starting host has begun to ask for a place in a liveset. */
     boolean joining;
+
     boolean statefileAccess;
+    /** Survival rule 2: all members have lost the statefile, and they hear each other. */
     boolean sr2;
     /** When rule 2 was last in effect on this host. */
     long ruledNanos = Sightings.NEVER;
@@ -43,6 +47,7 @@ final class LivesetState {
     /** Whether this round's third rendezvous also uses the statefile, because the whole network is down. */
     boolean meetsOnStatefile;
 
+    /** Keeps hosts from entering the domains, from the start of a round until its removals are done. */
     boolean joinBlock;
     /** Whether the watchdog is disarmed, so that nothing will reset this host. */
     boolean disarmed;
@@ -169,8 +174,8 @@ final class LivesetState {
     }
 
     /**
-     * Returns how long a section may stand still before a round suspects the storage. Of two sets of timings the faster
-     * counts, because members on that one cannot wait for the other.
+     * Returns how long a section may stand still before a round suspects the storage. During a change of timings the
+     * faster set counts, because the watchdogs of its members would fire during a longer wait.
      */
     long stallNanos() {
         return pool.paceNanos(Timings::statefileTimeoutNanos) / 4;

@@ -100,8 +100,8 @@ public final class Lease {
     public void goOn(OutageFacts facts) {
         readBackNanos = facts.readBackNanos;
         readBack.goOn(facts.listed);
-        // That write may state the shorter of two timeouts. The peers wait for the longer one anyway, but then
-        // without this watchdog's own lateness (R4).
+        // During a change of timings, the previous agent's last write may state the shorter timeout. The peers still
+        // wait for the longer one, but do not know how late this watchdog fires (R4). So backdate that write.
         Timings others = Objects.requireNonNullElse(pool.edition().others(), pool.timings());
         long timeoutNanos = pool.timings().watchdogTimeoutNanos();
         long lateNanos = arming.timeoutMillis() * 1_000_000L - timeoutNanos;
