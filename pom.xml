@@ -18,7 +18,13 @@
 
     <modules>
         <module>core/observer</module>
+        <module>core/base</module>
+        <module>core/heartbeat</module>
+        <module>core/statefile</module>
+        <module>core/fencing</module>
+        <module>core/quorum</module>
         <module>core/planner</module>
+        <module>core/recovery</module>
         <module>core/protocol</module>
         <module>core/host</module>
         <module>core/member</module>
@@ -99,7 +105,37 @@
             </dependency>
             <dependency>
                 <groupId>dev.liveset</groupId>
+                <artifactId>liveset-base</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
+                <artifactId>liveset-heartbeat</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
+                <artifactId>liveset-statefile</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
+                <artifactId>liveset-fencing</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
+                <artifactId>liveset-quorum</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
                 <artifactId>liveset-planner</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
+                <artifactId>liveset-recovery</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -10,7 +10,7 @@
 
     <artifactId>liveset-core</artifactId>
     <name>Liveset core</name>
-    <description>Depends on observer, planner, protocol, host, member, etcd and sim. It has no classes of its own.</description>
+    <description>Depends on every platform-independent module except micrometer. It has no classes of its own.</description>
 
     <dependencies>
         <dependency>
@@ -19,7 +19,31 @@
         </dependency>
         <dependency>
             <groupId>dev.liveset</groupId>
+            <artifactId>liveset-base</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.liveset</groupId>
+            <artifactId>liveset-heartbeat</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.liveset</groupId>
+            <artifactId>liveset-statefile</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.liveset</groupId>
+            <artifactId>liveset-fencing</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.liveset</groupId>
+            <artifactId>liveset-quorum</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.liveset</groupId>
             <artifactId>liveset-planner</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.liveset</groupId>
+            <artifactId>liveset-recovery</artifactId>
         </dependency>
         <dependency>
             <groupId>dev.liveset</groupId>
@@ -136,7 +160,35 @@
             <dependencies>
                 <dependency>
                     <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-base</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-fencing</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-quorum</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
                     <artifactId>liveset-planner</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-recovery</artifactId>
                     <version>${project.version}</version>
                     <type>test-jar</type>
                     <scope>test</scope>
@@ -151,13 +203,6 @@
                 <dependency>
                     <groupId>dev.liveset</groupId>
                     <artifactId>liveset-host</artifactId>
-                    <version>${project.version}</version>
-                    <type>test-jar</type>
-                    <scope>test</scope>
-                </dependency>
-                <dependency>
-                    <groupId>dev.liveset</groupId>
-                    <artifactId>liveset-sim</artifactId>
                     <version>${project.version}</version>
                     <type>test-jar</type>
                     <scope>test</scope>

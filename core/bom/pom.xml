@@ -26,7 +26,37 @@
             </dependency>
             <dependency>
                 <groupId>dev.liveset</groupId>
+                <artifactId>liveset-base</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
+                <artifactId>liveset-heartbeat</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
+                <artifactId>liveset-statefile</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
+                <artifactId>liveset-fencing</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
+                <artifactId>liveset-quorum</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
                 <artifactId>liveset-planner</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
+                <artifactId>liveset-recovery</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

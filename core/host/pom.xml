@@ -90,7 +90,14 @@
             <dependencies>
                 <dependency>
                     <groupId>dev.liveset</groupId>
-                    <artifactId>liveset-protocol</artifactId>
+                    <artifactId>liveset-base</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-quorum</artifactId>
                     <version>${project.version}</version>
                     <type>test-jar</type>
                     <scope>test</scope>

@@ -11,7 +11,7 @@
 
     <artifactId>liveset-protocol</artifactId>
     <name>Liveset protocol</name>
-    <description>The decisions of one host: heartbeats, quorum, fencing and VM recovery. No threads, clocks or I/O.</description>
+    <description>The agent, which joins the pure modules into the state machine of one host.</description>
 
     <properties>
         <!-- javac's own default. The names of local variables would add a tenth to the jars that every embedder carries. -->
@@ -21,7 +21,11 @@
     <dependencies>
         <dependency>
             <groupId>dev.liveset</groupId>
-            <artifactId>liveset-planner</artifactId>
+            <artifactId>liveset-quorum</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.liveset</groupId>
+            <artifactId>liveset-recovery</artifactId>
         </dependency>
         <dependency>
             <groupId>net.jqwik</groupId>
@@ -45,4 +49,33 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <!-- With -Dmaven.test.skip, no test jar is built. -->
+        <profile>
+            <id>test-jars</id>
+            <activation>
+                <property>
+                    <name>maven.test.skip</name>
+                    <value>!true</value>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-base</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-quorum</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 </project>

@@ -42,28 +42,105 @@
             </resource>
             <!-- The simulator plants a bug by editing a copy of these sources. Under META-INF, no compiler picks them up. -->
             <resource>
+                <directory>../fencing/src/main/java</directory>
+                <targetPath>META-INF/sources</targetPath>
+                <includes>
+                    <include>dev/liveset/fencing/DeadManSwitch.java</include>
+                </includes>
+            </resource>
+            <resource>
+                <directory>../quorum/src/main/java</directory>
+                <targetPath>META-INF/sources</targetPath>
+                <includes>
+                    <include>dev/liveset/quorum/Domains.java</include>
+                    <include>dev/liveset/quorum/FaultHandler.java</include>
+                    <include>dev/liveset/quorum/JoinHandler.java</include>
+                    <include>dev/liveset/quorum/LivesetState.java</include>
+                    <include>dev/liveset/quorum/MasterLock.java</include>
+                    <include>dev/liveset/quorum/PowerProof.java</include>
+                    <include>dev/liveset/quorum/RemovalWait.java</include>
+                    <include>dev/liveset/quorum/Rendezvous.java</include>
+                    <include>dev/liveset/quorum/SectionOrder.java</include>
+                    <include>dev/liveset/quorum/Sightings.java</include>
+                    <include>dev/liveset/quorum/SilenceRule.java</include>
+                    <include>dev/liveset/quorum/StartCriteria.java</include>
+                    <include>dev/liveset/quorum/SurvivalRules.java</include>
+                    <include>dev/liveset/quorum/ViewMerge.java</include>
+                </includes>
+            </resource>
+            <resource>
+                <directory>../recovery/src/main/java</directory>
+                <targetPath>META-INF/sources</targetPath>
+                <includes>
+                    <include>dev/liveset/recovery/PlacementRules.java</include>
+                    <include>dev/liveset/recovery/RecoveryView.java</include>
+                    <include>dev/liveset/recovery/StopProof.java</include>
+                    <include>dev/liveset/recovery/TableRecovery.java</include>
+                    <include>dev/liveset/recovery/local/ClaimLedger.java</include>
+                    <include>dev/liveset/recovery/local/ClaimTakeover.java</include>
+                    <include>dev/liveset/recovery/local/LocalClaim.java</include>
+                    <include>dev/liveset/recovery/local/MasterFollower.java</include>
+                    <include>dev/liveset/recovery/local/OwnManifest.java</include>
+                    <include>dev/liveset/recovery/local/PermitCheck.java</include>
+                    <include>dev/liveset/recovery/local/PreviousMachine.java</include>
+                    <include>dev/liveset/recovery/local/VmCalls.java</include>
+                    <include>dev/liveset/recovery/local/VmLocator.java</include>
+                    <include>dev/liveset/recovery/master/AssignmentFacts.java</include>
+                    <include>dev/liveset/recovery/master/AssignmentRule.java</include>
+                    <include>dev/liveset/recovery/master/MasterTable.java</include>
+                    <include>dev/liveset/recovery/master/MoveDriver.java</include>
+                    <include>dev/liveset/recovery/master/OrderedStops.java</include>
+                    <include>dev/liveset/recovery/master/PromiseWatch.java</include>
+                    <include>dev/liveset/recovery/master/TableEditor.java</include>
+                    <include>dev/liveset/recovery/regions/KnownManifest.java</include>
+                    <include>dev/liveset/recovery/regions/RegionCache.java</include>
+                </includes>
+            </resource>
+            <resource>
                 <directory>../protocol/src/main/java</directory>
                 <targetPath>META-INF/sources</targetPath>
                 <includes>
-                    <include>dev/liveset/agent/**</include>
-                    <include>dev/liveset/fencing/**</include>
-                    <include>dev/liveset/quorum/**</include>
-                    <include>dev/liveset/recovery/**</include>
+                    <include>dev/liveset/agent/CommandIntake.java</include>
+                    <include>dev/liveset/agent/HeartbeatOutput.java</include>
+                    <include>dev/liveset/agent/Lifecycle.java</include>
+                    <include>dev/liveset/agent/RecoveryLink.java</include>
+                    <include>dev/liveset/agent/SectionRepair.java</include>
+                    <include>dev/liveset/agent/StartConfirmations.java</include>
+                    <include>dev/liveset/agent/Startup.java</include>
+                    <include>dev/liveset/agent/StatefileLoop.java</include>
+                    <include>dev/liveset/agent/changes/PoolChanges.java</include>
+                    <include>dev/liveset/agent/checks/ConfigMismatchCheck.java</include>
+                    <include>dev/liveset/agent/checks/Invariants.java</include>
+                    <include>dev/liveset/agent/checks/MachineIdentityCheck.java</include>
+                    <include>dev/liveset/agent/fate/FateWatch.java</include>
+                    <include>dev/liveset/agent/fate/OwnHistory.java</include>
+                    <include>dev/liveset/agent/forwarding/CommandSender.java</include>
+                    <include>dev/liveset/agent/watchdog/Arming.java</include>
+                    <include>dev/liveset/agent/watchdog/Lease.java</include>
                 </includes>
             </resource>
             <resource>
                 <directory>../host/src/main/java</directory>
                 <targetPath>META-INF/sources</targetPath>
                 <includes>
-                    <include>dev/liveset/codec/**</include>
-                    <include>dev/liveset/runtime/**</include>
+                    <include>dev/liveset/codec/Geometry.java</include>
+                    <include>dev/liveset/codec/SlotCodec.java</include>
+                    <include>dev/liveset/runtime/Successor.java</include>
+                    <include>dev/liveset/runtime/calls/EmbedderCalls.java</include>
+                    <include>dev/liveset/runtime/changes/ChangeRunner.java</include>
+                    <include>dev/liveset/runtime/disk/StatefileWork.java</include>
+                    <include>dev/liveset/runtime/state/HighWaterFile.java</include>
+                    <include>dev/liveset/runtime/state/NewerIncarnationWatch.java</include>
+                    <include>dev/liveset/runtime/state/ResumeNotes.java</include>
+                    <include>dev/liveset/runtime/state/StateDirectory.java</include>
+                    <include>dev/liveset/runtime/watchdog/DeadlineWatch.java</include>
                 </includes>
             </resource>
             <resource>
                 <directory>../member/src/main/java</directory>
                 <targetPath>META-INF/sources</targetPath>
                 <includes>
-                    <include>dev/liveset/member/**</include>
+                    <include>dev/liveset/member/Drain.java</include>
                 </includes>
             </resource>
         </resources>
@@ -98,6 +175,27 @@
                 </property>
             </activation>
             <dependencies>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-base</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-quorum</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-recovery</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
                 <dependency>
                     <groupId>dev.liveset</groupId>
                     <artifactId>liveset-protocol</artifactId>

@@ -29,7 +29,13 @@ import org.commonmark.renderer.text.TextContentRenderer;
 final class BuildJavadoc {
     private static final Map<String, String> MODULE_FOLDERS = Map.ofEntries(
             Map.entry("dev.liveset.observer", "core/observer"),
+            Map.entry("dev.liveset.base", "core/base"),
+            Map.entry("dev.liveset.heartbeat", "core/heartbeat"),
+            Map.entry("dev.liveset.statefile", "core/statefile"),
+            Map.entry("dev.liveset.fencing", "core/fencing"),
+            Map.entry("dev.liveset.quorum", "core/quorum"),
             Map.entry("dev.liveset.planner", "core/planner"),
+            Map.entry("dev.liveset.recovery", "core/recovery"),
             Map.entry("dev.liveset.protocol", "core/protocol"),
             Map.entry("dev.liveset.host", "core/host"),
             Map.entry("dev.liveset.member", "core/member"),

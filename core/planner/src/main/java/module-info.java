@@ -5,7 +5,7 @@ module dev.liveset.planner {
 
     exports dev.liveset.failover;
     exports dev.liveset.failover.targets to
-            dev.liveset.protocol,
+            dev.liveset.recovery,
             dev.liveset.member;
 
     // A recording copies the agent's state by reflection, so every package must be open to the recorder.

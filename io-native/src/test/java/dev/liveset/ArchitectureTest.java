@@ -4,26 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.etcd.EtcdVdi;
-import dev.liveset.failover.FailoverPlanner;
-import dev.liveset.io.BlockDeviceVdi;
 import dev.liveset.member.HostView;
 import dev.liveset.member.Journal;
 import dev.liveset.member.Member;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.VmView;
-import dev.liveset.observer.Fate;
 import dev.liveset.runtime.LivesetHost;
-import dev.liveset.sim.Simulation;
-import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
-import java.lang.module.ModuleFinder;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.URISyntaxException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -41,17 +32,6 @@ import org.junit.jupiter.api.Test;
 /** Checks, in the compiled classes, which package may know which, and what the pure ones must not touch. */
 class ArchitectureTest {
     private static final String BASE = "dev.liveset";
-
-    /** One class of each module. */
-    private static final List<Class<?>> MODULES = List.of(
-            Fate.class,
-            FailoverPlanner.class,
-            LivesetException.class,
-            LivesetHost.class,
-            Member.class,
-            EtcdVdi.class,
-            Simulation.class,
-            BlockDeviceVdi.class);
 
     private static final Set<String> PROTOCOL_AND_CODEC =
             Set.of("", "heartbeat", "statefile", "quorum", "fencing", "failover", "recovery", "agent", "codec");
@@ -90,7 +70,7 @@ class ArchitectureTest {
             Map.entry("heartbeat", Set.of("")),
             Map.entry("statefile", Set.of("")),
             Map.entry("quorum.roles", Set.of("", "heartbeat", "statefile")),
-            Map.entry("quorum", Set.of("", "quorum.roles", "heartbeat", "statefile")),
+            Map.entry("quorum", Set.of("", "quorum.roles", "heartbeat", "statefile", "fencing")),
             Map.entry("fencing", Set.of("")),
             Map.entry("failover", Set.of("")),
             Map.entry("failover.targets", Set.of("failover")),
@@ -159,6 +139,7 @@ class ArchitectureTest {
                             "runtime.files",
                             "member",
                             "io.storage")),
+            Map.entry("micrometer", and(A_HOST, "member")),
             Map.entry("io.storage", Set.of("", "statefile", "codec", "runtime.files", "member")),
             Map.entry("io.libvirt", Set.of("", "recovery", "io", "io.storage", "runtime.files")),
             Map.entry("sim.xhad", Set.of("")),
@@ -183,26 +164,10 @@ class ArchitectureTest {
                             "sim.stories",
                             "sim.pairs")));
 
-    private static final Set<String> PURE = Set.of(
-            "",
-            "heartbeat",
-            "statefile",
-            "quorum",
-            "quorum.roles",
-            "fencing",
-            "failover",
-            "failover.targets",
-            "recovery",
-            "recovery.support",
-            "recovery.regions",
-            "recovery.local",
-            "recovery.master",
-            "agent",
-            "agent.changes",
-            "agent.fate",
-            "agent.forwarding",
-            "agent.watchdog",
-            "agent.checks");
+    private static final Set<String> PURE = Library.PURE.stream()
+            .flatMap(library -> library.descriptor().packages().stream())
+            .map(name -> packageOf(name + ".Any"))
+            .collect(Collectors.toSet());
 
     /** The member's state machine, which shares its package with the classes that run it. */
     private static final String PURE_LIFECYCLE = "dev\\.liveset\\.member\\."
@@ -354,9 +319,8 @@ class ArchitectureTest {
     /** The recorder reads the agent's state by reflection, which on the module path needs open packages. */
     @Test
     void shouldOpenEveryPackageOfTheAgentToTheRecorder() throws Exception {
-        for (Class<?> type : List.of(FailoverPlanner.class, LivesetException.class)) {
-            ModuleDescriptor module =
-                    ModuleFinder.of(compiled(type)).findAll().iterator().next().descriptor();
+        for (Library library : Library.PURE) {
+            ModuleDescriptor module = library.descriptor();
             Set<String> open = module.opens().stream()
                     .filter(opens -> opens.targets().contains("dev.liveset.host"))
                     .map(ModuleDescriptor.Opens::source)
@@ -555,22 +519,9 @@ class ArchitectureTest {
     }
 
     private static void forEachClass(ClassVisitor visitor) throws Exception {
-        for (Class<?> module : MODULES) {
-            Path location = compiled(module);
-            try (FileSystem jar = Files.isDirectory(location) ? null : FileSystems.newFileSystem(location)) {
-                forEachClass(jar == null ? location : jar.getPath("/"), visitor);
-            }
-        }
-    }
-
-    private static void forEachClass(Path root, ClassVisitor visitor) throws IOException {
-        try (Stream<Path> files = Files.walk(root)) {
-            List<Path> classFiles = files.filter(file -> file.toString().endsWith(".class"))
-                    .filter(file -> !file.endsWith("module-info.class"))
-                    .toList();
-            assertFalse(classFiles.isEmpty(), "no classes under " + root);
-            for (Path file : classFiles) {
-                visitor.visit(className(root, file), ClassReferences.of(file));
+        for (Library library : Library.ALL) {
+            for (Path file : library.classFiles()) {
+                visitor.visit(className(library.classes(), file), ClassReferences.of(file));
             }
         }
     }

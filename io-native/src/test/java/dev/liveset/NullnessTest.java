@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,15 +28,6 @@ import org.objectweb.asm.Type;
 
 /** The documented API declares its nullness, and neither the library's code nor its Javadoc contradicts that. */
 class NullnessTest {
-    private static final List<String> MODULES = List.of(
-            "core/observer",
-            "core/planner",
-            "core/protocol",
-            "core/host",
-            "core/member",
-            "core/etcd",
-            "core/sim",
-            "io-native/linux");
     private static final Pattern DOCUMENTED = Pattern.compile("(?s)/\\*\\*(.*?)\\*/\\s*([^{;/]*)");
     private static final Pattern ALLOWS_NULL =
             Pattern.compile("(?i)\\b(or|otherwise|be) null\\b|\\bnull (if|unless|for|while)\\b");
@@ -65,12 +55,9 @@ class NullnessTest {
     @Test
     void shouldDeclareEveryNullThatTheLibraryReturnsOrPasses() throws Exception {
         NullFlow flow = new NullFlow();
-        for (String module : MODULES) {
-            try (Stream<Path> files = Files.walk(Path.of("..", module, "target/classes/dev"))) {
-                for (Path file :
-                        files.filter(each -> each.toString().endsWith(".class")).toList()) {
-                    flow.add(Files.readAllBytes(file));
-                }
+        for (Library library : Library.ALL) {
+            for (Path file : library.classFiles()) {
+                flow.add(Files.readAllBytes(file));
             }
         }
         Map<String, AnnotatedType> declared = declarations();
@@ -122,8 +109,8 @@ class NullnessTest {
     void shouldDeclareEveryNullThatTheJavadocAllows() throws IOException {
         List<String> undeclared = new ArrayList<>();
         for (Class<?> type : API) {
-            for (String module : MODULES) {
-                Path source = Path.of("..", module, "src/main/java", Type.getInternalName(type) + ".java");
+            for (Library library : Library.ALL) {
+                Path source = library.sources().resolve(Type.getInternalName(type) + ".java");
                 if (Files.exists(source)) {
                     DOCUMENTED
                             .matcher(Files.readString(source))

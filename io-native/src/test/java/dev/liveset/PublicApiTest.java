@@ -33,9 +33,6 @@ class PublicApiTest {
     private static final String LIST = "io-native/src/test/resources/dev/liveset/public-types.txt";
     private static final Path OVERVIEW = ROOT.resolve("core/src/javadoc/overview.html");
 
-    /** Does not match {@code exports ... to}, which shares a package only with our own modules. */
-    private static final Pattern EXPORTS = Pattern.compile("\\bexports\\s+([\\w.]+)\\s*;");
-
     private static final Pattern TYPE_NAME = Pattern.compile("dev\\.liveset\\.[\\w.$]+");
     private static final Pattern MARK = Pattern.compile("@Internal\\b|\\* @hidden\\b(\\s*\\*/\\s*@Internal\\b)?");
     private static final Pattern COMMENT = Pattern.compile("(?s)/\\*\\*(.*?)\\*/(?=\\s*(?:@\\w+\\s+)*(\\w*))");
@@ -52,14 +49,9 @@ class PublicApiTest {
 
     @BeforeAll
     static void findExportedTypes() throws Exception {
-        for (String library : List.of("core", "io-native")) {
-            try (Stream<Path> modules = Files.find(
-                    ROOT.resolve(library), 5, (file, unused) -> file.endsWith("src/main/java/module-info.java"))) {
-                for (Path module : modules.toList()) {
-                    for (String name : matches(EXPORTS, 1, Files.readString(module))) {
-                        addPackage(name, module.resolveSibling(name.replace('.', '/')));
-                    }
-                }
+        for (Library library : Library.ALL) {
+            for (String name : library.exports()) {
+                addPackage(name, library.sources().resolve(name.replace('.', '/')));
             }
         }
     }

@@ -17,6 +17,18 @@ class ReleasedSignaturesTest {
         assertEquals(List.of(), ReleasedSignatures.missing(LivesetException.class, release));
     }
 
+    /** Up to 0.3.0, this module and the planner held all of these packages. */
+    @Test
+    void shouldKeepEveryPackageForAProgramThatRequiresTheProtocol() {
+        assertEquals(
+                List.of("", ".agent", ".failover", ".fencing", ".heartbeat", ".quorum", ".recovery", ".statefile"),
+                Library.in("core/protocol").withDependencies().stream()
+                        .flatMap(library -> library.exports().stream())
+                        .map(name -> name.substring("dev.liveset".length()))
+                        .sorted()
+                        .toList());
+    }
+
     @Test
     void shouldNoticeANewRecordComponent() {
         record Start(int vm, int host) {}

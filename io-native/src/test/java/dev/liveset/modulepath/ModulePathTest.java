@@ -45,7 +45,7 @@ class ModulePathTest {
         String output = new String(host.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         assertEquals(0, host.waitFor(), output);
         assertTrue(
-                output.endsWith("CANNOT_ACCESS_STATEFILE from module dev.liveset.protocol by module dev.liveset.linux"),
+                output.endsWith("CANNOT_ACCESS_STATEFILE from module dev.liveset.base by module dev.liveset.linux"),
                 output);
     }
 }

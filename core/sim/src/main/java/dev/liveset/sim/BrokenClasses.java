@@ -1,10 +1,17 @@
 package dev.liveset.sim;
 
 import dev.liveset.LivesetException;
+import dev.liveset.agent.HostAgent;
 import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.fencing.FencingPolicy;
+import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.member.Member;
+import dev.liveset.observer.Fate;
+import dev.liveset.quorum.LivesetQuorum;
+import dev.liveset.recovery.Hypervisor;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.sim.parts.Conditions;
+import dev.liveset.statefile.StatefileVdi;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,8 +46,22 @@ final class BrokenClasses extends ClassLoader {
             Violation.class.getName(),
             Coverage.class.getName());
 
+    /** In an application server or a Maven plugin, the jars that an edited source needs are not on the class path. */
+    static final List<Class<?>> ONE_OF_EACH_JAR = List.of(
+            Fate.class,
+            LivesetException.class,
+            HeartbeatChannel.class,
+            StatefileVdi.class,
+            FencingPolicy.class,
+            LivesetQuorum.class,
+            FailoverPlanner.class,
+            Hypervisor.class,
+            HostAgent.class,
+            LivesetHost.class,
+            Member.class);
+
     /** An agent that caught a planted bug itself would keep it from the checkers, which the bug is there to test. */
-    private static final SourceEdit NO_INVARIANTS =
+    static final SourceEdit NO_INVARIANTS =
             SourceEdit.edit("agent/checks/Invariants", "return broken;", "return null;");
 
     /** The loader that was made last. It is kept because many schedules run with the same bug. */
@@ -157,8 +178,7 @@ final class BrokenClasses extends ClassLoader {
 
     /** The jar of every module that an edited source may use, and the libraries on the class path or module path. */
     private static String classPath() {
-        Stream<String> modules = Stream.of(
-                        FailoverPlanner.class, LivesetException.class, LivesetHost.class, Member.class)
+        Stream<String> modules = ONE_OF_EACH_JAR.stream()
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .map(location -> Path.of(URI.create(location.toString())).toString());
         Stream<String> libraries = ModuleLayer.boot().configuration().modules().stream()

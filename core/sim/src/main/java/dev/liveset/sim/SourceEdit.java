@@ -27,7 +27,7 @@ record SourceEdit(String file, String text, String replacement) {
                 throw new LivesetException(
                         LivesetException.Code.INVALID_CONFIG,
                         "A bug is planted in the source " + file
-                                + ".java, which is not in this jar; build it with Maven.");
+                                + ".java, which is not in this jar; list it in core/sim/pom.xml, and build with Maven.");
             }
             return new String(source.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

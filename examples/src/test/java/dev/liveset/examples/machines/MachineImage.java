@@ -6,11 +6,17 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.jna.Native;
 import dev.liveset.PoolConfig;
+import dev.liveset.agent.HostAgent;
 import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.fencing.FencingPolicy;
+import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.io.HardwareWatchdog;
 import dev.liveset.member.FailoverTime;
 import dev.liveset.observer.Fate;
+import dev.liveset.quorum.LivesetQuorum;
+import dev.liveset.recovery.Hypervisor;
 import dev.liveset.runtime.LivesetHost;
+import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -95,6 +101,12 @@ final class MachineImage implements HostImage {
                 HardwareWatchdog.class,
                 LivesetHost.class,
                 PoolConfig.class,
+                HeartbeatChannel.class,
+                StatefileVdi.class,
+                FencingPolicy.class,
+                LivesetQuorum.class,
+                Hypervisor.class,
+                HostAgent.class,
                 Fate.class,
                 FailoverPlanner.class,
                 FailoverTime.class,

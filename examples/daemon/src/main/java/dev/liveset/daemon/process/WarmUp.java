@@ -11,6 +11,7 @@ import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.io.BootClock;
 import dev.liveset.member.PoolView;
+import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.statefile.StatefileVdi;
@@ -36,6 +37,7 @@ final class WarmUp {
             Watchdog.class,
             HeartbeatChannel.class,
             StatefileVdi.class,
+            LivesetQuorum.class,
             Phase.class,
             PoolTable.class,
             SearchingPlanner.class,

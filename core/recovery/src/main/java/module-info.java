@@ -1,0 +1,21 @@
+/** Decides when and where each VM starts, so that it never runs twice. */
+@SuppressWarnings("module") // dev.liveset.host is compiled later.
+module dev.liveset.recovery {
+    requires transitive dev.liveset.base;
+    requires transitive dev.liveset.planner;
+    requires static org.jspecify;
+
+    exports dev.liveset.recovery;
+
+    // A recording copies the agent's state by reflection, so every package must be open to the recorder.
+    opens dev.liveset.recovery to
+            dev.liveset.host;
+    opens dev.liveset.recovery.local to
+            dev.liveset.host;
+    opens dev.liveset.recovery.master to
+            dev.liveset.host;
+    opens dev.liveset.recovery.regions to
+            dev.liveset.host;
+    opens dev.liveset.recovery.support to
+            dev.liveset.host;
+}
