@@ -140,7 +140,7 @@
                 <directory>../member/src/main/java</directory>
                 <targetPath>META-INF/sources</targetPath>
                 <includes>
-                    <include>dev/liveset/member/Drain.java</include>
+                    <include>dev/liveset/member/lifecycle/Drain.java</include>
                 </includes>
             </resource>
         </resources>

@@ -126,7 +126,20 @@ class ArchitectureTest {
                             "runtime.disk",
                             "runtime.verdicts",
                             "runtime.changes")),
-            Map.entry("member", and(A_HOST, "runtime.net", "failover.targets", "runtime.files")),
+            Map.entry("member.lifecycle", A_HOST),
+            Map.entry("member.support", and(A_HOST, "runtime.files")),
+            Map.entry("member.supervisor", and(A_HOST, "runtime.files", "member.lifecycle", "member.support")),
+            Map.entry("member.journal", and(A_HOST, "runtime.net", "member.support")),
+            Map.entry(
+                    "member",
+                    and(
+                            A_HOST,
+                            "failover.targets",
+                            "runtime.files",
+                            "member.lifecycle",
+                            "member.support",
+                            "member.supervisor",
+                            "member.journal")),
             Map.entry(
                     "io",
                     Set.of(
@@ -169,9 +182,15 @@ class ArchitectureTest {
             .map(name -> packageOf(name + ".Any"))
             .collect(Collectors.toSet());
 
-    /** The member's state machine, which shares its package with the classes that run it. */
-    private static final String PURE_LIFECYCLE = "dev\\.liveset\\.member\\."
-            + "(Lifecycle|Procedure|Step|Situation|Departure|Drain|DrainWatch|PlannedRestart|Rejoin)(\\$.*)?";
+    /** The one pure package of a module that is not pure. */
+    private static final String PURE_LIFECYCLE = "member.lifecycle";
+
+    /** Released types that cannot move. They are all that the packages below {@code member} may use of it. */
+    private static final Set<String> MEMBER_VOCABULARY = Set.of(
+            BASE + ".member.MemberState",
+            BASE + ".member.MemberWorld",
+            BASE + ".member.MemberHooks",
+            BASE + ".member.JournalEvent");
 
     /** What a pure package may use although a wider entry below is forbidden: values and exceptions, no I/O. */
     private static final List<String> PURE_EXCEPTIONS = List.of(
@@ -289,7 +308,7 @@ class ArchitectureTest {
                 if (used.startsWith(BASE + ".")
                         && !packageOf(used).equals(packageOf(name))
                         && !allowed.contains(packageOf(used))
-                        && !isPartOfFacade(used, name)) {
+                        && !isExcepted(used, name)) {
                     violations.add(name + " knows " + used);
                 }
             }
@@ -302,7 +321,7 @@ class ArchitectureTest {
         Map<String, Set<String>> uses = new TreeMap<>();
         forEachClass((name, references) -> references.classes().stream()
                 .filter(used -> used.startsWith(BASE + ".") && !packageOf(used).equals(packageOf(name)))
-                .filter(used -> !isPartOfFacade(used, name))
+                .filter(used -> !isExcepted(used, name))
                 .forEach(used -> uses.computeIfAbsent(packageOf(name), unused -> new TreeSet<>())
                         .add(packageOf(used))));
         assertTrue(uses.get("io").contains("fencing"), "the test reads every module");
@@ -333,7 +352,7 @@ class ArchitectureTest {
     void shouldKeepTimeThreadsRandomnessAndInputOutputOutOfPurePackages() throws Exception {
         Set<String> violations = new TreeSet<>();
         forEachClass((name, references) -> {
-            if (PURE.contains(packageOf(name)) || name.matches(PURE_LIFECYCLE)) {
+            if (PURE.contains(packageOf(name)) || packageOf(name).equals(PURE_LIFECYCLE)) {
                 violations.addAll(impurities(name, references));
             }
         });
@@ -458,6 +477,12 @@ class ArchitectureTest {
         assertTrue(found.contains("Impure uses java.util.Random"), found::toString);
         assertTrue(found.contains("Impure uses java.time.Clock"), found::toString);
         assertFalse(found.toString().contains("java.time.Duration"), found::toString);
+    }
+
+    private static boolean isExcepted(String used, String user) {
+        return isPartOfFacade(used, user)
+                || packageOf(user).startsWith("member.")
+                        && MEMBER_VOCABULARY.stream().anyMatch(type -> matches(type, used));
     }
 
     private static boolean isPartOfFacade(String used, String user) {

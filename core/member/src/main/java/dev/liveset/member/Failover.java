@@ -1,7 +1,7 @@
 package dev.liveset.member;
 
 import dev.liveset.Words;
-import dev.liveset.member.JournalEntry.Field;
+import dev.liveset.member.journal.JournalEntry.Field;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -4,6 +4,7 @@ import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.member.support.Tasks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

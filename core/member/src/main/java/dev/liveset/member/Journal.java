@@ -3,6 +3,15 @@ package dev.liveset.member;
 import dev.liveset.HostId;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
+import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalFiles;
+import dev.liveset.member.journal.JournalLog;
+import dev.liveset.member.journal.JournalStore;
+import dev.liveset.member.supervisor.PoolEditor;
+import dev.liveset.member.supervisor.RunningAgent;
+import dev.liveset.member.supervisor.Supervisor;
+import dev.liveset.member.support.Chore;
+import dev.liveset.member.support.LocalFiles;
 import dev.liveset.runtime.ToldVerdict;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +49,7 @@ public final class Journal {
 
     /** Returns all events, oldest first, in the order that all hosts agree on. If any is missing, a gap comes first. */
     public List<JournalEvent> history() {
-        return store.log().history();
+        return events(store.log().history());
     }
 
     /**
@@ -63,7 +72,7 @@ public final class Journal {
 
     /** Returns the protocol's latest decisions about a host, newest first. This evidence is not copied between hosts. */
     public List<ToldVerdict> verdicts(UUID host) {
-        Agent agent = supervisor.agent();
+        RunningAgent agent = supervisor.agent();
         return agent == null || PoolEditor.placeOf(agent.pool(), HostId.of(host)) < 0
                 ? List.of()
                 : agent.host().why(HostId.of(host));
@@ -102,7 +111,13 @@ public final class Journal {
      * @param position 0 for the beginning, or the {@link JournalEvent#position} of the last event that you have handled
      */
     public List<JournalEvent> after(long position) {
-        return store.log().after(checked(position), world.wallClockMillis());
+        return events(store.log().after(checked(position), world.wallClockMillis()));
+    }
+
+    static List<JournalEvent> events(List<JournalLog.Positioned> entries) {
+        return entries.stream()
+                .map(one -> JournalEvent.of(one.entry(), one.position()))
+                .toList();
     }
 
     private static long checked(long position) {

@@ -1,7 +1,8 @@
 package dev.liveset.member;
 
 import dev.liveset.fencing.VerdictCode;
-import dev.liveset.member.JournalEntry.Field;
+import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.recovery.CommandResult;
 import java.time.Instant;
 import java.util.Optional;

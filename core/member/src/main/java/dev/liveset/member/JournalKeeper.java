@@ -2,12 +2,18 @@ package dev.liveset.member;
 
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
-import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.heartbeat.HeartbeatChannel;
-import dev.liveset.member.JournalEntry.Field;
+import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalEntry.Field;
+import dev.liveset.member.journal.JournalLink;
+import dev.liveset.member.journal.JournalStore;
+import dev.liveset.member.supervisor.RunningAgent;
+import dev.liveset.member.supervisor.Supervisor;
+import dev.liveset.member.support.Chore;
+import dev.liveset.member.support.MemberSettings;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.runtime.LivesetHost;
@@ -92,17 +98,8 @@ final class JournalKeeper {
         }
     }
 
-    /** The host that records for the pool. Without a master, somebody must still report that. */
-    static int recorder(PoolStatus status) {
-        return status.master() >= 0 ? status.master() : HostSet.lowest(status.liveset());
-    }
-
-    static boolean records(PoolStatus status) {
-        return status != null && recorder(status) == status.host();
-    }
-
     private PoolStatus online() {
-        Agent agent = supervisor.agent();
+        RunningAgent agent = supervisor.agent();
         return agent == null ? null : agent.online();
     }
 
@@ -165,11 +162,11 @@ final class JournalKeeper {
     }
 
     private CompletableFuture<Void> look() {
-        Agent agent = supervisor.agent();
+        RunningAgent agent = supervisor.agent();
         PoolStatus status = agent == null ? null : agent.online();
         if (status != null && !link.hasCaughtUp(status)) {
             looking.request();
-        } else if (records(status) && status.master() >= 0 && status.statefileAccess()) {
+        } else if (JournalLink.records(status) && status.master() >= 0 && status.statefileAccess()) {
             return supervisor.readManifests(agent.pool()).thenAccept(manifests -> compare(agent, manifests));
         } else if (status != null) {
             noteFailures(agent, status.host());
@@ -177,9 +174,9 @@ final class JournalKeeper {
         return CompletableFuture.completedFuture(null);
     }
 
-    private void compare(Agent agent, List<Manifest> manifests) {
+    private void compare(RunningAgent agent, List<Manifest> manifests) {
         PoolStatus status = agent.online();
-        if (!records(status) || manifests.isEmpty() || !agent.host().knowsVms()) {
+        if (!JournalLink.records(status) || manifests.isEmpty() || !agent.host().knowsVms()) {
             return;
         }
         PoolPicture picture = new PoolPicture(agent.pool(), status, manifests);
@@ -195,12 +192,12 @@ final class JournalKeeper {
         }
     }
 
-    private static List<HostFailure> failures(Agent agent, int host) {
+    private static List<HostFailure> failures(RunningAgent agent, int host) {
         HostConfig config = agent.pool().host(host);
         return HostFailure.in(config.name(), agent.host().why(config.id()));
     }
 
-    private void noteFailures(Agent agent, int host) {
+    private void noteFailures(RunningAgent agent, int host) {
         HostConfig config = agent.pool().host(host);
         List<HostFailure> failures = failures(agent, host);
         if (!failures.equals(compared.put(config.id(), failures))) {
@@ -211,9 +208,9 @@ final class JournalKeeper {
     private CompletableFuture<Void> scan() {
         PoolStatus status = online();
         looking.request();
-        if (records(status) && link.hasCaughtUp(status)) {
+        if (JournalLink.records(status) && link.hasCaughtUp(status)) {
             return views.take().thenAccept(view -> {
-                if (view.isOnline() && records(online())) {
+                if (view.isOnline() && JournalLink.records(online())) {
                     onScanned(view.problems(), open -> ProblemChanges.wouldShow(view, open));
                 }
             });

@@ -2,7 +2,9 @@ package dev.liveset.member;
 
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.member.JournalEntry.Field;
+import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalEntry.Field;
+import dev.liveset.member.journal.JournalLog;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.VmRecord;
 import java.util.ArrayList;

@@ -16,6 +16,21 @@ import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.member.Contradictions.Setting;
+import dev.liveset.member.lifecycle.Drain;
+import dev.liveset.member.lifecycle.LeaveProcedure;
+import dev.liveset.member.lifecycle.PlannedRestart;
+import dev.liveset.member.lifecycle.Rejoin;
+import dev.liveset.member.supervisor.PendingCommands;
+import dev.liveset.member.supervisor.PoolEditor;
+import dev.liveset.member.supervisor.ProcedureRunner;
+import dev.liveset.member.supervisor.RetryPolicy;
+import dev.liveset.member.supervisor.RunningAgent;
+import dev.liveset.member.supervisor.Supervisor;
+import dev.liveset.member.supervisor.TakeoverCheck;
+import dev.liveset.member.support.MemberSettings;
+import dev.liveset.member.support.RealWorld;
+import dev.liveset.member.support.RegionReader;
+import dev.liveset.member.support.Tasks;
 import dev.liveset.observer.Fate;
 import dev.liveset.quorum.QuorumAdvisor;
 import dev.liveset.recovery.CommandResult;
@@ -221,7 +236,7 @@ public final class Member implements AutoCloseable {
 
     /** Returns the master, or empty if there is none or this host is not in the liveset. */
     public Optional<UUID> master() {
-        Agent agent = supervisor.agent();
+        RunningAgent agent = supervisor.agent();
         PoolStatus status = agent == null ? null : agent.online();
         return Optional.ofNullable(status == null ? null : agent.pool().idOf(status.master()))
                 .map(HostId::uuid);
@@ -232,7 +247,7 @@ public final class Member implements AutoCloseable {
      * and {@code UNKNOWN} while this host is not in the liveset.
      */
     public Fate fate(UUID host) {
-        Agent agent = supervisor.agent();
+        RunningAgent agent = supervisor.agent();
         return agent == null ? unknown(host, 0) : agent.host().fate(host);
     }
 
@@ -243,7 +258,7 @@ public final class Member implements AutoCloseable {
      * @param incarnation the {@link Fate#incarnation} of an answer from the time when the host was {@code ALIVE}
      */
     public Fate fate(UUID host, long incarnation) {
-        Agent agent = supervisor.agent();
+        RunningAgent agent = supervisor.agent();
         return agent == null ? unknown(host, incarnation) : agent.host().fate(host, incarnation);
     }
 
@@ -252,7 +267,7 @@ public final class Member implements AutoCloseable {
      * {@code FENCED}. Your own scheduler records this number before it starts a VM here. It is empty in shadow mode.
      */
     public OptionalLong protectedIncarnation() {
-        Agent agent = supervisor.agent();
+        RunningAgent agent = supervisor.agent();
         PoolStatus status = agent == null ? null : agent.online();
         if (status == null || !status.armed()) {
             return OptionalLong.empty();
@@ -388,7 +403,7 @@ public final class Member implements AutoCloseable {
      * member then keeps running. The host remains one of the pool's {@link #hosts}, and a new member can join again.
      */
     public CompletableFuture<Void> leave() {
-        return commands.run("let %s leave", null, () -> procedures.run(new Departure(world.nanoTime(), false)));
+        return commands.run("let %s leave", null, () -> procedures.run(new LeaveProcedure(world.nanoTime(), false)));
     }
 
     /**
@@ -516,7 +531,7 @@ public final class Member implements AutoCloseable {
      */
     @Override
     public void close() {
-        CompletableFuture<Void> done = procedures.run(new Departure(world.nanoTime(), true));
+        CompletableFuture<Void> done = procedures.run(new LeaveProcedure(world.nanoTime(), true));
         world.await(done);
         world.await(keeper.flush());
         try {
@@ -935,7 +950,7 @@ public final class Member implements AutoCloseable {
     /** Ends a member that the application no longer waits for. */
     private void abandon() {
         supervisor.finishIfIdle();
-        var unused = procedures.run(new Departure(world.nanoTime(), true)).exceptionally(failure -> {
+        var unused = procedures.run(new LeaveProcedure(world.nanoTime(), true)).exceptionally(failure -> {
             if (failure instanceof LivesetException) {
                 abandon(); // Nobody else can close it.
             }

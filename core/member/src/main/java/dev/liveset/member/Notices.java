@@ -6,7 +6,9 @@ import dev.liveset.VmId;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.fencing.VerdictCode;
-import dev.liveset.member.JournalEntry.Field;
+import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalEntry.Field;
+import dev.liveset.member.journal.JournalLink;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.VmRecord;
 import java.util.Comparator;
@@ -57,7 +59,7 @@ final class Notices {
                 || news instanceof PoolNews.FoundDead
                 || news instanceof PoolNews.HostLeft;
         boolean isSeenByAll = news instanceof PoolNews.DiskLost || news instanceof PoolNews.NetworkLost;
-        return isEnd || isSeenByAll && !JournalKeeper.records(status)
+        return isEnd || isSeenByAll && !JournalLink.records(status)
                 ? Optional.empty()
                 : Optional.of(ofHost(self, news.sentence(), nowMillis));
     }

@@ -3,6 +3,7 @@ package dev.liveset.member;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
+import dev.liveset.member.support.RegionReader;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;

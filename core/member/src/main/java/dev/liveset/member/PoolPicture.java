@@ -13,6 +13,7 @@ import dev.liveset.failover.Protection;
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.failover.targets.Coverage;
 import dev.liveset.failover.targets.Targets;
+import dev.liveset.member.support.Lazy;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;

@@ -5,6 +5,7 @@ import dev.liveset.VmId;
 import dev.liveset.Words;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.RackTolerance;
+import dev.liveset.member.support.Lazy;
 import dev.liveset.recovery.PoolTable;
 import java.time.Instant;
 import java.util.Comparator;

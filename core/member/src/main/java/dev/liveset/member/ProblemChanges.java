@@ -1,7 +1,9 @@
 package dev.liveset.member;
 
 import dev.liveset.fencing.VerdictCode;
-import dev.liveset.member.JournalEntry.Field;
+import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalEntry.Field;
+import dev.liveset.member.journal.JournalLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;

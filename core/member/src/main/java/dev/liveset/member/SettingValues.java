@@ -4,6 +4,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
+import dev.liveset.member.support.Tasks;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;

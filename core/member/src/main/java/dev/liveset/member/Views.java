@@ -7,6 +7,10 @@ import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.agent.LivesetReport;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.member.supervisor.RunningAgent;
+import dev.liveset.member.supervisor.Supervisor;
+import dev.liveset.member.support.MemberSettings;
+import dev.liveset.member.support.Tasks;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
@@ -58,7 +62,7 @@ final class Views {
         if (status == null) {
             return tasks.call(this::offline);
         }
-        Agent agent = supervisor.agent();
+        RunningAgent agent = supervisor.agent();
         CompletableFuture<List<Manifest>> read = supervisor.readManifests(agent.pool());
         return (status.statefileAccess() ? read : tasks.within(read, LOST_STATEFILE_NANOS, List.<Manifest>of()))
                 .thenCompose(manifests -> report(agent)
@@ -66,11 +70,11 @@ final class Views {
     }
 
     /** Completes on the agent's thread, or with null if the agent does not answer. */
-    private CompletableFuture<LivesetReport> report(Agent agent) {
+    private CompletableFuture<LivesetReport> report(RunningAgent agent) {
         return tasks.within(agent.host().report().exceptionally(ended -> null), REPORT_NANOS, null);
     }
 
-    private PoolView online(Agent agent, PoolStatus last, List<Manifest> manifests, LivesetReport report) {
+    private PoolView online(RunningAgent agent, PoolStatus last, List<Manifest> manifests, LivesetReport report) {
         if (supervisor.view() == null) {
             return offline();
         }
@@ -172,7 +176,7 @@ final class Views {
 
     /** Does not read the statefile, so that monitoring keeps working while the storage hangs. */
     CompletableFuture<String> metrics() {
-        Agent agent = supervisor.agent();
+        RunningAgent agent = supervisor.agent();
         if (agent == null
                 || agent.host().status() == null
                 || agent.host().ended().isDone()) {

@@ -14,6 +14,8 @@ import dev.liveset.agent.PoolStatus;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
+import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalLog;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
@@ -102,14 +104,14 @@ class StateChangesTest {
 
     private List<String> of(VmId vm) {
         List<String> newestFirst = new ArrayList<>();
-        log.history().stream()
+        Journal.events(log.history()).stream()
                 .filter(event -> event.vm().equals(Optional.of(vm.uuid())))
                 .forEach(event -> newestFirst.add(0, event.message()));
         return newestFirst;
     }
 
     private Failover failover() {
-        return Failover.in(log.history()).get(0);
+        return Failover.in(Journal.events(log.history())).get(0);
     }
 
     @Test
@@ -134,7 +136,7 @@ class StateChangesTest {
         assertEquals(
                 List.of("db restarted on h2, 21 s after h3 failed.", "db was running on h3 when that host failed."),
                 of(DB).subList(0, 2));
-        assertEquals(1, Failover.in(log.history()).size());
+        assertEquals(1, Failover.in(Journal.events(log.history())).size());
     }
 
     @Test
@@ -175,7 +177,7 @@ class StateChangesTest {
                         "web started on h1.",
                         "web was added to the pool."),
                 of(WEB));
-        assertTrue(Failover.in(log.history()).isEmpty());
+        assertTrue(Failover.in(Journal.events(log.history())).isEmpty());
     }
 
     @Test

@@ -599,7 +599,7 @@ public enum PlantedBug {
             edit("recovery/master/AssignmentRule", "MAY_STILL_CLAIM(true, false,", "MAY_STILL_CLAIM(true, true,")),
     /** A member allows a reboot once the master has accepted it. It should wait until its host has left the pool. */
     REBOOT_BEFORE_LEAVING(edit(
-            "member/Drain",
+            "member/lifecycle/Drain",
             "Step step = watch.judge(now);",
             "if (forReboot) { return Step.done(); } Step step = watch.judge(now);"));
 

@@ -1,0 +1,113 @@
+package dev.liveset.member.journal;
+
+import dev.liveset.HostSet;
+import dev.liveset.PoolConfig;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.codec.JournalCodec;
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.heartbeat.HeartbeatChannel;
+import dev.liveset.member.MemberWorld;
+import dev.liveset.member.support.Chore;
+import dev.liveset.member.support.Lazy;
+import dev.liveset.runtime.net.SharedChannel;
+import java.nio.ByteBuffer;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.function.Supplier;
+
+/** Runs a {@link JournalExchange} over the heartbeat channel of the member's current agent. */
+public final class JournalLink {
+    private static final long ROUND_NANOS = 20_000_000L;
+    private static final int MOST_WAITING = 512;
+
+    private record Datagram(int source, ByteBuffer bytes) {}
+
+    private record Connection(SharedChannel channel, Lazy<JournalCodec> codec, Lazy<JournalExchange> exchange) {}
+
+    private final JournalStore store;
+    private final MemberWorld world;
+    private final Supplier<PoolStatus> online;
+    private final Chore round;
+    private final Queue<Datagram> received = new ArrayBlockingQueue<>(MOST_WAITING);
+    private volatile Connection connection;
+
+    /** @param online returns null while this host is not in the liveset */
+    public JournalLink(JournalStore store, MemberWorld world, Supplier<PoolStatus> online) {
+        this.store = store;
+        this.world = world;
+        this.online = online;
+        round = Chore.of(world, ROUND_NANOS, this::exchange);
+        store.watch(round::request);
+    }
+
+    /** Returns the channel for the next agent, whose thread only copies the journal's datagrams. */
+    public HeartbeatChannel share(HeartbeatChannel channel, PoolConfig pool, int self, PoolKeys keys) {
+        SharedChannel shared = new SharedChannel(channel, JournalCodec::takes, this::onDatagram);
+        connection = new Connection(
+                shared,
+                new Lazy<>(() -> new JournalCodec(pool, self, keys)),
+                new Lazy<>(() -> new JournalExchange(store.log())));
+        return shared;
+    }
+
+    private void onDatagram(int source, ByteBuffer datagram) {
+        if (source >= 0
+                && received.offer(new Datagram(
+                        source,
+                        ByteBuffer.allocate(datagram.remaining()).put(datagram).flip()))) {
+            round.request();
+        }
+    }
+
+    /** Sends whatever is due. */
+    public void advance() {
+        round.request();
+    }
+
+    public boolean hasCaughtUp(PoolStatus status) {
+        JournalExchange exchange = connection.exchange.get();
+        exchange.talkTo(partners(status), world.nanoTime());
+        return exchange.hasCaughtUp(world.nanoTime());
+    }
+
+    /** The host that records for the pool. Without a master, somebody must still report that. */
+    private static int recorder(PoolStatus status) {
+        return status.master() >= 0 ? status.master() : HostSet.lowest(status.liveset());
+    }
+
+    /** Whether this host records for the pool; false for a null status. */
+    public static boolean records(PoolStatus status) {
+        return status != null && recorder(status) == status.host();
+    }
+
+    /** The recording host is the hub, so an entry costs one datagram for each host. */
+    private static long partners(PoolStatus status) {
+        if (status == null) {
+            return HostSet.EMPTY;
+        }
+        return records(status) ? HostSet.without(status.liveset(), status.host()) : HostSet.of(recorder(status));
+    }
+
+    private void exchange() {
+        Connection current = connection;
+        if (current == null) {
+            return;
+        }
+        JournalExchange exchange = current.exchange.get();
+        JournalCodec codec = current.codec.get();
+        long before = store.log().position();
+        exchange.talkTo(partners(online.get()), world.nanoTime());
+        for (int left = received.size(); left > 0; left--) {
+            Datagram datagram = received.remove();
+            byte[] content = codec.decode(datagram.bytes, datagram.source);
+            if (content != null) {
+                exchange.receive(datagram.source, content, world.nanoTime(), world.wallClockMillis());
+            }
+        }
+        exchange.send(
+                world.nanoTime(), (host, content) -> current.channel.sendLater(host, codec.encode(host, content)));
+        if (store.log().position() != before) {
+            store.onAdded();
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package dev.liveset.member.journal;
+
+import dev.liveset.HostSet;
+import dev.liveset.member.JournalEvent;
+import dev.liveset.member.journal.JournalEntry.Field;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * One host's copy of the journal. It keeps the newest entry of each topic however old that is, so that any host can
+ * continue the account. Thread-safe, without a clock or I/O.
+ */
+public final class JournalLog {
+    static final int CAPACITY = 10_000;
+
+    /** The log grows by this much before it is trimmed, and so many of the newest entries always stay. */
+    public static final int SLACK = 2_000;
+
+    /** In a full log, one VM that keeps crashing must not push out the history of the others. */
+    private static final int MOST_OF_A_SUBJECT = 50;
+
+    /** Stamps and positions follow the wall clock, so they still grow after the files were lost. */
+    private static final long PER_MILLI = 1_000;
+
+    private static final long GAP_MILLIS = 1_000;
+
+    /** An entry with its place in this log, from which a reader can continue. */
+    public record Positioned(JournalEntry entry, long position) {}
+
+    /** @param shown what a reader gets at this position; null for the repetition of something that it has had */
+    private record Item(Positioned event, Positioned shown) {}
+
+    private final NavigableMap<Long, Item> byPosition = new TreeMap<>();
+    private final Map<Integer, NavigableMap<Long, JournalEntry>> byAuthor = new TreeMap<>();
+    private final Map<String, JournalEntry> byTopic = new LinkedHashMap<>();
+    private final long[] stamps = new long[HostSet.MAX_HOSTS];
+    private long droppedPosition;
+    private long gapMillis = -GAP_MILLIS;
+    private int trimSize = CAPACITY + SLACK;
+    /** Null after a change. */
+    private List<Positioned> history;
+
+    /** Adds an entry of this host. */
+    public synchronized void record(int self, JournalEntry draft, long nowMillis) {
+        long stamp = Math.max(nowMillis * PER_MILLI, Arrays.stream(stamps).max().orElseThrow() + 1);
+        append(
+                draft.stamped(self, stamp, self == JournalEntry.LOCAL ? 0 : stamps[self])
+                        .fitted(),
+                nowMillis);
+    }
+
+    /**
+     * Adds another host's copy of an entry, and returns whether it was the next one of its author.
+     *
+     * @param base the sender has no entry of that author between this stamp and the entry
+     */
+    synchronized boolean copy(JournalEntry entry, long base, long nowMillis) {
+        long known = stamps[entry.author()];
+        if (base > known || entry.stamp() <= known) {
+            return false;
+        }
+        if (entry.previous() > known) {
+            noteLoss(nowMillis);
+        }
+        append(entry, nowMillis);
+        return true;
+    }
+
+    /** A trimmed log has many holes, and a host that copies it reports them together. */
+    synchronized void noteLoss(long nowMillis) {
+        if (Math.abs(nowMillis - gapMillis) >= GAP_MILLIS) {
+            gapMillis = nowMillis;
+            append(gap(nowMillis, 0).entry, nowMillis);
+        }
+    }
+
+    private static Positioned gap(long millis, long position) {
+        return new Positioned(JournalEntry.of(JournalEvent.Type.GAP, millis, "Some events are missing."), position);
+    }
+
+    synchronized void append(JournalEntry entry, long nowMillis) {
+        restore(Math.max(nowMillis * PER_MILLI, position() + 1), entry);
+        if (byPosition.size() >= trimSize) {
+            trim();
+        }
+    }
+
+    /** Adds an entry at a position above all others. */
+    synchronized void restore(long position, JournalEntry entry) {
+        Positioned event = new Positioned(entry, position);
+        String topic = entry.topic();
+        JournalEntry state = byTopic.get(topic);
+        // A former master's last entries can arrive after its successor's. They must not turn a reader's state back.
+        boolean isLate = state != null && order(entry, state) < 0;
+        Positioned shown = isLate ? gap(entry.millis(), position) : event;
+        byPosition.put(position, new Item(event, entry.repeats(state) ? null : shown));
+        if (!isLate && !topic.isEmpty()) {
+            byTopic.put(topic, entry);
+        }
+        if (entry.author() != JournalEntry.LOCAL) {
+            byAuthor.computeIfAbsent(entry.author(), any -> new TreeMap<>()).put(entry.stamp(), entry);
+            stamps[entry.author()] = entry.stamp();
+        }
+        history = null;
+    }
+
+    private static int order(JournalEntry one, JournalEntry other) {
+        int byStamp = Long.compare(one.stamp(), other.stamp());
+        return byStamp != 0 ? byStamp : Integer.compare(one.author(), other.author());
+    }
+
+    private void trim() {
+        List<Positioned> loose =
+                stored(0).stream().filter(event -> !mustStay(event.entry)).toList();
+        Map<String, Integer> counts = new HashMap<>();
+        loose.forEach(event -> counts.merge(subject(event), 1, Integer::sum));
+        List<Positioned> crowding = new ArrayList<>();
+        List<Positioned> others = new ArrayList<>();
+        for (Positioned event : loose.subList(0, Math.max(0, loose.size() - SLACK))) {
+            int newer = counts.merge(subject(event), -1, Integer::sum);
+            (newer >= MOST_OF_A_SUBJECT ? crowding : others).add(event);
+        }
+        Stream.concat(crowding.stream(), others.stream())
+                .limit(Math.max(0, loose.size() - CAPACITY))
+                .forEach(this::drop);
+        trimSize = byPosition.size() + SLACK;
+    }
+
+    private static String subject(Positioned event) {
+        String vm = event.entry.get(Field.VM);
+        return vm.isEmpty() ? event.entry.get(Field.HOST_NAME) : vm;
+    }
+
+    /** Without an author's newest entry, another host could never reach this one's {@link #stamps}. */
+    private boolean mustStay(JournalEntry entry) {
+        return entry.author() != JournalEntry.LOCAL && stamps[entry.author()] == entry.stamp()
+                || !entry.endsTopic() && entry.equals(byTopic.get(entry.topic()));
+    }
+
+    private void drop(Positioned event) {
+        byPosition.remove(event.position());
+        byTopic.remove(event.entry.topic(), event.entry);
+        if (event.entry.author() != JournalEntry.LOCAL) {
+            byAuthor.get(event.entry.author()).remove(event.entry.stamp());
+        }
+        noteDropped(event.position());
+    }
+
+    synchronized void noteDropped(long position) {
+        droppedPosition = Math.max(droppedPosition, position);
+    }
+
+    /** Returns the highest position that was trimmed, or 0. */
+    synchronized long droppedPosition() {
+        return droppedPosition;
+    }
+
+    public synchronized long position() {
+        return byPosition.isEmpty() ? 0 : byPosition.lastKey();
+    }
+
+    /** Returns everything after the position, with repetitions. */
+    synchronized List<Positioned> stored(long after) {
+        return byPosition.tailMap(after, false).values().stream()
+                .map(Item::event)
+                .toList();
+    }
+
+    /** Returns what a reader at the position gets. A position that this log never had counts as the beginning. */
+    public synchronized List<Positioned> after(long position, long nowMillis) {
+        boolean isForeign = position > droppedPosition && !byPosition.containsKey(position);
+        long from = isForeign ? 0 : position;
+        List<Positioned> events = new ArrayList<>();
+        if (isForeign || position < droppedPosition) {
+            events.add(gap(nowMillis, from));
+        }
+        byPosition.tailMap(from, false).values().stream()
+                .map(Item::shown)
+                .filter(Objects::nonNull)
+                .forEach(events::add);
+        return Collections.unmodifiableList(events);
+    }
+
+    /** Returns the events in an order that does not depend on when they arrived. */
+    public synchronized List<Positioned> history() {
+        if (history == null) {
+            List<Positioned> events = new ArrayList<>(stored(0));
+            boolean hasGap =
+                    events.removeIf(event -> event.entry.type() == JournalEvent.Type.GAP) || droppedPosition > 0;
+            events.sort((one, other) -> order(one.entry, other.entry));
+            List<Positioned> distinct = new ArrayList<>();
+            if (hasGap) {
+                distinct.add(gap(byPosition.firstEntry().getValue().event.entry.millis(), 0));
+            }
+            Map<String, JournalEntry> states = new HashMap<>();
+            for (Positioned event : events) {
+                String topic = event.entry.topic();
+                if (topic.isEmpty() || !event.entry.repeats(states.put(topic, event.entry))) {
+                    distinct.add(event);
+                }
+            }
+            history = Collections.unmodifiableList(distinct);
+        }
+        return history;
+    }
+
+    /** Returns the newest entry of a topic, or null. */
+    public synchronized JournalEntry state(String topic) {
+        return byTopic.get(topic);
+    }
+
+    /** Returns the newest entry of each topic that has not ended. */
+    public synchronized Map<String, JournalEntry> states() {
+        Map<String, JournalEntry> open = new LinkedHashMap<>(byTopic);
+        open.values().removeIf(JournalEntry::endsTopic);
+        return open;
+    }
+
+    /** Returns the newest stamp of each author. */
+    synchronized long[] stamps() {
+        return stamps.clone();
+    }
+
+    /** Returns the oldest entry that a host with these stamps lacks, or null. */
+    synchronized JournalEntry nextFor(long[] theirs) {
+        JournalEntry oldest = null;
+        for (int author = 0; author < stamps.length; author++) {
+            if (stamps[author] > theirs[author]) {
+                JournalEntry next =
+                        byAuthor.get(author).higherEntry(theirs[author]).getValue();
+                oldest = oldest == null || order(next, oldest) < 0 ? next : oldest;
+            }
+        }
+        return oldest;
+    }
+}

@@ -1,0 +1,180 @@
+package dev.liveset.member.lifecycle;
+
+import dev.liveset.VmId;
+import dev.liveset.recovery.Capabilities;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.CommandResult.Status;
+import dev.liveset.recovery.PoolCommand;
+import java.util.Set;
+
+/**
+ * Takes a host out of the pool, for maintenance or a reboot. The master moves the VMs, and the host then leaves. This
+ * host also leaves without a master if it has no VMs. Before a reboot it stops the VMs that the pool leaves here,
+ * because the machine shuts down regardless.
+ */
+public final class Drain implements Procedure {
+    /** The target that stands for this host, whose index may not be known yet. */
+    public static final int SELF = -1;
+
+    private static final long LIMIT_NANOS = 900 * SECOND;
+    /** How long a command is repeated while the pool removes a host or elects a master. */
+    private static final long ROUND_NANOS = 120 * SECOND;
+
+    private static final long PATIENCE_NANOS = 30 * SECOND;
+
+    private enum Progress {
+        /** This host has not been in the pool since the call. */
+        OUTSIDE,
+        ASKING,
+        /** A master may have accepted the command. */
+        IN_DOUBT,
+        ORDERED
+    }
+
+    private final long begunNanos;
+    private final int target;
+    private final boolean forReboot;
+    private Progress progress = Progress.OUTSIDE;
+    /** Null while {@code OUTSIDE}. */
+    private DrainProgress watch;
+    /** The master that was asked last. */
+    private int master = -1;
+
+    public Drain(long nowNanos, int target, boolean forReboot) {
+        begunNanos = nowNanos;
+        this.target = target;
+        this.forReboot = forReboot;
+    }
+
+    @Override
+    public Goal goal() {
+        return target == SELF ? Goal.STAY_OUT : Goal.NOTHING;
+    }
+
+    @Override
+    public int wantedManifest() {
+        if (target != SELF) {
+            return target;
+        }
+        return progress == Progress.ORDERED ? -1 : master;
+    }
+
+    /** Returns the host's VMs that were not running elsewhere when it left. */
+    public Set<VmId> stranded() {
+        return watch == null ? Set.of() : watch.stranded();
+    }
+
+    @Override
+    public Step next(Situation now, Step last, CommandResult answer) {
+        long spentNanos = now.nowNanos() - begunNanos;
+        Situation.Stage stage = now.stage();
+        if (last instanceof Step.StayOut) {
+            return new Step.Finish(answer);
+        } else if (last instanceof Step.Order && answer.status() == Status.DONE) {
+            progress = Progress.ORDERED;
+        } else if (answer.status() == Status.UNKNOWN && progress == Progress.ASKING) {
+            progress = Progress.IN_DOUBT;
+        }
+        if (watch != null && now.status() != null) {
+            watch.see(now);
+        }
+        if (stage == Situation.Stage.ENDED) {
+            return fail("The member has ended.");
+        } else if (spentNanos >= LIMIT_NANOS) {
+            return fail("The host has not left the pool in time. Check the pool's problems.");
+        } else if (stage == Situation.Stage.SWITCHING || stage.isBlind() && spentNanos < BLIND_NANOS) {
+            return Step.Plain.WAIT;
+        } else if (!stage.isInPool()) {
+            return outsideThePool(now);
+        }
+        if (progress == Progress.OUTSIDE) {
+            progress = Progress.ASKING;
+            watch = new DrainProgress(now, index(now), forReboot);
+        }
+        if (last == Step.Plain.LEAVE_WITH_VMS) {
+            return fail(answer.sentence());
+        }
+        return progress == Progress.ORDERED ? await(now) : ask(now, last, answer);
+    }
+
+    private Step outsideThePool(Situation now) {
+        if (target != SELF) {
+            return fail("This host is not in the pool; use one that is.");
+        } else if (now.stage() == Situation.Stage.PARKED) {
+            return Step.done();
+        } else if (now.stage() == Situation.Stage.STARTING) {
+            return new Step.Leave(PATIENCE_NANOS);
+        } else if (progress != Progress.OUTSIDE && now.stage() != Situation.Stage.LEFT) {
+            return fail("This host has gone offline. Check the pool from another host.");
+        } else if (progress != Progress.OUTSIDE && now.intent().isInMaintenance(now.self())) {
+            return Step.done();
+        }
+        return new Step.StayOut(
+                forReboot ? MemberLifecycle.Absence.UNTIL_REBOOT : MemberLifecycle.Absence.UNTIL_RECALLED);
+    }
+
+    private Step ask(Situation now, Step last, CommandResult answer) {
+        boolean couldNotLeave = last instanceof Step.Leave && answer.status() == Status.REFUSED;
+        if (target == SELF && now.schedulerHasVms()) {
+            return fail(VMS_RUN);
+        } else if (target == SELF && forReboot) {
+            return beforeReboot(now, couldNotLeave, answer);
+        } else if (couldNotLeave) {
+            return fail(answer.sentence());
+        } else if (target == SELF && !now.managesVms()) {
+            return new Step.Leave(PATIENCE_NANOS);
+        } else if (!(last instanceof Step.Order) || isWorthRepeating(now, answer)) {
+            return order(now);
+        } else if (target == SELF && now.intent().isInMaintenance(now.self())) {
+            progress = Progress.ORDERED;
+            return Step.Plain.WAIT;
+        }
+        boolean hasNoPool =
+                answer.status() == Status.NOT_MASTER || !now.status().statefileAccess();
+        return target == SELF && hasNoPool && watch.isEmpty()
+                ? new Step.Leave(PATIENCE_NANOS)
+                : fail(answer.sentence());
+    }
+
+    /** Keeps trying even if the pool refuses. */
+    private Step beforeReboot(Situation now, boolean couldNotLeave, CommandResult answer) {
+        if (watch.isEmpty() && !couldNotLeave) {
+            return new Step.Leave(PATIENCE_NANOS);
+        }
+        boolean isMasterTooOld = answer.status() == Status.NOT_MASTER
+                && now.status().master() == master
+                && now.manifest() != null
+                && !Capabilities.of(now.manifest()).followsIntent();
+        return isMasterTooOld ? Step.Plain.LEAVE_WITH_VMS : order(now);
+    }
+
+    private boolean isWorthRepeating(Situation now, CommandResult answer) {
+        return (answer.equals(CommandResult.POOL_BUSY) || answer.status() == Status.UNKNOWN)
+                && now.status().statefileAccess()
+                && now.nowNanos() - begunNanos < ROUND_NANOS;
+    }
+
+    private Step order(Situation now) {
+        master = now.status().master();
+        int host = index(now);
+        return new Step.Order(
+                forReboot ? PoolCommand.leaveForReboot(host) : PoolCommand.maintenance(host), PATIENCE_NANOS);
+    }
+
+    private Step await(Situation now) {
+        Step step = watch.judge(now);
+        return target == SELF && forReboot && step instanceof Step.Finish ? Step.Plain.LEAVE_WITH_VMS : step;
+    }
+
+    private int index(Situation now) {
+        return target == SELF ? now.self() : target;
+    }
+
+    private Step fail(String why) {
+        return switch (progress) {
+            case OUTSIDE, ASKING -> Step.refused(why);
+            case IN_DOUBT -> Step.unknown("The command may still take effect. " + why);
+            case ORDERED -> Step.unknown("The command remains in effect. " + why);
+        };
+    }
+}

@@ -1,0 +1,146 @@
+package dev.liveset.member.lifecycle;
+
+import dev.liveset.HostSet;
+import dev.liveset.Phase;
+import dev.liveset.VmId;
+import dev.liveset.Words;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Follows the VMs of a host that is being drained, and decides when waiting no longer helps. Pure. */
+final class DrainProgress {
+    /** How long to wait for a host that has no VMs left for the master to move or stop. */
+    private static final long IDLE_NANOS = 20 * Procedure.SECOND;
+    /** Until then, the table may show the failures of an earlier attempt. */
+    private static final long FIRST_TRY_NANOS = 10 * Procedure.SECOND;
+
+    private record Guest(VmRecord vm, boolean runs) {
+        /** A VM that has come back counts once it is running again. */
+        boolean isStuck() {
+            return vm.hold() == VmRecord.Hold.CANNOT_MOVE || vm.hold().isStuck() && runs;
+        }
+
+        boolean isBusy() {
+            return vm.desiredRunning() || !runs;
+        }
+    }
+
+    private final int host;
+    private final String name;
+    private final boolean forReboot;
+    private final List<Guest> hosted;
+    private List<Guest> guests = List.of();
+    private PoolTable table;
+    private Long orderedNanos;
+    private long busyNanos;
+    private boolean wasMarked;
+
+    DrainProgress(Situation now, int host, boolean forReboot) {
+        this.host = host;
+        this.forReboot = forReboot;
+        name = now.pool().host(host).name();
+        see(now);
+        hosted = HostSet.contains(now.status().liveset(), host) ? guests : List.of();
+    }
+
+    void see(Situation now) {
+        table = now.status().table();
+        if (host != now.self() && now.manifest() == null) {
+            busyNanos = now.nowNanos();
+            return;
+        }
+        guests = new ArrayList<>();
+        for (Claim claim :
+                host == now.self() ? now.status().claims() : now.manifest().claims()) {
+            VmRecord vm = table.find(claim.vm());
+            if (vm != null) {
+                guests.add(new Guest(vm, claim.state() == ClaimState.RUNNING && vm.move() == null));
+            }
+        }
+    }
+
+    boolean isEmpty() {
+        return guests.isEmpty();
+    }
+
+    /** Returns whether to wait on, once the master has accepted the command. */
+    Step judge(Situation now) {
+        PoolStatus status = now.status();
+        if (orderedNanos == null) {
+            orderedNanos = now.nowNanos();
+            busyNanos = now.nowNanos();
+        }
+        boolean isMarked = table.intent().isDraining(host);
+        wasMarked |= isMarked;
+        boolean isOut = host != now.self() && !HostSet.contains(status.liveset() & ~status.excluded(), host);
+        if (isOut && (wasMarked || forReboot)) {
+            return Step.done();
+        } else if (wasMarked && !isMarked) {
+            return Step.unknown("Another command has brought " + name + " back in the meantime.");
+        }
+        boolean isMoving = table.vms().stream().anyMatch(vm -> vm.hold().isMoving());
+        boolean isStuck = !isMoving && !isEmpty() && guests.stream().allMatch(Guest::isStuck);
+        if (isStuck && !forReboot && now.nowNanos() - orderedNanos > FIRST_TRY_NANOS) {
+            return Step.unknown(whyStuck());
+        }
+        boolean isSettled = status.statefileAccess()
+                && status.master() >= 0
+                && status.phase() == Phase.STARTED
+                && HostSet.isSubset(status.liveset(), status.hbdomain());
+        if (!isSettled || isMoving || guests.stream().anyMatch(Guest::isBusy)) {
+            busyNanos = now.nowNanos();
+        }
+        if (now.nowNanos() - busyNanos <= IDLE_NANOS) {
+            return Step.Plain.WAIT;
+        }
+        return Step.unknown(
+                isEmpty()
+                        ? name + " has no VMs left, but is still in the pool. The command remains in effect."
+                        : "These VMs should be stopped, but are running on " + name + ": " + names(guests)
+                                + ". The host leaves once you have stopped them.");
+    }
+
+    private String whyStuck() {
+        List<Guest> returned = guests.stream()
+                .filter(guest -> guest.vm.hold() == VmRecord.Hold.RETURNED)
+                .toList();
+
+        if (!returned.isEmpty()) {
+            return "Some VMs did not start on any other host and are back on " + name + ", which stays in the pool: "
+                    + names(returned) + ". Fix the cause and repeat this command, or cancel the maintenance.";
+        }
+        String cold = table.hostAttributes(host).isSet(Attribute.COLD_MOVES)
+                ? ""
+                : "To restart VMs elsewhere if their live migration fails, set cold-moves=yes for " + name + ". ";
+        return "Some VMs cannot migrate, so " + name + " stays in the pool: " + names(guests) + ". " + cold
+                + "The pool keeps trying until you cancel the maintenance.";
+    }
+
+    private static String names(List<Guest> some) {
+        return Words.few(some.stream().map(guest -> guest.vm.name()).toList());
+    }
+
+    Set<VmId> stranded() {
+        return hosted.stream()
+                .map(guest -> guest.vm.vm())
+                .filter(this::hasNotArrived)
+                .collect(Collectors.toSet());
+    }
+
+    private boolean hasNotArrived(VmId id) {
+        VmRecord vm = table.find(id);
+        return vm != null
+                && vm.shouldRun()
+                && (vm.hold().isMoving()
+                        || vm.hold() == VmRecord.Hold.RESUME
+                        || vm.assignment() != null && vm.assignment().host() == host);
+    }
+}

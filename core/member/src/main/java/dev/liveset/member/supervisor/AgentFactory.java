@@ -1,0 +1,106 @@
+package dev.liveset.member.supervisor;
+
+import dev.liveset.HostConfig;
+import dev.liveset.HostId;
+import dev.liveset.LivesetException;
+import dev.liveset.PoolConfig;
+import dev.liveset.fencing.KeptWatchdog;
+import dev.liveset.fencing.Watchdog;
+import dev.liveset.heartbeat.HeartbeatChannel;
+import dev.liveset.member.MemberWorld;
+import dev.liveset.member.support.MemberSettings;
+import dev.liveset.runtime.LivesetHost;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Builds a member's agents, each with a heartbeat channel and a statefile of its own. They share the watchdog. */
+final class AgentFactory {
+    private final MemberSettings settings;
+    private final MemberWorld world;
+    /** Null if the host takes no part in configuration changes. */
+    private final Consumer<PoolConfig> onChange;
+
+    /** Null in shadow mode. */
+    private final KeptWatchdog kept;
+
+    private final BooleanSupplier isLetIn;
+
+    /** Adds the member's own observers to each agent. */
+    private final BiConsumer<LivesetHost.Builder, PoolConfig> observe;
+
+    /** Lets the journal use each agent's channel. */
+    private final BiFunction<HeartbeatChannel, PoolConfig, HeartbeatChannel> share;
+
+    AgentFactory(
+            MemberSettings settings,
+            MemberWorld world,
+            Consumer<PoolConfig> onChange,
+            BooleanSupplier isLetIn,
+            BiConsumer<LivesetHost.Builder, PoolConfig> observe,
+            BiFunction<HeartbeatChannel, PoolConfig, HeartbeatChannel> share) {
+        this.share = share;
+        this.observe = observe;
+        kept = settings.watchdog() == null ? null : new KeptWatchdog(settings.watchdog());
+        this.isLetIn = isLetIn;
+        this.settings = settings;
+        this.world = world;
+        this.onChange = onChange;
+    }
+
+    /** Throws {@link LivesetException} if the host cannot start now. Nothing is left open in that case. */
+    LivesetHost build(PoolConfig pool, HostId self) {
+        requireAdmitted(pool, self);
+        LivesetHost.Builder builder = LivesetHost.builder()
+                .pool(pool, self)
+                .statefiles(disk -> settings.open(world, disk))
+                .stateDirectory(settings.directory())
+                .maxVms(MemberSettings.MAX_VMS) // The agent reads the actual limit from the statefile.
+                .keys(settings.keys());
+        if (onChange != null) {
+            builder.goesOn(settings.runDirectory()).changes(onChange);
+        }
+        if (isLetIn.getAsBoolean()) {
+            builder.letIn();
+        }
+        settings.custom().accept(builder);
+        observe.accept(builder, pool);
+        HeartbeatChannel channel = settings.heartbeat() == null
+                ? world.openChannel(pool, pool.indexOf(self))
+                : settings.heartbeat().apply(pool);
+        Watchdog watchdog = null;
+        try {
+            if (kept != null) {
+                watchdog = kept.lend();
+                builder.watchdog(watchdog);
+            }
+            return world.build(builder.heartbeat(share.apply(channel, pool)), pool);
+        } catch (RuntimeException e) {
+            channel.close();
+            if (watchdog != null) {
+                watchdog.close();
+            }
+            throw e;
+        }
+    }
+
+    /** Call this after the last agent has ended. */
+    void close() {
+        if (kept != null) {
+            kept.release();
+        }
+    }
+
+    private void requireAdmitted(PoolConfig pool, HostId self) {
+        HostConfig given = settings.self();
+        boolean isListed = pool.hosts().stream().anyMatch(host -> host.id().equals(self) && !host.isVacant());
+        if (given != null && !isListed) {
+            throw new LivesetException(
+                    LivesetException.Code.CANNOT_JOIN_EXISTING_LIVESET,
+                    "Pool '" + pool.name() + "' has not admitted host " + given.name() + " (" + self.uuid()
+                            + "). Call Member.admit on a host that is in the pool."
+                            + " If the statefile has moved, give this host the new disk.");
+        }
+    }
+}

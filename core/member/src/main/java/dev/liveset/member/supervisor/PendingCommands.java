@@ -1,0 +1,213 @@
+package dev.liveset.member.supervisor;
+
+import dev.liveset.agent.Command;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.member.MemberWorld;
+import dev.liveset.member.support.Call;
+import dev.liveset.member.support.Tasks;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.CommandResult.Status;
+import dev.liveset.recovery.Operation;
+import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.PoolOrders;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Carries the application's pool commands across a change of the pool. While one agent replaces another, new commands
+ * wait. Those that the old agent has left unanswered go to the new one, in their order.
+ */
+public final class PendingCommands implements PoolOrders.Route {
+    private static final int MAX_PENDING = 1000;
+    private static final long POLL_NANOS = 50_000_000L;
+    private static final long SWITCH_NANOS = 30_000_000_000L;
+    /** Short, because a command that changes nothing may not produce a new table. */
+    private static final long NEXT_TABLE_NANOS = 2_000_000_000L;
+
+    private static final class Pending {
+        final PoolCommand command;
+        final long rank;
+        final long sinceNanos;
+        final Call<CommandResult> call = new Call<>();
+        /** The agent that has the command; null while it waits. */
+        RunningAgent agent;
+        /** The answer of an agent that ended while the command may have been under way, or null. */
+        CommandResult doubt;
+
+        Pending(PoolCommand command, long rank, long sinceNanos) {
+            this.command = command;
+            this.rank = rank;
+            this.sinceNanos = sinceNanos;
+        }
+    }
+
+    private final Supervisor supervisor;
+    private final Supplier<LivesetHost> host;
+    private final MemberWorld world;
+    private final Tasks tasks;
+    private final Set<Pending> pending = new LinkedHashSet<>();
+    private long lastRank;
+    /** The latest command that was answered. Repeating an earlier one could undo it. */
+    private long answeredRank;
+
+    private boolean isPolling;
+
+    /** @param host returns the current agent, or throws if there has been none */
+    public PendingCommands(Supervisor supervisor, Supplier<LivesetHost> host, MemberWorld world) {
+        this.supervisor = supervisor;
+        this.host = host;
+        this.world = world;
+        tasks = new Tasks(world);
+    }
+
+    @Override
+    public LivesetHost host() {
+        return host.get();
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> submit(PoolCommand command) {
+        LivesetHost current = host();
+        if (command instanceof PoolCommand.ConfirmHostDead) {
+            // The host that it names could restart while the command waits.
+            Call<CommandResult> call = new Call<>();
+            call.commit();
+            return tasks.publish(current.submit(new Command.ForPool(command)), call);
+        }
+        synchronized (this) {
+            if (pending.size() >= MAX_PENDING) {
+                return CompletableFuture.completedFuture(
+                        CommandResult.refused("Too many commands are under way; wait for their answers first."));
+            }
+            Pending added = new Pending(command, ++lastRank, world.nanoTime());
+            pending.add(added);
+            dispatch();
+            return added.call;
+        }
+    }
+
+    private synchronized void dispatch() {
+        RunningAgent agent = supervisor.agent();
+        boolean isReplacing = supervisor.isReplacing(agent);
+        for (Pending next : List.copyOf(pending)) {
+            boolean mustWait = next.agent == null
+                    ? isReplacing && world.nanoTime() - next.sinceNanos < SWITCH_NANOS
+                    : !next.agent.host().equals(agent.host());
+            if (mustWait) {
+                poll();
+                return;
+            } else if (next.agent == null) {
+                give(next, agent);
+            }
+        }
+    }
+
+    private void give(Pending next, RunningAgent agent) {
+        if (!next.call.commit()) {
+            pending.remove(next);
+        } else if (next.doubt != null && next.rank < answeredRank) {
+            finish(next, next.doubt);
+        } else {
+            next.agent = agent;
+            var unused =
+                    agent.host().submit(new Command.ForPool(next.command)).thenAccept(result -> onAnswer(next, result));
+        }
+    }
+
+    private void poll() {
+        if (!isPolling) {
+            isPolling = true;
+            world.schedule(POLL_NANOS, () -> {
+                synchronized (this) {
+                    isPolling = false;
+                    dispatch();
+                }
+            });
+        }
+    }
+
+    /** Every command sets a state, so giving it twice does no harm. A refusal does not tell what the first one did. */
+    private synchronized void onAnswer(Pending asked, CommandResult result) {
+        if (result.status() == Status.UNKNOWN && asked.doubt == null && supervisor.isChanging(asked.agent)) {
+            asked.doubt = result;
+            asked.agent = null;
+            poll();
+        } else {
+            finish(asked, asked.doubt == null || result.status() == Status.DONE ? result : asked.doubt);
+        }
+    }
+
+    private void finish(Pending asked, CommandResult result) {
+        pending.remove(asked);
+        answeredRank = Math.max(answeredRank, asked.rank);
+        world.schedule(0, () -> asked.call.complete(result));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> await(
+            BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+        long deadlineNanos = world.nanoTime() + limit.toNanos();
+        Supplier<Duration> left = () -> Duration.ofNanos(Math.max(0, deadlineNanos - world.nanoTime()));
+        return tasks.until(() -> !supervisor.isReplacing(supervisor.agent()), limit.toNanos())
+                .thenCompose(isReady -> {
+                    if (!isReady) {
+                        return CompletableFuture.completedFuture(new CommandResult(
+                                Status.UNKNOWN, "The pool is being changed; the command remains in effect."));
+                    }
+                    RunningAgent agent = supervisor.agent();
+                    return wait.apply(agent.host(), left.get())
+                            .thenCompose(result -> result.status() != Status.DONE
+                                            && supervisor.isChanging(agent)
+                                            && !left.get().isZero()
+                                    ? tasks.after(POLL_NANOS).thenCompose(any -> await(wait, left.get()))
+                                    : CompletableFuture.completedFuture(result));
+                });
+    }
+
+    /** Like {@link #submit}, but completes only when this host has read the table with the change. */
+    public CompletableFuture<CommandResult> submitAndRead(PoolCommand command) {
+        PoolStatus before = host().status();
+        long known = before == null ? 0 : before.table().sequence();
+        Call<CommandResult> call = new Call<>();
+        call.commit();
+        return tasks.publish(
+                submit(command)
+                        .thenCompose(result -> result.status() != Status.DONE
+                                ? CompletableFuture.completedFuture(result)
+                                : awaitTable(table -> table.sequence() > known, NEXT_TABLE_NANOS)
+                                        // If this host was behind, the next table is that of an earlier command.
+                                        .thenCompose(any -> awaitTable(table -> !lacks(table, command), SWITCH_NANOS))
+                                        .thenApply(any -> result)),
+                call);
+    }
+
+    private CompletableFuture<Boolean> awaitTable(Predicate<PoolTable> wanted, long limitNanos) {
+        return tasks.until(
+                () -> {
+                    PoolStatus view = supervisor.view();
+                    return view == null || wanted.test(view.table());
+                },
+                limitNanos);
+    }
+
+    /** Whether the table is from before the command added or removed its VM. */
+    static boolean lacks(PoolTable table, PoolCommand command) {
+        Operation operation = Operation.of(command);
+        if (operation instanceof Operation.DefineVm define) {
+            return table.find(define.vm().vm()) == null;
+        } else if (operation instanceof Operation.AddVm add) {
+            return table.find(add.vm().vm()) == null;
+        } else if (operation instanceof Operation.EditVm edit) {
+            return table.find(edit.values().vm()) == null;
+        }
+        return operation instanceof Operation.RemoveVm remove && table.find(remove.vm()) != null;
+    }
+}

@@ -1,0 +1,142 @@
+package dev.liveset.member.supervisor;
+
+import dev.liveset.Generation;
+import dev.liveset.LivesetException;
+import dev.liveset.LivesetException.Code;
+import dev.liveset.PoolAddresses;
+import dev.liveset.PoolConfig;
+import dev.liveset.codec.FormatGuard;
+import dev.liveset.codec.PoolRecord;
+import dev.liveset.codec.StatefileFormat;
+import dev.liveset.fencing.Watchdog;
+import dev.liveset.member.MemberWorld;
+import dev.liveset.member.support.MemberSettings;
+import dev.liveset.member.support.Tasks;
+import dev.liveset.statefile.StatefileVdi;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Finds out which pool a statefile belongs to, for a host that has never been in one, and creates the pool if there is
+ * none. Of several hosts that try at the same time, only one creates it.
+ */
+final class PoolDiscovery {
+    private final MemberSettings settings;
+    private final MemberWorld world;
+    private final Tasks tasks;
+
+    PoolDiscovery(MemberSettings settings, MemberWorld world) {
+        this.settings = settings;
+        this.world = world;
+        tasks = new Tasks(world);
+    }
+
+    /** Returns some configuration of the pool, which need not be the current one. */
+    CompletableFuture<PoolConfig> discover(boolean mayCreate) {
+        CompletableFuture<Void> created = settings.newPool() == null || !mayCreate ? tasks.after(0) : createIfMissing();
+        return created.thenCompose(any -> tasks.call(this::read));
+    }
+
+    /**
+     * A disk has no atomic way to create something. Each host therefore writes a claim, and waits until the claim of
+     * any other host that found the disk blank must have arrived. The last claim wins.
+     */
+    private CompletableFuture<Void> createIfMissing() {
+        return tasks.call(this::createOrClaim)
+                .thenCompose(claimed -> claimed == null
+                        ? CompletableFuture.completedFuture(null)
+                        : tasks.atLeast(claimed.timings().statefileTimeoutNanos())
+                                .thenCompose(any -> tasks.call(() -> formatIfWon(claimed))));
+    }
+
+    /** Returns the pool for which this host has claimed the disk, or null if nothing is left to do. */
+    private PoolConfig createOrClaim() throws IOException {
+        MemberSettings.NewPool wanted = settings.newPool();
+        PoolConfig pool = new PoolConfig(
+                wanted.name(),
+                Generation.parse(world.newGeneration().toString()),
+                List.of(settings.self()),
+                wanted.timings(),
+                PoolConfig.Mode.STRICT);
+        if (settings.heartbeat() == null && PoolAddresses.problem(pool) != null) {
+            throw new LivesetException(Code.INVALID_CONFIG, PoolAddresses.problem(pool));
+        }
+        long bytes = StatefileFormat.sizeBytes(pool, wanted.maxVms());
+        boolean isPath = settings.opener() == null || settings.place().startsWith("/");
+        if (isPath && world.createFile(settings.place(), bytes, disk -> format(disk, requireRunnable(pool)))) {
+            return null;
+        }
+        try (StatefileVdi disk = settings.open(world, "")) {
+            if (!PoolRecord.isBlank(disk)) {
+                return null;
+            }
+            world.makeRoom(settings.place(), bytes);
+            if (disk.sizeBytes() < bytes) {
+                throw new LivesetException(
+                        Code.INVALID_CONFIG,
+                        "The statefile " + settings.place() + " has " + disk.sizeBytes() + " bytes, but the pool needs "
+                                + bytes + "; give a larger disk or allow fewer VMs.");
+            }
+            if (disk instanceof FormatGuard guard) {
+                guard.requireFormattable(bytes);
+            }
+            requireRunnable(pool);
+            if (!PoolRecord.isBlank(disk)) { // Again, because the claim must follow this check promptly.
+                return null;
+            }
+            PoolRecord.claim(disk, pool, settings.keys());
+            return pool;
+        }
+    }
+
+    /** The statefile overrides the settings, so a mistake that reached it could not be corrected there any more. */
+    private PoolConfig requireRunnable(PoolConfig pool) {
+        if (settings.heartbeat() == null) {
+            world.openChannel(pool, 0).close();
+        }
+        if (settings.watchdog() != null) {
+            try (Watchdog watchdog = settings.watchdog().get()) {
+                watchdog.checkTimeout(pool.timings().watchdogTimeoutNanos());
+            }
+        }
+        return pool;
+    }
+
+    private Void formatIfWon(PoolConfig pool) throws IOException {
+        try (StatefileVdi disk = settings.open(world, "")) {
+            PoolConfig winner = PoolRecord.read(disk, settings.keys());
+            if (winner != null && winner.generation().equals(pool.generation()) && !PoolRecord.isInUse(disk)) {
+                format(disk, pool);
+            }
+            return null;
+        }
+    }
+
+    private void format(StatefileVdi disk, PoolConfig pool) throws IOException {
+        PoolRecord.format(disk, pool, settings.newPool().maxVms(), settings.keys());
+    }
+
+    private PoolConfig read() throws IOException {
+        try (StatefileVdi disk = settings.open(world, "")) {
+            if (!PoolRecord.isInUse(disk)) {
+                throw new LivesetException(
+                        Code.CANNOT_ACCESS_STATEFILE,
+                        "The statefile " + settings.place() + " holds no pool yet. "
+                                + (PoolRecord.isBlank(disk)
+                                        ? "Start one host with createIfMissing."
+                                        : "If no other host is creating one, check that this is the right disk, and"
+                                                + " erase it."));
+            }
+            PoolConfig found = PoolRecord.read(disk, settings.keys());
+            if (found == null) {
+                throw new LivesetException(
+                        Code.INVALID_STATEFILE,
+                        "No pool configuration can be read from " + settings.place()
+                                + ". Check that it is the pool's statefile and that this host has the pool's key. If"
+                                + " it was formatted by hand, pass its configuration to Member.Builder.pool.");
+            }
+            return found;
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package dev.liveset.member.supervisor;
+
+import dev.liveset.Edition;
+import dev.liveset.HostSet;
+import dev.liveset.IoReason;
+import dev.liveset.LivesetException;
+import dev.liveset.LivesetException.Code;
+import dev.liveset.PoolConfig;
+import dev.liveset.codec.PoolEditions;
+import dev.liveset.codec.PoolWordFile;
+import dev.liveset.member.MemberWorld;
+import dev.liveset.member.support.MemberSettings;
+import dev.liveset.member.support.Tasks;
+import dev.liveset.runtime.NewDiskNote;
+import dev.liveset.runtime.StateFiles;
+import dev.liveset.statefile.PoolWord;
+import dev.liveset.statefile.StatefileVdi;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Finds the pool's current configuration, which may have changed while this host was out. It also saves the
+ * configuration of the last agent, so that a new process can resume while the statefile is unavailable.
+ */
+final class PoolLocator {
+    static final String FILE = "edition";
+    private static final long FIRST_READ_NANOS = 2_000_000_000L;
+    private static final long WRITE_NANOS = 500_000_000L;
+
+    /**
+     * The result of a search.
+     *
+     * @param isGuessed whether the configuration is only the last one known, which the statefile has not confirmed
+     */
+    record Found(PoolConfig pool, boolean isGuessed) {}
+
+    private final MemberSettings settings;
+    private final MemberWorld world;
+    private final Tasks tasks;
+    private final StateFiles files;
+    private final LivesetWatch liveset = new LivesetWatch();
+    /** The pool as it was formatted, as far as this host knows. Null until it knows its pool. */
+    private volatile PoolConfig first;
+
+    private volatile boolean hasDiscovered;
+
+    PoolLocator(MemberSettings settings, MemberWorld world) {
+        this.settings = settings;
+        this.world = world;
+        tasks = new Tasks(world);
+        files = world.stateFiles(settings.directory());
+    }
+
+    /** The first search of a process. It does not wait long, because a previous process may have armed the watchdog. */
+    CompletableFuture<Found> findFirst() {
+        byte[] saved = readSaved();
+        PoolWord word = saved == null ? null : PoolWordFile.decode(saved);
+        PoolConfig given = settings.pool();
+        if (given == null && word == null) {
+            if (saved != null && saved.length > 0) {
+                throw new LivesetException(
+                        Code.INVALID_CONFIG,
+                        "The file " + files.path(FILE) + ", which says which pool this host belongs to, is damaged."
+                                + " Check that the pool's statefile is available, and remove the file.");
+            }
+            return new PoolDiscovery(settings, world).discover(!hasDiscovered).thenCompose(some -> {
+                hasDiscovered = true;
+                first = some.withEdition(Edition.FIRST);
+                return new Search(first).run().thenApply(found -> found.isGuessed() ? new Found(some, true) : found);
+            });
+        }
+        // A host that remembers a pool never creates another. Its storage may just not be mounted yet.
+        first = given == null ? word.held().withEdition(Edition.FIRST) : given;
+        boolean isOurs = word != null && word.held().generation().equals(first.generation());
+        Found guess = new Found(isOurs ? word.held() : first, true);
+        // The first disk may be long gone, or its forwarding address signed with a key that was dropped.
+        CompletableFuture<Found> search = new Search(guess.pool(), isOurs || saved != null && saved.length == 0).run();
+        if (saved != null) {
+            world.schedule(FIRST_READ_NANOS, () -> search.complete(guess));
+        }
+        return search.thenApply(found -> found.isGuessed() ? guess : found);
+    }
+
+    /** Returns whether the pool is known only from the statefile, and not from a setting or the state directory. */
+    boolean hasDiscovered() {
+        return hasDiscovered;
+    }
+
+    /** Searches from the last known configuration, however long the storage takes. */
+    CompletableFuture<PoolConfig> findAgain(PoolConfig known) {
+        Search search = new Search(known);
+        return search.run().thenCompose(found -> {
+            liveset.onRead(world.nanoTime(), found.isGuessed() ? null : search.lastRead);
+            // The pool may have moved from the last known statefile to the one that the settings now name.
+            CompletableFuture<Found> named =
+                    found.isGuessed() ? new Search(first).run() : CompletableFuture.completedFuture(found);
+            return named.thenApply(other -> number(other.pool()) > number(found.pool()) ? other.pool() : found.pool())
+                    .thenApply(newest -> number(newest) == number(known) ? known : newest);
+        });
+    }
+
+    /** Returns whether the searches so far show that no liveset is running. */
+    boolean findsNoLiveset(PoolConfig pool) {
+        return liveset.isSilentFor(pool.timings().statefileTimeoutNanos());
+    }
+
+    private static long number(PoolConfig pool) {
+        return pool.edition().number();
+    }
+
+    private byte[] readSaved() {
+        try {
+            return files.read(FILE);
+        } catch (IOException e) {
+            if (settings.pool() != null) {
+                return new byte[0];
+            }
+            throw new LivesetException(
+                    Code.INVALID_LOCALHOST_STATE,
+                    "The file " + files.path(FILE) + " cannot be read (" + IoReason.of(e)
+                            + "); check this host's state directory.",
+                    e);
+        }
+    }
+
+    /** Saves the configuration of the agent that has just started. */
+    synchronized void save(PoolConfig pool) {
+        boolean isGiven = settings.pool() != null && number(pool) == 0;
+        byte[] bytes = isGiven ? new byte[0] : PoolWordFile.encode(new PoolWord(number(pool), pool, null, 0));
+        try {
+            if (!Arrays.equals(bytes, files.read(FILE))) {
+                files.replace(FILE, bytes);
+            }
+        } catch (IOException e) {
+            // The statefile has it too, and the agent reports a state directory that cannot be written.
+        }
+    }
+
+    /** Follows the statefile from disk to disk. If the hosts on a disk disagree, it reads that disk again later. */
+    private final class Search {
+        private final PoolConfig known;
+        private final boolean mayResume;
+        private final Map<String, PoolEditions> earlier = new HashMap<>();
+        private PoolEditions lastRead;
+        private boolean isGuessed;
+        private long waitNanos;
+
+        Search(PoolConfig known) {
+            this(known, false);
+        }
+
+        /** @param mayResume whether to return {@code known} as a guess, instead of waiting to confirm it */
+        Search(PoolConfig known, boolean mayResume) {
+            this.known = known;
+            this.mayResume = mayResume;
+        }
+
+        CompletableFuture<Found> run() {
+            isGuessed = false;
+            waitNanos = 0;
+            return tasks.call(() -> NewDiskNote.follow(known, files, this::newestOn))
+                    .thenCompose(pool -> waitNanos == 0
+                            ? CompletableFuture.completedFuture(new Found(pool, isGuessed))
+                            : tasks.after(waitNanos).thenCompose(any -> run()));
+        }
+
+        /** Returns null if the disk cannot be read, or must be read again. */
+        private PoolConfig newestOn(String name) {
+            if (waitNanos > 0) {
+                return null;
+            }
+            try (StatefileVdi disk = settings.open(world, name)) {
+                PoolEditions now = PoolEditions.read(disk, first, settings.keys());
+                lastRead = now;
+                PoolEditions before = earlier.get(name);
+                if (before != null || now.areSame()) {
+                    return before == null ? now.newest(0) : now.unlessMoved(now.newestSince(before), this::lookAt);
+                }
+                if (mayResume && known.slotsWithOtherIds(now.newest(0)) == HostSet.EMPTY) {
+                    isGuessed = true;
+                    return null;
+                }
+                earlier.put(name, now); // Only the hosts that are still writing count.
+                waitNanos = 2 * now.newest(0).timings().statefileIntervalNanos() + WRITE_NANOS;
+            } catch (IOException | RuntimeException e) {
+                isGuessed = true; // The start fails for the same reason, and reports it.
+                return e instanceof IOException ? forwardedFrom(name) : null;
+            }
+            return null;
+        }
+
+        /** The pool may have left this disk because of its bad blocks. Returns null if the disk does not say so. */
+        private PoolConfig forwardedFrom(String name) {
+            try (StatefileVdi disk = settings.open(world, name)) {
+                PoolConfig moved = PoolEditions.forwardingAddress(disk, first, settings.keys());
+                return moved != null && number(moved) > number(known) ? moved : null;
+            } catch (IOException | RuntimeException e) {
+                return null;
+            }
+        }
+
+        /** Reads a disk that the pool may have stopped using. Returns null if it is gone. */
+        private PoolConfig lookAt(String name) {
+            try (StatefileVdi disk = settings.open(world, name)) {
+                return PoolEditions.read(disk, first, settings.keys()).newest(0);
+            } catch (IOException | RuntimeException e) {
+                return null;
+            }
+        }
+    }
+}

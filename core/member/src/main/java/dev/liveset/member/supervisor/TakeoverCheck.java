@@ -1,0 +1,66 @@
+package dev.liveset.member.supervisor;
+
+import dev.liveset.IoReason;
+import dev.liveset.LivesetException;
+import dev.liveset.PoolConfig;
+import dev.liveset.codec.PoolWordFile;
+import dev.liveset.codec.StatefileFormat;
+import dev.liveset.member.support.LocalFiles;
+import dev.liveset.member.support.MemberSettings;
+import dev.liveset.runtime.FileStatefileVdi;
+import dev.liveset.runtime.StateFiles;
+import dev.liveset.statefile.PoolWord;
+import dev.liveset.statefile.StatefileVdi;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Checks the settings of a new process while the old one still runs, so that a mistake in them resets nothing. */
+public final class TakeoverCheck {
+    private static final String PROBE = "takeover-check";
+
+    private TakeoverCheck() {}
+
+    public static void run(MemberSettings settings) {
+        Path directory = settings.directory();
+        PoolConfig pool;
+        try {
+            byte[] saved = new LocalFiles(directory).read(PoolLocator.FILE);
+            PoolWord word = saved == null ? null : PoolWordFile.decode(saved);
+            pool = word == null ? settings.pool() : word.held();
+            probe(directory);
+            directory = settings.runDirectory();
+            probe(directory);
+        } catch (IOException e) {
+            throw refused("The directory " + directory + " cannot be written: " + IoReason.of(e) + ".");
+        }
+        if (pool == null) {
+            throw refused("No member has run with the directory " + settings.directory() + ".");
+        }
+        if (settings.self() != null) {
+            int index = PoolEditor.placeOf(pool, settings.self().id());
+            if (index < 0 || !Files.exists(directory.resolve("life-" + pool.idOf(index)))) {
+                throw refused("No member with this id has run with the run directory " + directory + ".");
+            }
+        }
+        String place = settings.resolve(pool.edition().statefile().disk());
+        try (StatefileVdi disk = settings.opener() == null
+                ? FileStatefileVdi.open(Path.of(place))
+                : settings.opener().apply(place)) {
+            StatefileFormat.inspect(disk, pool, settings.keys());
+        } catch (IOException e) {
+            throw refused("The statefile " + place + " cannot be used: " + IoReason.of(e) + ".");
+        }
+    }
+
+    private static void probe(Path directory) throws IOException {
+        StateFiles files = new LocalFiles(directory);
+        files.replace(PROBE, new byte[1]);
+        files.remove(PROBE);
+    }
+
+    private static LivesetException refused(String why) {
+        return new LivesetException(
+                LivesetException.Code.INVALID_LOCALHOST_STATE, "A new process could not take over. " + why);
+    }
+}

@@ -1,0 +1,55 @@
+package dev.liveset.member.support;
+
+import dev.liveset.HostConfig;
+import dev.liveset.PoolConfig;
+import dev.liveset.Timings;
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.fencing.Watchdog;
+import dev.liveset.heartbeat.HeartbeatChannel;
+import dev.liveset.member.MemberWorld;
+import dev.liveset.runtime.LivesetHost;
+import dev.liveset.statefile.StatefileVdi;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The settings of {@code Member.Builder}, frozen when the member starts. The builder documents each of them.
+ *
+ * @param opener null for the world's statefiles
+ * @param self null if the hooks identify the host
+ * @param pool null if the configuration is read from the statefile
+ * @param newPool null if the member never creates a pool
+ * @param watchdog null in shadow mode, or if {@code custom} sets one
+ * @param heartbeat null for the world's channel
+ * @param hasVms whether the application's scheduler has VMs on this host
+ */
+public record MemberSettings(
+        String place,
+        Function<String, StatefileVdi> opener,
+        HostConfig self,
+        PoolConfig pool,
+        NewPool newPool,
+        Path directory,
+        Path runDirectory,
+        PoolKeys keys,
+        Supplier<Watchdog> watchdog,
+        Function<PoolConfig, HeartbeatChannel> heartbeat,
+        BooleanSupplier hasVms,
+        Consumer<LivesetHost.Builder> custom) {
+    public static final int MAX_VMS = 65_536;
+
+    /** The pool to create on an empty statefile. */
+    public record NewPool(String name, Timings timings, int maxVms) {}
+
+    /** Resolves the name of a disk in the pool's configuration. The empty name means the member's own setting. */
+    public String resolve(String disk) {
+        return disk.isEmpty() ? place : disk;
+    }
+
+    public StatefileVdi open(MemberWorld world, String disk) {
+        return opener == null ? world.openStatefile(resolve(disk)) : opener.apply(resolve(disk));
+    }
+}

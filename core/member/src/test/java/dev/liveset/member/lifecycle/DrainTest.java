@@ -1,0 +1,90 @@
+package dev.liveset.member.lifecycle;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.liveset.Generation;
+import dev.liveset.HostConfig;
+import dev.liveset.HostId;
+import dev.liveset.Phase;
+import dev.liveset.PoolConfig;
+import dev.liveset.PoolState;
+import dev.liveset.TimingPresets;
+import dev.liveset.VmId;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmSpec;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** A host that mistakes its master for an older release stops its VMs itself, and the pool forgets why they stopped. */
+class DrainTest {
+    private static final CommandResult NOT_TAKEN = new CommandResult(CommandResult.Status.NOT_MASTER, "Ask h1.");
+    private static final VmId VM = new VmId(0, 1);
+    private static final PoolConfig POOL = new PoolConfig(
+            "p",
+            Generation.parse(new UUID(1, 1).toString()),
+            List.of(host(0), host(1)),
+            TimingPresets.balanced(),
+            PoolConfig.Mode.STRICT);
+
+    @Test
+    void shouldStopItsVmsForARebootIfTheMasterCannotDrainAHost() {
+        assertEquals(Step.Plain.LEAVE_WITH_VMS, afterSilenceOf(master(false)));
+    }
+
+    @Test
+    void shouldAskAgainIfACapableOrUnknownMasterIsSilent() {
+        assertInstanceOf(Step.Order.class, afterSilenceOf(master(true)));
+        assertInstanceOf(Step.Order.class, afterSilenceOf(null));
+    }
+
+    private static Step afterSilenceOf(Manifest master) {
+        PoolTable table = new PoolTable(
+                65,
+                1,
+                true,
+                0,
+                List.of(),
+                List.of(VmSpec.builder(VM, "db").memoryMib(1).build().record(POOL)));
+        List<Claim> claims = List.of(new Claim(VM, new Permit(65, 1, 0, 1), ClaimState.RUNNING));
+        PoolStatus status = new PoolStatus(
+                0, Phase.STARTED, PoolState.ACTIVE, 3, 3, 3, 3, 0, true, false, 1, true, 0, 0, table, claims, true);
+        Situation now = new Situation(0, Situation.Stage.ONLINE, POOL, 0, status, true, false, null, master);
+        Drain drain = new Drain(0, Drain.SELF, true);
+        return drain.next(now, drain.next(now, Step.Plain.WAIT, CommandResult.OK), NOT_TAKEN);
+    }
+
+    private static Manifest master(boolean isRecent) {
+        return new Manifest(
+                1,
+                1,
+                1,
+                0,
+                0,
+                true,
+                1,
+                0,
+                1,
+                List.of(),
+                List.of(),
+                0,
+                true,
+                false,
+                List.of(),
+                0,
+                true,
+                isRecent,
+                Manifest.Fitness.FIT);
+    }
+
+    private static HostConfig host(int index) {
+        return new HostConfig(HostId.of(new UUID(1, index)), "h" + index, List.of());
+    }
+}
