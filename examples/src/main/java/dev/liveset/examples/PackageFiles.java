@@ -15,7 +15,7 @@ import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine;
 
 /** Generates the files of the Debian package that derive from the tool and its manual. The build runs it in examples/. */
-final class PackageFiles {
+public final class PackageFiles {
     private PackageFiles() {}
 
     /** @param arguments the directory for the files */

@@ -23,7 +23,7 @@ public final class CliPool {
     private final Path directory;
     private final List<String> shell;
 
-    record Answer(int code, String text) {}
+    public record Answer(int code, String text) {}
 
     /**
      * The shell finds the tool as {@code liveset}.
@@ -36,24 +36,24 @@ public final class CliPool {
         program("liveset", "#!/bin/sh\nexec '" + String.join("' '", PackagedTool.command(64)) + "' \"$@\"\n");
     }
 
-    static int freePort() throws IOException {
+    public static int freePort() throws IOException {
         try (ServerSocket probe = new ServerSocket(0)) {
             return probe.getLocalPort();
         }
     }
 
-    void program(String name, String text) throws IOException {
+    public void program(String name, String text) throws IOException {
         Path file = Files.writeString(directory.resolve(name), text);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     }
 
-    void done(String script) throws Exception {
+    public void done(String script) throws Exception {
         Answer answer = type(script);
         assertEquals(0, answer.code(), () -> script + "\n" + answer.text());
     }
 
     /** Asks until the answer fits, and returns that one. */
-    String await(String question, Predicate<String> fits) throws Exception {
+    public String await(String question, Predicate<String> fits) throws Exception {
         long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         String last = "";
         while (System.nanoTime() - limit < 0) {
@@ -67,7 +67,7 @@ public final class CliPool {
         throw new AssertionError("'" + question + "' still says:\n" + last + logs());
     }
 
-    Answer type(String script) throws Exception {
+    public Answer type(String script) throws Exception {
         Path said = Files.createTempFile(directory, "said", "");
         List<String> command = new ArrayList<>(shell);
         command.add("cd '" + directory + "'\n" + script);
@@ -82,7 +82,7 @@ public final class CliPool {
         return new Answer(process.exitValue(), Files.readString(said, StandardCharsets.UTF_8));
     }
 
-    String logs() throws Exception {
+    public String logs() throws Exception {
         return type("tail -n 30 *.log */*.log").text();
     }
 
@@ -93,7 +93,7 @@ public final class CliPool {
     }
 
     /** Every instance of the only VM that ever ran, and where, as its disk tells. */
-    List<String> instances() throws IOException {
+    public List<String> instances() throws IOException {
         return Files.readAllLines(LiveFiles.named(directory, ".*\\.disk").get(0)).stream()
                 .map(line -> line.replaceFirst(" [^ ]*$", ""))
                 .distinct()

@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Lists the files of running processes. {@code Files.walk} fails if a file is renamed or closed while it looks. */
-final class LiveFiles {
+public final class LiveFiles {
 
     private LiveFiles() {}
 
     /** The files below a directory whose names match a regular expression. */
-    static List<Path> named(Path directory, String regex) {
+    public static List<Path> named(Path directory, String regex) {
         List<Path> found = new ArrayList<>();
         File[] entries = directory.toFile().listFiles();
         for (File entry : entries == null ? new File[0] : entries) {
@@ -28,7 +28,7 @@ final class LiveFiles {
     }
 
     /** What a descriptor in {@code /proc} points to, or the empty string if it has been closed. */
-    static String target(Path descriptor) throws IOException {
+    public static String target(Path descriptor) throws IOException {
         try {
             return Files.readSymbolicLink(descriptor).toString();
         } catch (NoSuchFileException closed) {

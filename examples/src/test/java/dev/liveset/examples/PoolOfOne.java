@@ -9,16 +9,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A pool file for a single host on this machine, and the command line of that host. */
-final class PoolOfOne {
+public final class PoolOfOne {
     static final String ID = "00000000-0000-4000-8000-000000000001";
-    static final String ADDRESS = "127.0.0.31";
+    public static final String ADDRESS = "127.0.0.31";
 
-    final Path file;
-    final Path statefile;
-    final int port;
+    public final Path file;
+    public final Path statefile;
+    public final int port;
     private final Path directory;
 
-    PoolOfOne(Path directory) throws IOException {
+    public PoolOfOne(Path directory) throws IOException {
         this.directory = directory;
         file = directory.resolve("pool.properties");
         statefile = directory.resolve("statefile.img");
@@ -29,7 +29,7 @@ final class PoolOfOne {
     }
 
     /** Writes the pool file with another value for one of its entries. */
-    void write(String key, String value) throws IOException {
+    public void write(String key, String value) throws IOException {
         StringBuilder text = new StringBuilder();
         for (String line : PoolFile.EXAMPLE.lines().toList()) {
             String name = line.substring(0, line.indexOf('=')).strip();
@@ -41,11 +41,11 @@ final class PoolOfOne {
         Files.writeString(file, text);
     }
 
-    void format() throws IOException {
+    public void format() throws IOException {
         StatefileFormatter.format(PoolFile.read(file));
     }
 
-    String[] host(String... more) {
+    public String[] host(String... more) {
         String[] all = new String[7 + more.length];
         all[0] = "host";
         all[1] = "--pool";

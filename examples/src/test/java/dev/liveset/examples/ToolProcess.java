@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** The tool as a user starts it: a process of the packaged jar, with its output as it comes. */
-final class ToolProcess implements AutoCloseable {
+public final class ToolProcess implements AutoCloseable {
     private final Process process;
     private final PrintStream in;
     private final List<String> lines = new ArrayList<>();
@@ -28,17 +28,17 @@ final class ToolProcess implements AutoCloseable {
         }
     }
 
-    static ToolProcess start(String... arguments) throws IOException {
+    public static ToolProcess start(String... arguments) throws IOException {
         return start(true, arguments);
     }
 
     /** Follows any other program in the same way. */
-    static ToolProcess of(String... command) throws IOException {
+    public static ToolProcess of(String... command) throws IOException {
         return new ToolProcess(new ProcessBuilder(command).start(), true);
     }
 
     /** Like {@link #start}, but nobody ever reads what it writes to standard error. */
-    static ToolProcess startWithStoppedErrors(String... arguments) throws IOException {
+    public static ToolProcess startWithStoppedErrors(String... arguments) throws IOException {
         return start(false, arguments);
     }
 
@@ -50,69 +50,69 @@ final class ToolProcess implements AutoCloseable {
         return new ToolProcess(new ProcessBuilder(command).start(), readErrors);
     }
 
-    void order(String line) {
+    public void order(String line) {
         in.println(line);
     }
 
     /** Sends a signal by name, for example TERM. */
-    void signal(String name) throws IOException, InterruptedException {
+    public void signal(String name) throws IOException, InterruptedException {
         new ProcessBuilder("bash", "-c", "kill -" + name + " " + process.pid())
                 .start()
                 .waitFor();
     }
 
-    boolean alive() {
+    public boolean alive() {
         return process.isAlive();
     }
 
     /** The first line of its output that fits, waiting for it; throws when none comes. */
-    String awaitLine(Predicate<String> fits, long limitSeconds) throws InterruptedException {
+    public String awaitLine(Predicate<String> fits, long limitSeconds) throws InterruptedException {
         return await(lines, fits, limitSeconds);
     }
 
     /** The same among the lines from this number on. */
-    String awaitLine(int from, Predicate<String> fits, long limitSeconds) throws InterruptedException {
+    public String awaitLine(int from, Predicate<String> fits, long limitSeconds) throws InterruptedException {
         int[] index = {0};
         return await(lines, line -> index[0]++ >= from && fits.test(line), () -> index[0] = 0, limitSeconds);
     }
 
     /** How many lines it has written so far. */
-    int lineCount() {
+    public int lineCount() {
         synchronized (lines) {
             return lines.size();
         }
     }
 
     /** Its lines so far. */
-    List<String> lines() {
+    public List<String> lines() {
         synchronized (lines) {
             return List.copyOf(lines);
         }
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 
     /** The first line of its errors that fits, waiting for it; throws when none comes. */
-    String awaitError(Predicate<String> fits, long limitSeconds) throws InterruptedException {
+    public String awaitError(Predicate<String> fits, long limitSeconds) throws InterruptedException {
         return await(errors, fits, limitSeconds);
     }
 
-    int awaitExit(long limitSeconds) throws InterruptedException {
+    public int awaitExit(long limitSeconds) throws InterruptedException {
         if (!process.waitFor(limitSeconds, TimeUnit.SECONDS)) {
             throw new AssertionError("still running after " + limitSeconds + " s:\n" + output());
         }
         return process.exitValue();
     }
 
-    List<String> errors() {
+    public List<String> errors() {
         synchronized (lines) {
             return List.copyOf(errors);
         }
     }
 
-    String output() {
+    public String output() {
         synchronized (lines) {
             return String.join("\n", lines) + "\n" + String.join("\n", errors);
         }

@@ -1,0 +1,160 @@
+package dev.liveset.examples.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Compiles and runs every code block of the embedding guide. A block that begins with imports is a source file, and is
+ * compiled as it stands. The other blocks are the statements of one program, in the order of the page.
+ */
+class EmbeddingGuideTest {
+    private static final Path GUIDE = Path.of("..", "core", "docs", "EMBEDDING.md");
+    private static final Pattern TYPE = Pattern.compile("(?m)^(?:[a-z]+ )*(?:class|interface|record) (\\w+)");
+    private static final Pattern DEPENDENCY = Pattern.compile("(?s)<dependency>.*?</dependency>");
+    private static final Pattern OUR_TYPE = Pattern.compile("\\b[A-Z]\\w+\\b");
+
+    /** The second host never starts, so admitting it takes the whole join timeout. */
+    private static final String SHORTER = "Timings.builder().channels(Duration.ofMillis(100), Duration.ofSeconds(4))"
+            + ".watchdog(Duration.ofSeconds(8), Duration.ofSeconds(8)).pauseBudget(Duration.ofMillis(1500))"
+            + ".join(Duration.ofSeconds(20), Duration.ofSeconds(20)).build()";
+
+    @TempDir
+    static Path directory;
+
+    private static final List<String> FILES = new ArrayList<>();
+    private static URLClassLoader loader;
+
+    private static List<String> blocks(String language) throws IOException {
+        return Pattern.compile("(?ms)^```" + language + "\\n(.*?)^```$")
+                .matcher(Files.readString(GUIDE))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+    }
+
+    private static String typeName(String file) {
+        Matcher type = TYPE.matcher(file);
+        assertTrue(type.find(), file);
+        return type.group(1);
+    }
+
+    @BeforeAll
+    static void compile() throws IOException {
+        StringBuilder statements = new StringBuilder();
+        for (String block : blocks("java")) {
+            if (block.startsWith("import ")) {
+                FILES.add(block);
+            } else {
+                statements.append(block);
+            }
+        }
+        String program = DocumentedCodeTest.IMPORTS + "import java.util.concurrent.*;\n"
+                + "public class Program implements Callable<Void> { public Void call() throws Exception {\n"
+                + confine(statements.toString()) + "return null; }}";
+        List<String> arguments = new ArrayList<>(
+                List.of("-proc:none", "-cp", System.getProperty("java.class.path"), "-d", directory.toString()));
+        for (String file : Stream.concat(FILES.stream(), Stream.of(program)).toList()) {
+            arguments.add(Files.writeString(directory.resolve(typeName(file) + ".java"), file)
+                    .toString());
+        }
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments.toArray(String[]::new));
+        assertEquals(0, status, () -> errors.toString(StandardCharsets.UTF_8));
+        loader = new URLClassLoader(new URL[] {directory.toUri().toURL()}, EmbeddingGuideTest.class.getClassLoader());
+        loader.setDefaultAssertionStatus(true);
+    }
+
+    /** Moves every path into the test's directory, and every address to a free port of the loopback network. */
+    private static String confine(String code) throws IOException {
+        Files.createDirectories(directory.resolve("mnt/shared"));
+        try (DatagramSocket free = new DatagramSocket()) {
+            return code.replace("\"/", "\"" + directory + "/")
+                    .replaceAll("\"\\d+\\.\\d+\\.\\d+\\.(\\d+)\"", "\"127.0.0.$1\"")
+                    .replace("TimingPresets.balanced()", SHORTER)
+                    .replace("21694", String.valueOf(free.getLocalPort()));
+        }
+    }
+
+    @AfterAll
+    static void closeLoader() throws IOException {
+        if (loader != null) {
+            loader.close();
+        }
+    }
+
+    @Test
+    void shouldPassTheTestsThatItShows() throws ClassNotFoundException {
+        List<String> tests = FILES.stream()
+                .map(EmbeddingGuideTest::typeName)
+                .filter(name -> name.endsWith("Test"))
+                .toList();
+        assertTrue(tests.contains("FailoverTest"), tests::toString);
+        for (String name : tests) {
+            DocumentedCodeTest.assertPasses(loader.loadClass(name));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(300)
+    void shouldRunItsStatements() throws Exception {
+        ((Callable<?>) loader.loadClass("Program").getConstructor().newInstance()).call();
+        assertTrue(Files.exists(directory.resolve("mnt/shared/statefile")));
+    }
+
+    @Test
+    void shouldReachATestedFailoverInFortyLinesAndTenTypes() throws IOException {
+        String code = FILES.get(0) + FILES.get(1);
+        assertEquals("FailoverTest", typeName(FILES.get(1)));
+        assertTrue(code.lines().count() <= 40, code);
+        String ours = Files.readString(Path.of("../io-native/src/test/resources/dev/liveset/public-types.txt"));
+        Set<String> types = OUR_TYPE.matcher(code)
+                .results()
+                .map(word -> word.group())
+                .filter(word -> ours.contains("." + word + "\n"))
+                .collect(Collectors.toSet());
+        assertTrue(types.contains("TestPool") && types.size() <= 10, types::toString);
+    }
+
+    /** The build resolves the dependencies of these two projects, and the consumer inherits nothing from Liveset. */
+    @Test
+    void shouldNameOnlyDependenciesThatTheBuildUses() throws IOException {
+        String poms = (Files.readString(Path.of("consumer/pom.xml")) + Files.readString(Path.of("pom.xml")))
+                .replace("${project.version}", "0.4.0-SNAPSHOT")
+                .replaceAll("\\s", "");
+        List<String> named = DEPENDENCY
+                .matcher(String.join("", blocks("xml")))
+                .results()
+                .map(dependency -> dependency.group().replaceAll("\\s", ""))
+                .toList();
+        assertFalse(named.isEmpty());
+        assertEquals(
+                List.of(),
+                named.stream().filter(dependency -> !poms.contains(dependency)).toList());
+    }
+}

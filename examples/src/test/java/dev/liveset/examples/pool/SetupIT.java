@@ -1,0 +1,168 @@
+package dev.liveset.examples.pool;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import dev.liveset.LivesetException;
+import dev.liveset.examples.CommandRun;
+import dev.liveset.examples.ToolProcess;
+import dev.liveset.io.libvirt.LibvirtHypervisor;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** From nothing to a protected VM, with real daemons and libvirt's mock driver, in which a domain 'test' is running. */
+@Timeout(240)
+@Tag("slow")
+class SetupIT {
+    private static final String NEW_ID = "00000000-0000-4000-8000-000000000001";
+
+    @TempDir
+    Path directory;
+
+    private final List<ToolProcess> daemons = new ArrayList<>();
+    private final CommandRun tool = new CommandRun();
+
+    @BeforeEach
+    void requireLibvirt() {
+        try {
+            LibvirtHypervisor.builder(directory).build().close();
+        } catch (LivesetException e) {
+            abort(e.getMessage());
+        }
+    }
+
+    @AfterEach
+    void endDaemons() throws InterruptedException {
+        for (ToolProcess daemon : daemons) {
+            daemon.close();
+            daemon.awaitExit(30);
+        }
+    }
+
+    private static void assertSays(String expected, String output) {
+        assertTrue(output.contains(expected), output);
+    }
+
+    private String config(String host) {
+        return directory.resolve(host + ".conf").toString();
+    }
+
+    private String run(int code, String host, String... words) {
+        List<String> arguments = new ArrayList<>(List.of(words));
+        arguments.addAll(List.of("--config", config(host)));
+        tool.out.getBuffer().setLength(0);
+        tool.err.getBuffer().setLength(0);
+        assertEquals(code, tool.run(arguments.toArray(String[]::new)), () -> tool.out + "\n" + tool.err);
+        return tool.out + "" + tool.err;
+    }
+
+    private String setUp(int code, String host, String name, String ip, String... words) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(words));
+        arguments.addAll(List.of("--name", name, "--address", freeAddress(ip), "--memory", "16 GiB", "--no-watchdog"));
+        arguments.addAll(List.of(
+                "--set",
+                "state-dir=" + directory.resolve(host),
+                "--set",
+                "run-dir=" + directory.resolve("run-" + host)));
+        return run(code, host, arguments.toArray(String[]::new));
+    }
+
+    private static String freeAddress(String ip) throws IOException {
+        try (DatagramSocket probe = new DatagramSocket(0, InetAddress.getByName(ip))) {
+            return ip + ":" + probe.getLocalPort();
+        }
+    }
+
+    /** In a token of 0.2.0, the first field is the key file. */
+    private String asOfRelease2(String token) throws IOException {
+        byte[] packed = Base64.getUrlDecoder().decode(token.substring("lvt1-".length()));
+        String fields = new String(
+                new InflaterInputStream(new ByteArrayInputStream(packed)).readAllBytes(), StandardCharsets.UTF_8);
+        String old = Files.readString(directory.resolve("alpha.key")) + fields.substring(fields.indexOf('\0'));
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = new DeflaterOutputStream(bytes)) {
+            out.write(old.getBytes(StandardCharsets.UTF_8));
+        }
+        return "lvt1-" + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
+    }
+
+    private ToolProcess start(String host) throws Exception {
+        ToolProcess daemon = ToolProcess.start("host", "--config", config(host));
+        daemons.add(daemon);
+        daemon.awaitLine(line -> line.endsWith(" joined"), 90);
+        return daemon;
+    }
+
+    @Test
+    void shouldCreateAPoolProtectARunningVmAndAddAHost() throws Exception {
+        Path shared = directory.resolve("shared");
+        String[] create = {
+            "pool",
+            "create",
+            shared.toString(),
+            "--timings",
+            "fast",
+            "--set",
+            "libvirt=test:///default",
+            "--set",
+            "move-to=test:///default"
+        };
+        String created = setUp(0, "alpha", "alpha", "127.0.0.41", create);
+        String token = created.substring(created.indexOf("lvt1-")).strip();
+        assertEquals(
+                "rw-------",
+                PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("alpha.key"))));
+        assertSays("already holds data", setUp(1, "other", "other", "127.0.0.42", create));
+        ToolProcess alpha = start("alpha");
+        run(0, "alpha", "ha", "on");
+
+        assertSays("no such domain", run(1, "alpha", "vm", "protect", "missing"));
+        run(1, "alpha", "vm", "protect", "test", "order=soon");
+        assertFalse(run(0, "alpha", "vm", "list").contains("test"));
+        assertSays("keeps running on alpha", run(0, "alpha", "vm", "protect", "test", "order=2"));
+        assertSays("\"state\":\"runs\"", run(0, "alpha", "vm", "list", "--json"));
+        assertSays("is protected", run(0, "alpha", "vm", "protect", "test"));
+        assertSays("It keeps running", run(0, "alpha", "vm", "unprotect", "test"));
+        assertSays("There is no VM", run(1, "alpha", "vm", "unprotect", "test"));
+        assertSays("keeps running on alpha", run(0, "alpha", "vm", "protect", "test", "shutdown-timeout=5min"));
+        assertFalse(alpha.output().contains("test stopped"), alpha::output);
+
+        assertSays("has not joined", setUp(1, "beta", "alpha", "127.0.0.42", "pool", "join", token));
+        assertFalse(Files.exists(Path.of(config("beta"))));
+        setUp(0, "beta", "beta", "127.0.0.42", "pool", "join", asOfRelease2(token));
+        start("beta");
+        assertSays("was added", setUp(0, "beta", "beta", "127.0.0.42", "pool", "join", token));
+
+        String report = run(1, "beta", "doctor");
+        assertTrue(report.contains("PROBLEM  No watchdog is configured"), report);
+        assertTrue(report.contains("ok       This host reaches libvirt on alpha"), report);
+        assertTrue(report.contains("alpha\n  UNKNOWN  This host could not be checked from here"), report);
+
+        run(0, "alpha", "host", "add", "gamma", freeAddress("127.0.0.43"), "--id", NEW_ID);
+        String named = run(0, "beta", "pool", "token", "--for", "gamma");
+        setUp(0, "gamma", "gamma", "127.0.0.44", "pool", "join", named.substring(named.indexOf("lvt1-")));
+        assertSays(NEW_ID, Files.readString(Path.of(config("gamma"))));
+        assertSays(NEW_ID.replace("-", ""), run(0, "alpha", "host", "list", "--json"));
+    }
+}

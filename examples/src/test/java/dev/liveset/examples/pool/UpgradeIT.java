@@ -1,0 +1,118 @@
+package dev.liveset.examples.pool;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.liveset.daemon.admin.PackagedTool;
+import dev.liveset.examples.CliPool;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Upgrades three daemons of the last release one by one, under a running VM. */
+@Timeout(400)
+@Tag("slow")
+@EnabledIfSystemProperty(
+        named = UpgradeIT.RELEASED_JAR,
+        matches = ".+",
+        disabledReason = "needs the last release: -Dliveset.released.jar=/path/to/liveset.jar")
+class UpgradeIT {
+    static final String RELEASED_JAR = "liveset.released.jar";
+
+    private static final String POOL = """
+            pool       = Trial
+            generation = 6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b79
+            statefile  = statefile
+            vms        = 10
+            timings    = balanced
+            host.alpha = 00000000-0000-4000-8000-00000000000a 127.0.0.1:PORT
+            host.beta  = 00000000-0000-4000-8000-00000000000b 127.0.0.2:PORT
+            host.gamma = 00000000-0000-4000-8000-00000000000c 127.0.0.3:PORT
+            """;
+
+    /** Takes the program and the host. */
+    private static final String BEGIN = """
+            #!/bin/bash
+            setsid $1 host --config pool.conf --name $2 --state-dir $2 >>$2.log 2>&1 </dev/null &
+            echo $! >$2.pid
+            """;
+
+    @TempDir
+    Path directory;
+
+    private CliPool hosts;
+
+    @BeforeEach
+    void startTheReleasedPool() throws Exception {
+        hosts = new CliPool(directory, List.of("bash", "-c"));
+        hosts.program("begin", BEGIN);
+        hosts.program(
+                "released",
+                "#!/bin/sh\nexec '" + PackagedTool.command(64).get(0) + "' -XX:TieredStopAtLevel=1 -Xmx64m -jar '"
+                        + System.getProperty(RELEASED_JAR) + "' \"$@\"\n");
+        try (DatagramSocket free = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            Files.writeString(directory.resolve("pool.conf"), POOL.replace("PORT", "" + free.getLocalPort()));
+        }
+        hosts.done("released format --pool pool.conf && for h in alpha beta gamma; do begin released $h; done");
+        awaitAllHosts("alpha");
+        hosts.done("released ha on --state-dir alpha && released vm add web 64 MiB --state-dir alpha"
+                + " && released vm start web beta --state-dir alpha");
+        awaitVm("alpha", "beta");
+    }
+
+    @AfterEach
+    void endTheHosts() throws Exception {
+        hosts.end();
+    }
+
+    @Test
+    void aPoolOfMixedReleasesFailsOverAndNoUpgradeStopsTheVm() throws Exception {
+        upgrade("beta");
+        assertInstances(1);
+
+        hosts.done("kill -9 $(cat beta.pid)");
+        String old = awaitVm("alpha", "(alpha|gamma)").matches("(?s).*web +running +alpha.*") ? "alpha" : "gamma";
+        hosts.done("begin liveset beta");
+        awaitAllHosts("beta");
+        upgrade(old.equals("alpha") ? "gamma" : "alpha");
+        assertInstances(2);
+
+        hosts.done("kill -9 $(cat " + old + ".pid)");
+        awaitVm("beta", "(?!" + old + ")[a-z]+");
+        hosts.done("begin released " + old);
+        awaitAllHosts(old);
+        upgrade(old);
+        assertInstances(3);
+
+        String logs = hosts.type("cat *.log").text();
+        assertFalse(logs.contains("restored from"), logs);
+    }
+
+    private void upgrade(String host) throws Exception {
+        hosts.done("liveset host restart --state-dir " + host + " --by 'begin liveset " + host + "'");
+        awaitAllHosts(host);
+    }
+
+    private void awaitAllHosts(String asked) throws Exception {
+        hosts.await("liveset status --state-dir " + asked, text -> text.contains("3 of 3 hosts online"));
+    }
+
+    private String awaitVm(String asked, String host) throws Exception {
+        return hosts.await(
+                "liveset vm list --state-dir " + asked, text -> text.matches("(?s).*web +running +" + host + ".*"));
+    }
+
+    private void assertInstances(int expected) throws Exception {
+        List<String> instances = hosts.instances();
+        assertEquals(expected, instances.size(), instances::toString);
+    }
+}
