@@ -1,11 +1,13 @@
 /** Decides when and where each VM starts, so that it never runs twice. */
-@SuppressWarnings("module") // dev.liveset.host is compiled later.
+@SuppressWarnings("module") // The modules named after "to" are compiled later.
 module dev.liveset.recovery {
     requires transitive dev.liveset.base;
     requires transitive dev.liveset.planner;
     requires static org.jspecify;
 
     exports dev.liveset.recovery;
+    exports dev.liveset.recovery.settings to
+            dev.liveset.member;
 
     // A recording copies the agent's state by reflection, so every package must be open to the recorder.
     opens dev.liveset.recovery to
@@ -15,6 +17,8 @@ module dev.liveset.recovery {
     opens dev.liveset.recovery.master to
             dev.liveset.host;
     opens dev.liveset.recovery.regions to
+            dev.liveset.host;
+    opens dev.liveset.recovery.settings to
             dev.liveset.host;
     opens dev.liveset.recovery.support to
             dev.liveset.host;

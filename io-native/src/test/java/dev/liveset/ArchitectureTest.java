@@ -48,6 +48,8 @@ class ArchitectureTest {
     private static final Set<String> FACADES = Set.of(
             BASE + ".recovery.TableRecovery",
             BASE + ".recovery.VacantSlots",
+            BASE + ".recovery.VmList",
+            BASE + ".recovery.VmSpec",
             BASE + ".agent.HostAgent",
             BASE + ".agent.Fates");
 
@@ -75,6 +77,7 @@ class ArchitectureTest {
             Map.entry("failover", Set.of("")),
             Map.entry("failover.targets", Set.of("failover")),
             Map.entry("recovery", Set.of("", "failover")),
+            Map.entry("recovery.settings", Set.of("", "recovery")),
             Map.entry("recovery.support", Set.of("recovery")),
             Map.entry("recovery.regions", Set.of("", "recovery", "recovery.support")),
             Map.entry("recovery.local", Set.of("", "recovery", "recovery.support", "recovery.regions")),
@@ -135,6 +138,7 @@ class ArchitectureTest {
                     and(
                             A_HOST,
                             "failover.targets",
+                            "recovery.settings",
                             "runtime.files",
                             "member.lifecycle",
                             "member.support",

@@ -11,11 +11,12 @@ import dev.liveset.recovery.Operation;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
+import dev.liveset.recovery.settings.Notation;
+import dev.liveset.recovery.settings.VmFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -104,22 +105,26 @@ record CommandText(PoolConfig pool, PoolStatus status, long nowMillis) {
     }
 
     private String settings(VmRecord vm, Set<VmSetting> changed) {
-        return changed.stream()
-                .sorted()
-                .map(setting -> switch (setting) {
-                    case NAME -> "name=" + vm.name();
-                    case MEMORY -> "memory=" + vm.memoryMib() + " MiB";
-                    case PROTECTION -> "protection=" + vm.protection().name().toLowerCase(Locale.ROOT);
-                    case ORDER -> "order=" + vm.order();
-                    case START_DELAY -> "delay=" + vm.startDelayMillis() + " ms";
-                    case ALLOWED_HOSTS ->
-                        "hosts=" + String.join(",", pool.names(vm.allowedHosts() & pool.countedHosts()));
-                    case GROUP -> "group=" + vm.group();
-                    case HARD_GROUP -> "apart=" + (vm.hardGroup() ? "always" : "if-possible");
-                    case HALTED_STAYS_DOWN -> "stays-down=" + (vm.haltedStaysDown() ? "yes" : "no");
-                    case ATTRIBUTES -> attributes(vm.attributes());
-                })
-                .collect(Collectors.joining(" "));
+        List<String> pairs = new ArrayList<>();
+        for (VmFields field : VmFields.values()) {
+            if (changed.contains(field.setting())) {
+                pairs.add(field.key() + "=" + value(field, vm));
+            }
+        }
+        if (changed.contains(VmSetting.ATTRIBUTES)) {
+            pairs.add(attributes(vm.attributes()));
+        }
+        return String.join(" ", pairs);
+    }
+
+    /** The journal spells three values differently from a command. */
+    private String value(VmFields field, VmRecord vm) {
+        return switch (field) {
+            case PROTECTION -> vm.protection().name().toLowerCase(Locale.ROOT);
+            case DELAY -> vm.startDelayMillis() + " ms";
+            case HOSTS -> String.join(",", pool.names(vm.allowedHosts() & pool.countedHosts()));
+            default -> field.write(vm, Notation.COMMAND, pool);
+        };
     }
 
     private String attributes(Attributes changes) {

@@ -11,9 +11,10 @@ import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.VmList;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSpec;
+import dev.liveset.recovery.settings.ExportLines;
+import dev.liveset.recovery.settings.HostWords;
 import dev.liveset.runtime.PoolOrders;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +32,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Checks a whole export against the pool, and only then applies it. */
-@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
 final class PoolImport {
     /** Commands that are under way together share a write to the statefile. The master's queue must hold them all. */
     private static final int BATCH = 125;
@@ -42,7 +42,7 @@ final class PoolImport {
 
     private record Step(String subject, Supplier<CompletableFuture<CommandResult>> call) {}
 
-    private record Line(int number, VmList.Entry entry) {}
+    private record Line(int number, ExportLines.Entry entry) {}
 
     private final Member member;
     private final PoolOrders.Route route;
@@ -72,7 +72,7 @@ final class PoolImport {
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).stripLeading().trim();
             try {
-                if (line.matches("(?s)(host|pool)\\s.*")) {
+                if (ExportLines.isSettings(line)) {
                     readSettings(List.of(line.split("\\s+", -1)));
                 } else if (!line.isEmpty() && !line.startsWith("#")) {
                     readVm(i + 1, line);
@@ -93,14 +93,14 @@ final class PoolImport {
 
     private void readSettings(List<String> words) {
         if (words.get(0).equals("pool")) {
-            VmList.pairs(words.subList(1, words.size())).forEach(this::readPoolSetting);
+            ExportLines.pairs(words.subList(1, words.size())).forEach(this::readPoolSetting);
             return;
         }
         Attributes wanted =
-                SettingValues.attributes(Attribute.Scope.HOST, VmList.pairs(words.subList(2, words.size())), pool);
+                SettingValues.attributes(Attribute.Scope.HOST, ExportLines.pairs(words.subList(2, words.size())), pool);
         int host;
         try {
-            host = VmList.indexOf(words.get(1), pool);
+            host = HostWords.indexOf(words.get(1), pool);
         } catch (LivesetException e) {
             if (Attributes.NONE.merge(wanted).isEmpty()) {
                 return; // This pool lacks the host, but the line has nothing to restore.
@@ -132,7 +132,7 @@ final class PoolImport {
     }
 
     private void readVm(int number, String line) {
-        VmList.Entry entry = VmList.readLine(line, pool);
+        ExportLines.Entry entry = ExportLines.readLine(line, pool);
         Matcher setting = SETTING.matcher(line);
         if (setting.find(line.indexOf(NAME) + 1)) {
             throw SettingValues.invalid(
@@ -173,8 +173,8 @@ final class PoolImport {
         List<Step> starts = new ArrayList<>();
         List<String> changed = new ArrayList<>();
         List<String> leftRunning = new ArrayList<>();
-        List<VmList.Entry> entries = vms.values().stream().map(Line::entry).toList();
-        for (VmList.Entry entry : entries) {
+        List<ExportLines.Entry> entries = vms.values().stream().map(Line::entry).toList();
+        for (ExportLines.Entry entry : entries) {
             VmSpec vm = entry.vm();
             VmRecord former = known.get(vm.vm());
             if (former == null || !VmSpec.of(former, pool).equals(vm)) {
@@ -188,8 +188,8 @@ final class PoolImport {
             }
         }
         entries.stream()
-                .filter(VmList.Entry::toRun)
-                .map(VmList.Entry::vm)
+                .filter(ExportLines.Entry::toRun)
+                .map(ExportLines.Entry::vm)
                 .filter(vm -> !shouldRun(vm))
                 .sorted(Comparator.comparingInt(VmSpec::order))
                 .forEach(vm -> starts.add(step(vm.name(), new PoolCommand.StartVm(vm.vm(), -1))));

@@ -4,6 +4,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.NearestWord;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.VmSetting;
+import dev.liveset.recovery.settings.VmFields;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -22,28 +23,11 @@ public final class Setting {
     static final Setting TIMINGS =
             pool("timings", "NAME", "fast, balanced, patient, or XenServer's timeout, such as 60s.");
 
-    /** The settings that have fields of their own. Every newer one is an {@link Attribute}. */
-    private static final List<Setting> FIELDS = List.of(
-            vm(VmSetting.NAME, "name", "NAME", "The name that operators see."),
-            vm(VmSetting.MEMORY, "memory", "AMOUNT", "The memory that the VM needs, such as 4 GiB."),
-            vm(VmSetting.PROTECTION, "protection", "restart|best-effort|none", "When the pool restarts the VM."),
-            vm(VmSetting.ORDER, "order", "N", "Lower numbers start first, and -1 starts last."),
-            vm(VmSetting.START_DELAY, "delay", "TIME", "How long VMs of a later order wait for this one."),
-            vm(VmSetting.ALLOWED_HOSTS, "hosts", "HOST,HOST|all", "The hosts on which the VM may run."),
-            vm(VmSetting.GROUP, "group", "N", "VMs of one group run on different hosts; 0 for none."),
-            vm(VmSetting.HARD_GROUP, "apart", "always|if-possible", "How strictly its group is kept apart."),
-            vm(VmSetting.HALTED_STAYS_DOWN, "stays-down", "yes|no", "Whether the VM stays down if its guest halts."),
-            HA,
-            TOLERATE,
-            POLICY,
-            TIMINGS);
-
-    private static final List<Setting> ALL = Stream.concat(
-                    FIELDS.stream(),
-                    Stream.of(Attribute.values())
-                            .filter(Attribute::isSetting)
-                            .map(one ->
-                                    new Setting(one.scope(), VmSetting.ATTRIBUTES, one.key(), one.form(), one.help())))
+    private static final List<Setting> ALL = Stream.of(
+                    Stream.of(VmFields.values()).map(Setting::ofField),
+                    Stream.of(HA, TOLERATE, POLICY, TIMINGS),
+                    Stream.of(Attribute.values()).filter(Attribute::isSetting).map(Setting::ofAttribute))
+            .flatMap(settings -> settings)
             .toList();
 
     private final Attribute.Scope scope;
@@ -60,8 +44,12 @@ public final class Setting {
         this.help = help;
     }
 
-    private static Setting vm(VmSetting field, String key, String form, String help) {
-        return new Setting(Attribute.Scope.VM, field, key, form, help);
+    private static Setting ofField(VmFields field) {
+        return new Setting(Attribute.Scope.VM, field.setting(), field.key(), field.form(), field.help());
+    }
+
+    private static Setting ofAttribute(Attribute one) {
+        return new Setting(one.scope(), VmSetting.ATTRIBUTES, one.key(), one.form(), one.help());
     }
 
     private static Setting pool(String key, String form, String help) {

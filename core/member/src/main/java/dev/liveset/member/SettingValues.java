@@ -10,8 +10,11 @@ import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.VmList;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.settings.ExportLines;
+import dev.liveset.recovery.settings.HostWords;
+import dev.liveset.recovery.settings.Notation;
+import dev.liveset.recovery.settings.VmFields;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,86 +24,55 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Converts between the text of each {@link Setting} and what the pool stores. Invalid text is refused by an exception. */
-@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
 final class SettingValues {
-    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,10})[\\s\\p{Z}]*([a-z]+)");
-    private static final Map<String, Long> MIB = Map.of("mib", 1L, "gib", 1L << 10, "tib", 1L << 20);
-    private static final Map<String, Long> MILLIS = Map.of("ms", 1L, "s", 1_000L, "min", 60_000L);
-
     private SettingValues() {}
 
     static Map<String, String> ofVm(VmRecord vm, PoolConfig pool) {
-        Map<String, String> values = withDefaults(Attribute.Scope.VM, VmList.values(vm, pool));
-        values.put("memory", vm.memoryMib() + " MiB");
-        int delay = vm.startDelayMillis();
-        values.put("delay", delay % 1_000 == 0 ? delay / 1_000 + " s" : delay + " ms");
+        Map<String, String> values = new LinkedHashMap<>();
+        for (VmFields field : VmFields.values()) {
+            values.put(field.key(), field.write(vm, Notation.COMMAND, pool));
+        }
+        values.putAll(withDefaults(Attribute.Scope.VM, vm.attributes(), pool));
         return values;
     }
 
     static Map<String, String> ofHost(Attributes host, PoolConfig pool) {
-        return withDefaults(Attribute.Scope.HOST, VmList.values(host, pool));
+        return withDefaults(Attribute.Scope.HOST, host, pool);
     }
 
     static Map<String, String> ofPool(PoolTable table, PoolConfig pool) {
-        Map<String, String> values = withDefaults(Attribute.Scope.POOL, VmList.values(table.poolAttributes(), pool));
+        Map<String, String> values = new LinkedHashMap<>();
         values.put(Setting.HA.key(), table.haEnabled() ? "yes" : "no");
         values.put(Setting.TOLERATE.key(), Integer.toString(table.hostFailuresToTolerate()));
         values.put(Setting.POLICY.key(), pool.policy().name().toLowerCase(Locale.ROOT));
         values.put(Setting.TIMINGS.key(), TimingsText.of(pool.timings()));
+        values.putAll(withDefaults(Attribute.Scope.POOL, table.poolAttributes(), pool));
         return values;
     }
 
-    /** A setting that is not stored has the last of the values in its form. */
-    private static Map<String, String> withDefaults(Attribute.Scope scope, Map<String, String> stored) {
+    private static Map<String, String> withDefaults(Attribute.Scope scope, Attributes stored, PoolConfig pool) {
+        Map<String, String> set = ExportLines.values(stored, pool);
         Map<String, String> values = new LinkedHashMap<>();
-        for (Setting setting : Setting.of(scope)) {
-            String form = setting.form();
-            String unset =
-                    form.contains("|") ? form.substring(form.lastIndexOf('|') + 1) : form.equals("N") ? "0" : "none";
-            values.put(setting.key(), stored.getOrDefault(setting.key(), unset));
+        for (String key : Attribute.keys(scope)) {
+            values.put(
+                    key,
+                    set.getOrDefault(key, Attribute.named(key).orElseThrow().defaultValue()));
         }
         return values;
     }
 
     /** Returns a record with these settings, which must include the name and the memory. */
     static VmRecord vm(UUID id, Map<String, String> settings, PoolConfig pool) {
-        Map<String, String> listed = new LinkedHashMap<>();
-        settings.forEach((key, value) -> {
-            switch (Setting.named(Attribute.Scope.VM, key).field()) {
-                case MEMORY ->
-                    listed.put(
-                            key, amount(value, MIB, "an amount of memory; write a whole number and MiB, GiB or TiB"));
-                case START_DELAY ->
-                    listed.put(key, amount(value, MILLIS, "a duration; write a whole number and ms, s or min"));
-                case ALLOWED_HOSTS -> {
-                    if (value.isEmpty()) {
-                        throw invalid("Name at least one host, or write hosts=all.");
-                    } else if (!value.equals("all")) {
-                        listed.put(key, value);
-                    }
-                }
-                default -> listed.put(key, value);
-            }
-        });
-        return VmList.parse(VmId.of(id), listed, pool).vm().record(pool);
-    }
-
-    private static String amount(String text, Map<String, Long> units, String expected) {
-        Matcher amount = AMOUNT.matcher(text.strip().toLowerCase(Locale.ROOT));
-        if (!amount.matches() || !units.containsKey(amount.group(2))) {
-            throw invalid("'" + text + "' is not " + expected + ".");
-        }
-        return Long.toString(Long.parseLong(amount.group(1)) * units.get(amount.group(2)));
+        settings.keySet().forEach(key -> Setting.named(Attribute.Scope.VM, key)); // Refuses an unknown key.
+        return VmFields.read(VmId.of(id), settings, Notation.COMMAND, pool).record(pool);
     }
 
     static Attributes attributes(Attribute.Scope scope, Map<String, String> settings, PoolConfig pool) {
         List<String> pairs = new ArrayList<>();
         settings.forEach((key, value) -> pairs.add(Setting.named(scope, key).key() + "=" + value));
-        return Attributes.parse(scope, pairs, host -> VmList.indexOf(host, pool));
+        return Attributes.parse(scope, pairs, host -> HostWords.indexOf(host, pool));
     }
 
     /** Checks the value of a pool setting, and returns the call that applies it. */

@@ -103,6 +103,15 @@ public enum Attribute {
         return type.form;
     }
 
+    /** Returns the value of an attribute that is not set: {@code no}, {@code 0} or {@code none}. */
+    public String defaultValue() {
+        return switch (type) {
+            case FLAG -> "no";
+            case NUMBER -> "0";
+            case TIME, NAME, HOSTS -> "none";
+        };
+    }
+
     /** Returns the attribute with the given key, if this release knows it. */
     public static Optional<Attribute> named(String key) {
         return Stream.of(values()).filter(known -> known.key.equals(key)).findFirst();
@@ -124,9 +133,7 @@ public enum Attribute {
      * @throws LivesetException if the value is invalid
      */
     public String parse(String written, ToIntFunction<String> hosts) {
-        if (written.isEmpty()
-                || written.equals(type == Type.FLAG ? "no" : "none")
-                || type == Type.NUMBER && written.equals("0")) {
+        if (written.isEmpty() || written.equals(defaultValue()) || type == Type.NUMBER && written.equals("none")) {
             return "";
         }
         String value = type != Type.HOSTS

@@ -7,6 +7,7 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.recovery.VmRecord.Protection;
+import dev.liveset.recovery.settings.HostWords;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,7 +34,6 @@ import org.jspecify.annotations.NullMarked;
  * @param attributes the optional settings, written as for {@code liveset vm set}; hosts are given by id or name
  */
 @NullMarked
-@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
 public record VmSpec(
         VmId vm,
         String name,
@@ -163,7 +163,7 @@ public record VmSpec(
                                 .map(pair -> pair.getKey().key() + "=" + pair.getValue())
                                 .sorted()
                                 .toList(),
-                        host -> VmList.indexOf(host, pool)));
+                        host -> HostWords.indexOf(host, pool)));
     }
 
     private static LivesetException invalid(String sentence) {

@@ -20,7 +20,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What a VM is, and the list of all VMs as text. */
-@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
+@SuppressWarnings("deprecation") // Released methods must keep working.
 class VmListTest {
     private static final PoolConfig POOL = new PoolConfig(
             "P",

@@ -23,9 +23,9 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.VmList;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
+import dev.liveset.recovery.settings.ExportLines;
 import dev.liveset.runtime.ToldVerdict;
 import dev.liveset.sim.SimPools;
 import java.util.ArrayList;
@@ -38,7 +38,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A pool on paper, told by its master h1: what a page shows of it can be changed at will. */
-@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
 final class FakePool implements PageSource {
     volatile PoolConfig config;
     final List<PageJson.Item> news = new ArrayList<>();
@@ -186,7 +185,7 @@ final class FakePool implements PageSource {
                 case HA_ON, HA_OFF -> write(last.equals("on"), table.hostFailuresToTolerate(), table.vms());
                 case HA_SETTING -> write(table.haEnabled(), Integer.parseInt(last), table.vms());
                 case VM_SET -> {
-                    VmRecord values = VmList.readLine(words.get(2) + " memory=1 " + last + " name=x", config)
+                    VmRecord values = ExportLines.readLine(words.get(2) + " memory=1 " + last + " name=x", config)
                             .vm()
                             .record(config);
                     vms(table.vms().stream()

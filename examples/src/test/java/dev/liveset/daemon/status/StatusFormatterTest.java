@@ -30,9 +30,9 @@ import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.VmList;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
+import dev.liveset.recovery.settings.ExportLines;
 import dev.liveset.runtime.ToldVerdict;
 import dev.liveset.sim.SimPools;
 import java.util.ArrayList;
@@ -42,7 +42,6 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What a person reads of a pool of three hosts with 1 GiB each. */
-@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
 class StatusFormatterTest {
     private static final PoolConfig POOL = SimPools.fast(3);
     private static final long MINUTE = 60_000;
@@ -402,7 +401,7 @@ class StatusFormatterTest {
         assertEquals(List.of(), view().problems());
         List<String> rules = List.of("group=1", "group=1 together=2", "prefer=h3 together=2");
         for (int vm = 0; vm < rules.size(); vm++) {
-            VmRecord values = VmList.readLine(WEB + " memory=1 " + rules.get(vm) + " name=x", POOL)
+            VmRecord values = ExportLines.readLine(WEB + " memory=1 " + rules.get(vm) + " name=x", POOL)
                     .vm()
                     .record(POOL);
             vms.set(vm, vms.get(vm).withSettings(values, Set.of(VmSetting.GROUP, VmSetting.ATTRIBUTES)));

@@ -58,7 +58,7 @@ import picocli.CommandLine.Spec;
                     + " machine's time zone."
         },
         mixinStandardHelpOptions = true)
-@SuppressWarnings("deprecation") // VmList still defines the lines of an export.
+@SuppressWarnings("deprecation") // Only VmList reads an export without a running member.
 public final class ReplayCommand implements Callable<Integer> {
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.S", Locale.ROOT);

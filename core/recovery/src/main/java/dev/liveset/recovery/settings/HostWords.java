@@ -1,0 +1,54 @@
+package dev.liveset.recovery.settings;
+
+import static dev.liveset.recovery.settings.Notation.invalid;
+
+import dev.liveset.HostConfig;
+import dev.liveset.HostId;
+import dev.liveset.PoolConfig;
+import dev.liveset.recovery.VmSpec;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Names hosts in the text of a setting. */
+public final class HostWords {
+    private HostWords() {}
+
+    /** Returns the host's name, or its id if the name is ambiguous or could not be parsed back. */
+    public static String word(HostConfig host, PoolConfig pool) {
+        boolean isClear = host.name().matches("(?!(all|none)$)[^\\s,]+")
+                && pool.hosts().stream()
+                                .filter(other -> other.name().equals(host.name()))
+                                .count()
+                        == 1;
+        return isClear ? host.name() : host.id().value();
+    }
+
+    /** Returns the index of the host with the given name or id. */
+    public static int indexOf(String name, PoolConfig pool) {
+        for (int index = 0; index < pool.hostCount(); index++) {
+            HostConfig host = pool.host(index);
+            if (!host.isVacant()
+                    && (host.name().equals(name) || host.id().value().equalsIgnoreCase(name.replace("-", "")))) {
+                return index;
+            }
+        }
+        throw invalid("There is no host '" + name + "'; this pool has " + String.join(", ", pool.names(pool.allHosts()))
+                + ".");
+    }
+
+    static String list(long hosts, PoolConfig pool) {
+        return pool.idsOf(hosts & pool.countedHosts()).stream()
+                .map(host -> word(pool.host(pool.indexOf(host)), pool))
+                .collect(Collectors.joining(","));
+    }
+
+    /** The list is empty if all of a VM's hosts were removed from the pool. */
+    static Set<HostId> parseList(String names, PoolConfig pool) {
+        return names.isEmpty()
+                ? VmSpec.NO_HOST
+                : Stream.of(names.split(",", -1))
+                        .map(name -> pool.idOf(indexOf(name.strip(), pool)))
+                        .collect(Collectors.toSet());
+    }
+}
