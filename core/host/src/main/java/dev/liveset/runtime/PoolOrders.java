@@ -135,6 +135,17 @@ public final class PoolOrders {
         return order(command, new VmGoal(vm, VmGoal.Kind.RUNNING, ANY));
     }
 
+    /**
+     * Like {@link #start(VmId)}, for a start that takes several commands.
+     *
+     * @param commands gives the commands, and completes when the last one is durable
+     * @hidden
+     */
+    @Internal
+    public VmOrder startBy(VmId vm, Supplier<CompletableFuture<CommandResult>> commands) {
+        return track(commands, new VmGoal(vm, VmGoal.Kind.RUNNING, ANY));
+    }
+
     /** Shuts the VM down. It stays down until it is started again. */
     public VmOrder stop(VmId vm) {
         return order(new PoolCommand.ShutdownVm(vm), new VmGoal(vm, VmGoal.Kind.STOPPED, ANY));
@@ -224,10 +235,14 @@ public final class PoolOrders {
     }
 
     private VmOrder order(PoolCommand command, VmGoal goal) {
+        return track(() -> submit(command), goal);
+    }
+
+    private VmOrder track(Supplier<CompletableFuture<CommandResult>> commands, VmGoal goal) {
         PoolStatus before = route.host().status();
         long known = before == null ? 0 : before.table().sequence();
         return new VmOrder(
-                submit(command),
+                commands.get(),
                 limit ->
                         route.await((host, left) -> host.parts().requests().await(goal, known, left.toNanos()), limit));
     }

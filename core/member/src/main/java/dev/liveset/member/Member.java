@@ -61,7 +61,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -87,6 +86,7 @@ public final class Member implements AutoCloseable {
     private final RecordedCommands commands;
     private final RegionReader disk;
     private final Views views;
+    private final CurrentPool current;
 
     private Member(
             MemberSettings settings, MemberWorld world, MemberHooks hooks, List<Supplier<List<Problem>>> problems) {
@@ -95,12 +95,18 @@ public final class Member implements AutoCloseable {
         tasks = new Tasks(world);
         supervisor = new Supervisor(settings, world, hooks, this::observe, this::share);
         views = new Views(supervisor, settings, world, problems);
+        current = new CurrentPool(settings, supervisor, views, tasks);
         editor = new PoolEditor(supervisor, settings, world);
         procedures = new ProcedureRunner(supervisor, world, settings.hasVms());
         keeper = new JournalKeeper(settings, world, supervisor, views);
         disk = new RegionReader(settings, world);
         commands = new RecordedCommands(
-                new PendingCommands(supervisor, this::host, world), keeper, supervisor, world, "the application");
+                new PendingCommands(supervisor, current::host, world),
+                editor,
+                keeper,
+                supervisor,
+                world,
+                "the application");
     }
 
     private Member(Member same, String origin) {
@@ -110,6 +116,7 @@ public final class Member implements AutoCloseable {
         disk = same.disk;
         supervisor = same.supervisor;
         views = same.views;
+        current = same.current;
         editor = same.editor;
         procedures = same.procedures;
         keeper = same.keeper;
@@ -132,7 +139,7 @@ public final class Member implements AutoCloseable {
 
     /** Returns this host's id. */
     public UUID id() {
-        return (settings.self() == null ? supervisor.self() : settings.self().id()).uuid();
+        return current.id();
     }
 
     /**
@@ -158,9 +165,7 @@ public final class Member implements AutoCloseable {
      * has thrown within the last minute, with their causes.
      */
     public Optional<String> problem() {
-        Optional<String> thrown = Optional.ofNullable(supervisor.agent())
-                .flatMap(agent -> agent.host().problem());
-        return Stream.concat(supervisor.problems(), thrown.stream()).reduce((first, second) -> first + " " + second);
+        return current.problem();
     }
 
     /** Returns all hosts of the pool, whether they are running or not. It is empty until the statefile has been read. */
@@ -180,7 +185,7 @@ public final class Member implements AutoCloseable {
      * the future does not fail.
      */
     public CompletableFuture<PoolView> view() {
-        return tasks.publish(views.take());
+        return current.view();
     }
 
     /** Returns what has happened in the pool, and lets you listen to what happens next. */
@@ -214,8 +219,7 @@ public final class Member implements AutoCloseable {
      * empty while this host is out of the pool, and until a new process has read the VMs.
      */
     public Optional<PoolStatus> status() {
-        return Optional.ofNullable(supervisor.view())
-                .filter(view -> view.table().epoch() > 0 || !host().managesVms());
+        return current.status();
     }
 
     /**
@@ -282,7 +286,7 @@ public final class Member implements AutoCloseable {
 
     /** Returns the operations on VMs, hosts and settings, which take the ids of the {@link #view}. */
     public PoolOperations operations() {
-        return new PoolOperations(this, commands, disk, world);
+        return new PoolOperations(current, commands, disk, world);
     }
 
     /**
@@ -313,7 +317,7 @@ public final class Member implements AutoCloseable {
      * @throws LivesetException if the statefile has not been read yet
      */
     public PoolConfig config() {
-        return require(supervisor.pool());
+        return current.config();
     }
 
     /**
@@ -323,16 +327,7 @@ public final class Member implements AutoCloseable {
      * @throws LivesetException if no agent has started yet
      */
     public LivesetHost host() {
-        return require(supervisor.agent()).host();
-    }
-
-    private <T> T require(T value) {
-        if (value == null) {
-            throw new LivesetException(
-                    LivesetException.Code.INVALID_LOCALHOST_STATE,
-                    "This host has not joined its pool yet. " + problem().orElse("Wait for Member.joined."));
-        }
-        return value;
+        return current.host();
     }
 
     /**
@@ -386,7 +381,7 @@ public final class Member implements AutoCloseable {
      */
     public CompletableFuture<Void> change(UnaryOperator<PoolConfig> edit) {
         Objects.requireNonNull(edit, "edit");
-        return commands.change(edit, editor::change);
+        return commands.change(edit);
     }
 
     /**
@@ -438,15 +433,7 @@ public final class Member implements AutoCloseable {
     }
 
     private int target(UUID host) {
-        return host.equals(id()) ? Drain.SELF : placeOf(host);
-    }
-
-    int placeOf(UUID host) {
-        int place = PoolEditor.placeOf(config(), HostId.of(host));
-        if (place < 0) {
-            throw new LivesetException(LivesetException.Code.INVALID_CONFIG, "The pool has no host " + host + ".");
-        }
-        return place;
+        return host.equals(id()) ? Drain.SELF : current.placeOf(host);
     }
 
     private CompletableFuture<Set<VmId>> drain(int target, boolean forReboot) {
@@ -490,7 +477,7 @@ public final class Member implements AutoCloseable {
      * host.
      */
     public CompletableFuture<List<RestartRisk>> restartRisks(UUID host) {
-        int index = placeOf(host);
+        int index = current.placeOf(host);
         PoolConfig pool = config();
         return tasks.publish(supervisor
                 .readManifests(pool)

@@ -15,7 +15,6 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSpec;
 import dev.liveset.recovery.settings.ExportLines;
 import dev.liveset.recovery.settings.HostWords;
-import dev.liveset.runtime.PoolOrders;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,8 +43,7 @@ final class PoolImport {
 
     private record Line(int number, ExportLines.Entry entry) {}
 
-    private final Member member;
-    private final PoolOrders.Route route;
+    private final RecordedCommands commands;
     private final PoolConfig pool;
     private final PoolTable table;
     private final Map<VmId, VmRecord> known = new HashMap<>();
@@ -59,11 +57,10 @@ final class PoolImport {
 
     private int done;
 
-    PoolImport(Member member, PoolOrders.Route route, PoolTable table) {
-        this.member = member;
-        this.route = route;
+    PoolImport(RecordedCommands commands, PoolConfig pool, PoolTable table) {
+        this.commands = commands;
+        this.pool = pool;
         this.table = table;
-        pool = member.config();
         table.vms().forEach(vm -> known.put(vm.vm(), vm));
     }
 
@@ -113,7 +110,7 @@ final class PoolImport {
     }
 
     private void readPoolSetting(String key, String value) {
-        Step step = new Step(key + "=" + value, SettingValues.forPool(key, value, member));
+        Step step = new Step(key + "=" + value, SettingValues.forPool(key, value, pool, commands));
         int most = HostSet.size(pool.countedHosts()) - 1;
         if (value.equals(SettingValues.ofPool(table, pool).get(key))) {
             return;
@@ -128,7 +125,7 @@ final class PoolImport {
     }
 
     private Step step(String subject, PoolCommand command) {
-        return new Step(subject, () -> route.submit(command));
+        return new Step(subject, () -> commands.submit(command));
     }
 
     private void readVm(int number, String line) {

@@ -1,6 +1,5 @@
 package dev.liveset.member;
 
-import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
 import dev.liveset.member.support.RegionReader;
@@ -10,17 +9,13 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.PoolOrders;
 import dev.liveset.runtime.VmOrder;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -35,38 +30,18 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class PoolOperations {
-    private final Member member;
-    private final PoolOrders.Route route;
+    private final CurrentPool current;
+    private final RecordedCommands commands;
     private final RegionReader disk;
     private final VmProcedures procedures;
     private final PoolOrders orders;
 
-    PoolOperations(Member member, PoolOrders.Route route, RegionReader disk, MemberWorld world) {
-        this.member = member;
-        this.route = route;
+    PoolOperations(CurrentPool current, RecordedCommands commands, RegionReader disk, MemberWorld world) {
+        this.current = current;
+        this.commands = commands;
         this.disk = disk;
-        procedures = new VmProcedures(member, world);
-        orders = through(member::submit);
-    }
-
-    private PoolOrders through(Function<PoolCommand, CompletableFuture<CommandResult>> submit) {
-        return PoolOrders.via(new PoolOrders.Route() {
-            @Override
-            public LivesetHost host() {
-                return route.host();
-            }
-
-            @Override
-            public CompletableFuture<CommandResult> submit(PoolCommand command) {
-                return submit.apply(command);
-            }
-
-            @Override
-            public CompletableFuture<CommandResult> await(
-                    BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
-                return route.await(wait, limit);
-            }
-        });
+        orders = PoolOrders.via(commands.untilRead());
+        procedures = new VmProcedures(current, commands, orders, world);
     }
 
     /**
@@ -76,7 +51,8 @@ public final class PoolOperations {
      */
     public CompletableFuture<CommandResult> add(UUID vm, String name, long memoryMib, Map<String, String> settings) {
         VmRecord record = record(vm, name, memoryMib, settings);
-        return member.submit(PoolCommand.add(record.withAttributes(Attributes.NONE.merge(record.attributes()))));
+        return commands.submitAndRead(
+                PoolCommand.add(record.withAttributes(Attributes.NONE.merge(record.attributes()))));
     }
 
     /** Changes these {@link Setting}s of a VM together. Concurrent changes to its other settings are preserved. */
@@ -95,7 +71,7 @@ public final class PoolOperations {
         Map<String, String> all = new LinkedHashMap<>(settings);
         all.putIfAbsent("name", name);
         all.putIfAbsent("memory", memoryMib + " MiB");
-        VmRecord record = SettingValues.vm(vm, all, member.config());
+        VmRecord record = SettingValues.vm(vm, all, current.config());
         List<VmId> named = procedures.table().vms().stream()
                 .filter(other -> other.name().equals(record.name()))
                 .map(VmRecord::vm)
@@ -119,12 +95,12 @@ public final class PoolOperations {
 
     /** Starts a VM on any host that has room. */
     public VmOrder start(UUID vm) {
-        return through(start -> procedures.start(VmId.of(vm), start)).start(VmId.of(vm));
+        return procedures.start(VmId.of(vm), -1);
     }
 
     /** Starts a VM on the preferred host if that has room, and otherwise on another. */
     public VmOrder start(UUID vm, UUID preferredHost) {
-        return through(start -> procedures.start(VmId.of(vm), start)).start(VmId.of(vm), idOf(preferredHost));
+        return procedures.start(VmId.of(vm), current.placeOf(preferredHost));
     }
 
     /** Shuts a VM down. It stays down until it is started again. */
@@ -137,18 +113,18 @@ public final class PoolOperations {
      * If this member fails before the order is {@linkplain VmOrder#written written}, the VM may stay stopped.
      */
     public VmOrder restart(UUID vm) {
-        return through(start -> procedures.restart(VmId.of(vm))).start(VmId.of(vm));
+        return procedures.restart(VmId.of(vm));
     }
 
     /** Migrates a running VM, live if the hypervisor supports that. */
     public VmOrder migrate(UUID vm, UUID host) {
-        return orders.move(VmId.of(vm), idOf(host));
+        return orders.move(VmId.of(vm), current.idOf(host));
     }
 
     /** Changes these {@link Setting}s of a host, even one that is down. */
     public CompletableFuture<CommandResult> setHost(UUID host, Map<String, String> settings) {
-        return member.submit(PoolCommand.editHost(
-                member.placeOf(host), SettingValues.attributes(Attribute.Scope.HOST, settings, member.config())));
+        return commands.submitAndRead(PoolCommand.editHost(
+                current.placeOf(host), SettingValues.attributes(Attribute.Scope.HOST, settings, current.config())));
     }
 
     /** Keeps new VMs off a host. Its own VMs keep running there. */
@@ -163,17 +139,17 @@ public final class PoolOperations {
 
     /** Migrates a host's VMs away, one at a time, and leaves the host in the pool. Refused if one has no other place. */
     public CompletableFuture<CommandResult> evacuate(UUID host) {
-        return procedures.evacuate(member.placeOf(host));
+        return procedures.evacuate(current.placeOf(host));
     }
 
     /** Like {@link Member#enterMaintenance(UUID)}, but completes as soon as the request is durable. */
     public CompletableFuture<CommandResult> beginMaintenance(UUID host) {
-        return orders.maintenance(idOf(host));
+        return orders.maintenance(current.idOf(host));
     }
 
     /** Lets a host in maintenance or quarantine join again. On that host itself, call {@link Member#rejoin}. */
     public CompletableFuture<CommandResult> endMaintenance(UUID host) {
-        return orders.hostOn(idOf(host));
+        return orders.hostOn(current.idOf(host));
     }
 
     /** Confirms that a host is powered off. <b>If it is in fact running, its VMs will run twice.</b> */
@@ -183,12 +159,12 @@ public final class PoolOperations {
 
     /** Like {@link #confirmOff(UUID)} for one incarnation. Both also work while this member waits to form the pool. */
     public CompletableFuture<CommandResult> confirmOff(UUID host, long incarnation) {
-        return procedures.submitToAnyAgent(new PoolCommand.ConfirmHostDead(member.placeOf(host), incarnation));
+        return procedures.submitToAnyAgent(new PoolCommand.ConfirmHostDead(current.placeOf(host), incarnation));
     }
 
     /** Changes a {@link Setting} of the pool, as in {@code setPool("tolerate", "2")}. New timings take minutes. */
     public CompletableFuture<CommandResult> setPool(String key, String value) {
-        return SettingValues.forPool(key, value, member).get();
+        return SettingValues.forPool(key, value, current.config(), commands).get();
     }
 
     /**
@@ -211,7 +187,7 @@ public final class PoolOperations {
 
     /** Plans a rebalancing, and changes nothing. The future fails while the pool is handling a fault. */
     public CompletableFuture<RebalancePlan> planRebalance() {
-        return member.view()
+        return current.view()
                 .thenApply(view -> new RebalancePlan(VmProcedures.settled(view, "The pool cannot be rebalanced now")));
     }
 
@@ -222,7 +198,7 @@ public final class PoolOperations {
 
     /** Returns all settings of the pool, its hosts and its VMs as text, and whether each VM should run. */
     public CompletableFuture<String> export() {
-        return newestTable().thenApply(table -> PoolExport.write(table, member.config()));
+        return newestTable().thenApply(table -> PoolExport.write(table, current.config()));
     }
 
     /**
@@ -232,9 +208,9 @@ public final class PoolOperations {
      */
     public CompletableFuture<CommandResult> restore(List<String> lines) {
         List<String> copy = List.copyOf(lines);
-        return disk.maxVms(member.config(), member.placeOf(member.id()))
-                .thenCompose(room ->
-                        newestTable().thenCompose(table -> new PoolImport(member, route, table).run(copy, room)))
+        return disk.maxVms(current.config(), current.placeOf(current.id()))
+                .thenCompose(room -> newestTable()
+                        .thenCompose(table -> new PoolImport(commands, current.config(), table).run(copy, room)))
                 .thenCompose(result -> newestTable()
                         .thenCompose(written -> procedures.await(table -> table.sequence() >= written.sequence()))
                         .thenApply(any -> result));
@@ -242,8 +218,8 @@ public final class PoolOperations {
 
     /** An export must not lack what another host has just changed, and must work without the statefile too. */
     private CompletableFuture<PoolTable> newestTable() {
-        return disk.table(member.config(), member.placeOf(member.id())).thenApply(stored -> {
-            if (stored == null && member.status().isEmpty()) {
+        return disk.table(current.config(), current.placeOf(current.id())).thenApply(stored -> {
+            if (stored == null && current.status().isEmpty()) {
                 throw new LivesetException(
                         LivesetException.Code.CANNOT_ACCESS_STATEFILE,
                         "This host is not in the pool and cannot read the statefile. Use another host.");
@@ -251,9 +227,5 @@ public final class PoolOperations {
             PoolTable known = procedures.table();
             return stored == null || stored.sequence() < known.sequence() ? known : stored;
         });
-    }
-
-    private HostId idOf(UUID host) {
-        return member.config().idOf(member.placeOf(host));
     }
 }

@@ -29,14 +29,21 @@ import java.util.function.UnaryOperator;
 /** Records the commands of one origin in the journal. A command's future completes after its result is recorded. */
 final class RecordedCommands implements PoolOrders.Route {
     private final PendingCommands commands;
+    private final PoolEditor editor;
     private final JournalKeeper keeper;
     private final Supervisor supervisor;
     private final MemberWorld world;
     private final String origin;
 
     RecordedCommands(
-            PendingCommands commands, JournalKeeper keeper, Supervisor supervisor, MemberWorld world, String origin) {
+            PendingCommands commands,
+            PoolEditor editor,
+            JournalKeeper keeper,
+            Supervisor supervisor,
+            MemberWorld world,
+            String origin) {
         this.commands = commands;
+        this.editor = editor;
         this.keeper = keeper;
         this.supervisor = supervisor;
         this.world = world;
@@ -44,7 +51,7 @@ final class RecordedCommands implements PoolOrders.Route {
     }
 
     RecordedCommands from(String other) {
-        return new RecordedCommands(commands, keeper, supervisor, world, other);
+        return new RecordedCommands(commands, editor, keeper, supervisor, world, other);
     }
 
     @Override
@@ -65,6 +72,29 @@ final class RecordedCommands implements PoolOrders.Route {
 
     CompletableFuture<CommandResult> submitAndRead(PoolCommand command) {
         return submit(command, commands::submitAndRead);
+    }
+
+    /** Returns the route whose commands complete when this member has read them, and not as soon as they are durable. */
+    PoolOrders.Route untilRead() {
+        return new UntilRead(this);
+    }
+
+    private record UntilRead(RecordedCommands commands) implements PoolOrders.Route {
+        @Override
+        public LivesetHost host() {
+            return commands.host();
+        }
+
+        @Override
+        public CompletableFuture<CommandResult> submit(PoolCommand command) {
+            return commands.submitAndRead(command);
+        }
+
+        @Override
+        public CompletableFuture<CommandResult> await(
+                BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+            return commands.await(wait, limit);
+        }
     }
 
     private CompletableFuture<CommandResult> submit(
@@ -99,16 +129,15 @@ final class RecordedCommands implements PoolOrders.Route {
     }
 
     /** What a change is about is known only once the editor has called the application's function. */
-    CompletableFuture<Void> change(
-            UnaryOperator<PoolConfig> edit, Function<UnaryOperator<PoolConfig>, CompletableFuture<Void>> editor) {
+    CompletableFuture<Void> change(UnaryOperator<PoolConfig> edit) {
         PoolConfig before = supervisor.pool();
         if (!keeper.isStarted() || before == null) {
-            return editor.apply(edit);
+            return editor.change(edit);
         }
         CommandText text = new CommandText(before, null, world.wallClockMillis());
         AtomicReference<PoolConfig> wanted = new AtomicReference<>();
         record(text.of(before), JournalEvent.Type.COMMAND_BEGUN, "Begun.");
-        return follow(() -> text.of(Objects.requireNonNullElse(wanted.get(), before)), editor.apply(current -> {
+        return follow(() -> text.of(Objects.requireNonNullElse(wanted.get(), before)), editor.change(current -> {
             wanted.set(edit.apply(current));
             return wanted.get();
         }));

@@ -76,15 +76,16 @@ final class SettingValues {
     }
 
     /** Checks the value of a pool setting, and returns the call that applies it. */
-    static Supplier<CompletableFuture<CommandResult>> forPool(String key, String value, Member member) {
+    static Supplier<CompletableFuture<CommandResult>> forPool(
+            String key, String value, PoolConfig config, RecordedCommands commands) {
         Setting setting = Setting.named(Attribute.Scope.POOL, key);
         if (setting.equals(Setting.TIMINGS)) {
-            Timings timings = TimingsText.parse(value, member.config().timings());
-            return () -> result(member.change(pool -> pool.withTimings(timings)));
+            Timings timings = TimingsText.parse(value, config.timings());
+            return () -> result(commands.change(pool -> pool.withTimings(timings)));
         } else if (setting.equals(Setting.POLICY)) {
             PoolConfig.Policy policy = PoolConfig.Policy.valueOf(
                     matching(setting, value, "(?i)" + setting.form()).toUpperCase(Locale.ROOT));
-            return () -> result(member.change(pool -> pool.withPolicy(policy)));
+            return () -> result(commands.change(pool -> pool.withPolicy(policy)));
         }
         PoolCommand command;
         if (setting.equals(Setting.HA)) {
@@ -93,9 +94,9 @@ final class SettingValues {
         } else if (setting.equals(Setting.TOLERATE)) {
             command = new PoolCommand.SetHostFailuresToTolerate(Integer.parseInt(matching(setting, value, "\\d{1,2}")));
         } else {
-            command = PoolCommand.editPool(attributes(Attribute.Scope.POOL, Map.of(key, value), member.config()));
+            command = PoolCommand.editPool(attributes(Attribute.Scope.POOL, Map.of(key, value), config));
         }
-        return () -> member.submit(command);
+        return () -> commands.submitAndRead(command);
     }
 
     private static String matching(Setting setting, String value, String pattern) {

@@ -22,6 +22,8 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
 import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.PoolOrders;
+import dev.liveset.runtime.VmOrder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -42,12 +44,16 @@ final class VmProcedures {
     private static final long READ_NANOS = Duration.ofSeconds(15).toNanos();
     private static final long POLL_NANOS = Duration.ofMillis(200).toNanos();
 
-    private final Member member;
+    private final CurrentPool current;
+    private final RecordedCommands commands;
+    private final PoolOrders orders;
     private final MemberWorld world;
     private final Tasks tasks;
 
-    VmProcedures(Member member, MemberWorld world) {
-        this.member = member;
+    VmProcedures(CurrentPool current, RecordedCommands commands, PoolOrders orders, MemberWorld world) {
+        this.current = current;
+        this.commands = commands;
+        this.orders = orders;
         this.world = world;
         tasks = new Tasks(world);
     }
@@ -60,7 +66,7 @@ final class VmProcedures {
 
     /** The table as this member has last read it; empty while it is out of the pool. */
     PoolTable table() {
-        return member.status().map(PoolStatus::table).orElse(PoolTable.EMPTY);
+        return current.status().map(PoolStatus::table).orElse(PoolTable.EMPTY);
     }
 
     CompletableFuture<Boolean> await(Predicate<PoolTable> wanted) {
@@ -82,34 +88,44 @@ final class VmProcedures {
 
     /** A master of release 0.1.0 accepts only a complete record. */
     CompletableFuture<CommandResult> edit(VmRecord values, Set<VmSetting> fields) {
-        return member.view().thenCompose(view -> {
+        return current.view().thenCompose(view -> {
             VmRecord known = table().find(values.vm());
             boolean needsAll = known != null
                     && values.attributes().isEmpty()
                     && view.master()
                             .filter(master -> master.lacks(Capabilities::editsSettings))
                             .isPresent();
-            return member.submit(
+            return commands.submitAndRead(
                     needsAll
                             ? new PoolCommand.DefineVm(known.withSettings(values, fields))
                             : PoolCommand.edit(values, fields));
         });
     }
 
+    /** @param preferredHost -1 for any host */
+    VmOrder start(VmId vm, int preferredHost) {
+        return orders.startBy(vm, () -> manageAndStart(vm, new PoolCommand.StartVm(vm, preferredHost)));
+    }
+
+    VmOrder restart(VmId vm) {
+        return orders.startBy(vm, () -> stopAndStart(vm));
+    }
+
     /** Calls off an interrupted release first, or the pool would let go of the VM as soon as it runs. */
-    CompletableFuture<CommandResult> start(VmId vm, PoolCommand start) {
+    private CompletableFuture<CommandResult> manageAndStart(VmId vm, PoolCommand start) {
         VmRecord known = table().find(vm);
         if (known == null || !known.attributes().isSet(Attribute.UNMANAGED)) {
-            return member.submit(start);
+            return commands.submitAndRead(start);
         }
         VmRecord managed = known.withAttributes(Attributes.NONE.with(Attribute.UNMANAGED, false));
-        return then(member.submit(PoolCommand.edit(managed, Set.of(VmSetting.ATTRIBUTES))), () -> member.submit(start));
+        return then(
+                commands.submitAndRead(PoolCommand.edit(managed, Set.of(VmSetting.ATTRIBUTES))),
+                () -> commands.submitAndRead(start));
     }
 
     /** The start follows the stop at once, so the master remembers it for as long as the guest takes to shut down. */
-    @SuppressWarnings("deprecation") // Operations are built from single commands.
-    CompletableFuture<CommandResult> restart(VmId vm) {
-        return member.view().thenCompose(view -> {
+    private CompletableFuture<CommandResult> stopAndStart(VmId vm) {
+        return current.view().thenCompose(view -> {
             if (!isSettled(view)) {
                 return completedFuture(CommandResult.POOL_BUSY);
             }
@@ -120,7 +136,7 @@ final class VmProcedures {
                 return completedFuture(CommandResult.refused(refusal));
             }
             PoolCommand start = new PoolCommand.StartVm(vm, picture.vm(record).host());
-            return member.orders().stop(vm).written().thenCompose(stop -> switch (stop.status()) {
+            return commands.submit(new PoolCommand.ShutdownVm(vm)).thenCompose(stop -> switch (stop.status()) {
                 case REFUSED, NOT_MASTER -> completedFuture(stop);
                 // The stop may have been stored, and the start changes nothing if it was not.
                 case UNKNOWN -> startAgain(record, start, world.nanoTime()).thenApply(any -> stop);
@@ -160,11 +176,11 @@ final class VmProcedures {
     }
 
     private CompletableFuture<CommandResult> startAgain(VmRecord vm, PoolCommand start, long begunNanos) {
-        return member.submit(start).thenCompose(result -> {
+        return commands.submitAndRead(start).thenCompose(result -> {
             boolean isFinal = result.status() == Status.REFUSED && !result.equals(CommandResult.POOL_BUSY);
             if (result.status() == Status.DONE) {
                 return completedFuture(result);
-            } else if (isFinal || member.status().isEmpty() || world.nanoTime() - begunNanos > RETRY_NANOS) {
+            } else if (isFinal || current.status().isEmpty() || world.nanoTime() - begunNanos > RETRY_NANOS) {
                 return completedFuture(new CommandResult(
                         result.status(),
                         "VM " + vm.name() + " was shut down, and needs to be started. " + result.sentence()));
@@ -174,7 +190,7 @@ final class VmProcedures {
     }
 
     CompletableFuture<CommandResult> evacuate(int host) {
-        return member.view().thenCompose(view -> {
+        return current.view().thenCompose(view -> {
             if (!isSettled(view)) {
                 return completedFuture(CommandResult.POOL_BUSY);
             }
@@ -204,8 +220,7 @@ final class VmProcedures {
             String sofar = " " + done + " of " + moves.size() + " migrations were completed.";
             all = then(
                     all,
-                    () -> member.operations()
-                            .migrate(move.vm(), move.to())
+                    () -> orders.move(VmId.of(move.vm()), current.idOf(move.to()))
                             .done(MOVE_LIMIT)
                             .thenApply(result -> result.status() == Status.DONE
                                     ? result
@@ -220,8 +235,8 @@ final class VmProcedures {
     }
 
     private CompletableFuture<CommandResult> awaitAllStopped(List<String> before, long progressNanos) {
-        return member.view().thenCompose(view -> {
-            if (member.status().isEmpty() || world.nanoTime() - progressNanos > STOP_NANOS) {
+        return current.view().thenCompose(view -> {
+            if (current.status().isEmpty() || world.nanoTime() - progressNanos > STOP_NANOS) {
                 return completedFuture(CommandResult.refused("Some VMs have not stopped"
                         + (before.isEmpty() ? "" : ": " + Words.few(before)) + ". The pool is still stopping them."));
             }
@@ -251,22 +266,22 @@ final class VmProcedures {
 
     /** A member that cannot form the pool starts one agent after another, and has none between two of them. */
     CompletableFuture<CommandResult> submitToAnyAgent(PoolCommand command) {
-        return member.state() == MemberState.ONLINE
-                ? member.submit(command)
+        return current.state() == MemberState.ONLINE
+                ? commands.submitAndRead(command)
                 : submitToNextAgent(command, world.nanoTime());
     }
 
     private CompletableFuture<CommandResult> submitToNextAgent(PoolCommand command, long begunNanos) {
-        LivesetHost agent = member.host();
+        LivesetHost agent = current.host();
         Supplier<CompletableFuture<CommandResult>> again =
                 () -> tasks.atLeast(POLL_NANOS / 10).thenCompose(any -> submitToNextAgent(command, begunNanos));
         if (world.nanoTime() - begunNanos > READ_NANOS) {
             return completedFuture(CommandResult.refused("This host cannot start, so it cannot accept the command. "
-                    + member.problem().orElse("")));
+                    + current.problem().orElse("")));
         } else if (agent.status() == null || agent.ended().isDone()) {
             return again.get();
         }
-        return member.submit(command)
+        return commands.submitAndRead(command)
                 .thenCompose(result ->
                         result.status() != Status.DONE && agent.ended().isDone()
                                 ? again.get()

@@ -11,7 +11,6 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.VmSpec;
 import dev.liveset.runtime.LivesetHost;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member tells the application about its mistakes, and survives them. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("deprecation") // Released methods must keep working.
 class GoodGuestTest {
     private final List<String> warnings = new CopyOnWriteArrayList<>();
     private final ShellVms vms = new ShellVms();
@@ -78,16 +76,18 @@ class GoodGuestTest {
         machine = new TestMachine(root, "a", new UUID(1, 1));
         builder = machine.builder()
                 .createIfMissing("Office", TestMachine.TIMINGS, 30)
-                .listener(event -> {
+                .customize(host -> host.listener(event -> {
                     if (event instanceof PoolEvent.Warning warning) {
                         warnings.add(warning.sentence());
                     }
-                });
+                }));
     }
 
     @AfterEach
     void close() {
-        vms.processes.keySet().forEach(vm -> member.orders().stop(vm).done().join());
+        vms.processes
+                .keySet()
+                .forEach(vm -> member.operations().stop(vm.uuid()).done().join());
         member.close();
     }
 
@@ -106,7 +106,7 @@ class GoodGuestTest {
     }
 
     private CompletableFuture<CommandResult> define(VmId vm, String name) {
-        return member.orders().define(VmSpec.builder(vm, name).memoryMib(64).build());
+        return member.operations().add(vm.uuid(), name, 64, Map.of());
     }
 
     private void run(String name) {
@@ -114,7 +114,7 @@ class GoodGuestTest {
         assertEquals(CommandResult.OK, define(vm, name).join());
         assertEquals(
                 CommandResult.Status.DONE,
-                member.orders().start(vm).done().join().status());
+                member.operations().start(vm.uuid()).done().join().status());
     }
 
     @Test
@@ -123,8 +123,9 @@ class GoodGuestTest {
 
         List<CompletableFuture<CommandResult>> removals = IntStream.rangeClosed(1, 20)
                 .mapToObj(n -> define(new VmId(2, n), "vm" + n)
-                        .thenApply(defined ->
-                                member.orders().remove(new VmId(2, n)).join()))
+                        .thenApply(defined -> member.operations()
+                                .remove(new VmId(2, n).uuid())
+                                .join()))
                 .toList();
 
         removals.forEach(removal -> assertEquals(CommandResult.OK, removal.join()));
@@ -143,9 +144,9 @@ class GoodGuestTest {
 
     @Test
     void shouldReportTheExceptionsOfAListenerAndAPlannerAndStayInThePool() {
-        member = builder.listener(event -> {
+        member = builder.customize(host -> host.listener(event -> {
                     throw new IllegalStateException("bad listener");
-                })
+                }))
                 .planner((pool, lost) -> {
                     throw new IllegalStateException("bad planner");
                 })

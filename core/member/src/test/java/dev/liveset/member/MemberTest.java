@@ -19,10 +19,8 @@ import dev.liveset.codec.PoolWords;
 import dev.liveset.codec.StatefileStore;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.VmSpec;
 import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.runtime.HostEnd;
-import dev.liveset.runtime.PoolOrders;
 import dev.liveset.runtime.UdpHeartbeatChannel;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.PoolWord;
@@ -39,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -57,7 +56,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members in this process, with real files, sockets and threads. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("deprecation") // Released methods must keep working.
 class MemberTest {
     private static final VmId VM = new VmId(0, 1);
 
@@ -111,10 +109,10 @@ class MemberTest {
         TestMachine a = machine("a", 7);
         TestMachine b = machine("b", 1);
         Member first = start(creating(a)).joined().join();
-        PoolOrders orders = first.orders();
-        done(orders.enableHa(true));
-        done(orders.define(VmSpec.builder(VM, "db").memoryMib(512).build()));
-        done(orders.start(VM).done());
+        PoolOperations operations = first.operations();
+        done(operations.setPool("ha", "yes"));
+        done(operations.add(VM.uuid(), "db", 512, Map.of()));
+        done(operations.start(VM.uuid()).done());
         a.history.clear();
 
         Member second = start(creating(b));
@@ -129,7 +127,7 @@ class MemberTest {
                 .getMessage()
                 .contains("the name b"));
         assertTrue(failure(first.eject(b.id)).getMessage().contains("is in the pool"));
-        done(orders.tolerate(1));
+        done(operations.setPool("tolerate", "1"));
 
         assertTrue(failure(first.leave()).getMessage().contains("VMs may be running"));
         first.close();
@@ -145,7 +143,7 @@ class MemberTest {
         assertEquals(Set.of(a.id), next.hosts());
         assertEquals(List.of(), a.history);
 
-        done(next.orders().stop(VM).done());
+        done(next.operations().stop(VM.uuid()).done());
         await(() -> next.host().status().claims().isEmpty());
         next.close();
         assertEquals(List.of("stop", "disarm"), a.history);
@@ -157,9 +155,9 @@ class MemberTest {
         TestMachine a = machine("a", 1);
         a.hasPlainKeeper = true;
         Member first = start(creating(a)).joined().join();
-        done(first.orders().enableHa(true));
-        done(first.orders().define(VmSpec.builder(VM, "db").memoryMib(512).build()));
-        done(first.orders().start(VM).done());
+        done(first.operations().setPool("ha", "yes"));
+        done(first.operations().add(VM.uuid(), "db", 512, Map.of()));
+        done(first.operations().start(VM.uuid()).done());
         a.history.clear();
 
         first.change(pool -> pool.withPolicy(PoolConfig.Policy.MAJORITY)).join();
@@ -227,7 +225,7 @@ class MemberTest {
         TestMachine c = machine("c", 3);
         Member first = start(creating(a)).joined().join();
         PoolConfig formatted = first.config();
-        done(first.orders().enableHa(true));
+        done(first.operations().setPool("ha", "yes"));
         first.admit(b.id, b.name, b.address).join();
         start(b.builder()).joined().join().leave().join();
         await(() -> first.live().equals(Set.of(a.id)));
@@ -338,9 +336,9 @@ class MemberTest {
     void shouldGoFromShadowModeIntoProductionWhileAVmRuns() {
         TestMachine a = machine("a", 1);
         Member trial = start(creating(a).shadow()).joined().join();
-        done(trial.orders().enableHa(true));
-        done(trial.orders().define(VmSpec.builder(VM, "db").memoryMib(512).build()));
-        done(trial.orders().start(VM).done());
+        done(trial.operations().setPool("ha", "yes"));
+        done(trial.operations().add(VM.uuid(), "db", 512, Map.of()));
+        done(trial.operations().start(VM.uuid()).done());
         trial.close();
 
         Member production =

@@ -1,0 +1,82 @@
+package dev.liveset.member;
+
+import dev.liveset.HostId;
+import dev.liveset.LivesetException;
+import dev.liveset.PoolConfig;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.member.supervisor.PoolEditor;
+import dev.liveset.member.supervisor.Supervisor;
+import dev.liveset.member.support.MemberSettings;
+import dev.liveset.member.support.Tasks;
+import dev.liveset.runtime.LivesetHost;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** The pool as a member knows it now, whichever agent is running. {@link Member} documents the methods that it shares. */
+final class CurrentPool {
+    private final MemberSettings settings;
+    private final Supervisor supervisor;
+    private final Views views;
+    private final Tasks tasks;
+
+    CurrentPool(MemberSettings settings, Supervisor supervisor, Views views, Tasks tasks) {
+        this.settings = settings;
+        this.supervisor = supervisor;
+        this.views = views;
+        this.tasks = tasks;
+    }
+
+    UUID id() {
+        return (settings.self() == null ? supervisor.self() : settings.self().id()).uuid();
+    }
+
+    Optional<String> problem() {
+        Optional<String> thrown = Optional.ofNullable(supervisor.agent())
+                .flatMap(agent -> agent.host().problem());
+        return Stream.concat(supervisor.problems(), thrown.stream()).reduce((first, second) -> first + " " + second);
+    }
+
+    CompletableFuture<PoolView> view() {
+        return tasks.publish(views.take());
+    }
+
+    Optional<PoolStatus> status() {
+        return Optional.ofNullable(supervisor.view())
+                .filter(view -> view.table().epoch() > 0 || !host().managesVms());
+    }
+
+    PoolConfig config() {
+        return require(supervisor.pool());
+    }
+
+    LivesetHost host() {
+        return require(supervisor.agent()).host();
+    }
+
+    MemberState state() {
+        return supervisor.state();
+    }
+
+    int placeOf(UUID host) {
+        int place = PoolEditor.placeOf(config(), HostId.of(host));
+        if (place < 0) {
+            throw new LivesetException(LivesetException.Code.INVALID_CONFIG, "The pool has no host " + host + ".");
+        }
+        return place;
+    }
+
+    HostId idOf(UUID host) {
+        return config().idOf(placeOf(host));
+    }
+
+    private <T> T require(T value) {
+        if (value == null) {
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_LOCALHOST_STATE,
+                    "This host has not joined its pool yet. " + problem().orElse("Wait for Member.joined."));
+        }
+        return value;
+    }
+}
