@@ -3,7 +3,6 @@ package dev.liveset.agent;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.fencing.Evidence;
-import dev.liveset.fencing.SurvivalFacts;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.quorum.LivesetQuorum;
@@ -51,28 +50,6 @@ final class FenceVerdicts {
             effects.add(new Effect.Notify(
                     new PoolEvent.Warning(sentence), new PoolNews.HostFenced(host, farewell[host], sentence)));
         }
-    }
-
-    /** Converts a survival view into the facts that the fencing policy needs. */
-    static SurvivalFacts facts(SurvivalView view, boolean rule1, boolean rule2) {
-        long others = HostSet.without(view.sfd(), view.self);
-        for (long rest = HostSet.without(view.hbd(), view.self); rest != 0; rest &= rest - 1) {
-            int host = HostSet.lowest(rest);
-            if (HostSet.contains(view.heardSfdomain[host], host)) {
-                others = HostSet.with(others, host);
-            }
-        }
-        return new SurvivalFacts(
-                view.self,
-                view.configured,
-                view.liveset,
-                view.gone,
-                view.hbd(),
-                view.sfd(),
-                others != 0,
-                view.sr2,
-                rule1,
-                rule2);
     }
 
     /** Returns why the watchdog was not fed. It names a lost statefile even if no round had time to detect the loss. */

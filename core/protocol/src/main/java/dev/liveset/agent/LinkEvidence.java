@@ -11,9 +11,6 @@ import dev.liveset.quorum.NetworkSigns;
  * blames itself for the peers that it misses.
  */
 final class LinkEvidence {
-    /** The extra weight of a host whose network link has a carrier. */
-    private static final int LINK_WEIGHT = 16;
-
     /** After a stall: less than a healthy host, but more than one whose cable is pulled, even with a witness. */
     private static final int DOUBTED_LINK_WEIGHT = 2;
 
@@ -63,8 +60,8 @@ final class LinkEvidence {
 
     int weight(long nowNanos) {
         int doubted = link.isOnlyDoubted(nowNanos) ? DOUBTED_LINK_WEIGHT : 0;
-        int evidence =
-                (link.counts(nowNanos) ? LINK_WEIGHT : doubted) + (witness.counts(nowNanos) ? WITNESS_WEIGHT : 0);
+        int evidence = (link.counts(nowNanos) ? NetworkSigns.LINK_WEIGHT : doubted)
+                + (witness.counts(nowNanos) ? WITNESS_WEIGHT : 0);
         return 1 + extra + (counts ? evidence : 0);
     }
 }

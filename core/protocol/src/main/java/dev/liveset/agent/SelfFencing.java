@@ -49,7 +49,7 @@ final class SelfFencing {
 
     /** Applies the policy on behalf of the quorum. */
     SurvivalJudge.Decision judge(SurvivalView view, boolean rule1, boolean rule2) {
-        return switch (policy.decide(FenceVerdicts.facts(view, rule1, rule2))) {
+        return switch (policy.decide(view.facts(rule1, rule2))) {
             case SURVIVE_BY_RULE1 -> SurvivalJudge.Decision.RULE1;
             case SURVIVE_BY_RULE2 -> SurvivalJudge.Decision.RULE2;
             case SURVIVE_BY_MAJORITY -> SurvivalJudge.Decision.MAJORITY;
@@ -98,7 +98,7 @@ final class SelfFencing {
         SurvivalView view = quorum.survivalView();
         VerdictCode code = quorum.fence() == LivesetQuorum.Fence.STUCK
                 ? VerdictCode.FAULT_HANDLING_STUCK
-                : verdicts.checked(policy.reason(FenceVerdicts.facts(view, false, false)));
+                : verdicts.checked(policy.reason(view.facts(false, false)));
         fence(nowNanos, code, verdicts.judgement(view));
     }
 

@@ -188,7 +188,7 @@ class PolicyTableTest {
             SurvivalView view = view(policy, heard, writers, liveset, host);
             boolean rule1 = SurvivalRules.rule1(view).survives;
             boolean rule2 = SurvivalRules.rule2(view);
-            if (policy.decide(FenceVerdicts.facts(view, rule1, rule2)) != Decision.FENCE_SELF) {
+            if (policy.decide(view.facts(rule1, rule2)) != Decision.FENCE_SELF) {
                 surviving = HostSet.with(surviving, host);
             }
         }

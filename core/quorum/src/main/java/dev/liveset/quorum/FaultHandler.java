@@ -161,7 +161,7 @@ final class FaultHandler {
             state.rules.hit(limit);
             fenced = true;
             stuck = true;
-            takeSnapshot();
+            ViewAgreement.takeSnapshot(state, view);
         }
     }
 
@@ -295,27 +295,14 @@ final class FaultHandler {
     }
 
     private RuleBranch finishViews(long nowNanos) {
-        boolean consistent = viewsConsistent();
+        boolean consistent = ViewAgreement.isConsistent(state);
         boolean split = !consistent && SplitViews.areSettled(state);
         if (!consistent && !split && nowNanos - stepNanos < limits.longestTimeoutNanos()) {
             return null;
         }
-        takeSnapshot();
-        state.meetsOnStatefile = network.isProven();
-        if (!consistent && !state.meetsOnStatefile) {
-            view.dropLeavers(state.saidGoodbye());
-            mergeViews();
-        }
+        state.meetsOnStatefile = ViewAgreement.settle(state, network, view);
         enterFirst(Rendezvous.THIRD);
         return consistent ? RuleBranch.VIEWS_CONSISTENT : split ? RuleBranch.VIEWS_SPLIT : RuleBranch.VIEWS_MERGED;
-    }
-
-    private void mergeViews() {
-        if (state.majority) {
-            MajorityMerge.merge(view);
-        } else {
-            ViewMerge.merge(view, state.rules);
-        }
     }
 
     private RuleBranch finishRemoval(long nowNanos) {
@@ -325,7 +312,7 @@ final class FaultHandler {
             enterFirst(Rendezvous.FIFTH);
         } else if (isBlindBesideXhad(nowNanos)) {
             fenced = true;
-            takeSnapshot();
+            ViewAgreement.takeSnapshot(state, view);
             return RuleBranch.BLIND_BESIDE_XHAD;
         }
         return null;
@@ -357,63 +344,6 @@ final class FaultHandler {
         inSecond = false;
         stepDone = false;
         state.enter(next.first);
-    }
-
-    private boolean viewsConsistent() {
-        long liveset = state.current;
-        long hbd = state.hbdomain & liveset;
-        long sfd = state.sfdomain & liveset;
-        for (long rest = HostSet.without(hbd, state.self); rest != 0; rest &= rest - 1) {
-            int host = HostSet.lowest(rest);
-            long theirs = seen.heardSfdomain[host] & liveset;
-            if ((seen.heardHbdomain[host] & liveset) != hbd || theirs != sfd && !isExcused(host, theirs, sfd)) {
-                return false;
-            }
-        }
-        for (long rest = HostSet.without(sfd, state.self); rest != 0; rest &= rest - 1) {
-            int host = HostSet.lowest(rest);
-            if ((seen.readHbdomain[host] & liveset) != hbd || (seen.readSfdomain[host] & liveset) != sfd) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /**
-     * Whether the views differ only because one of the two hosts has lost the statefile and both know it. The majority
-     * policy accepts that.
-     */
-    private boolean isExcused(int host, long theirSfd, long ownSfd) {
-        boolean theyLost = theirSfd == 0 && !HostSet.contains(ownSfd, host);
-        boolean weLost = ownSfd == 0 && !HostSet.contains(theirSfd, state.self);
-        return state.majority && (theyLost || weLost);
-    }
-
-    private void takeSnapshot() {
-        view.self = state.self;
-        view.hostCount = seen.hostCount;
-        view.configured = state.counted;
-        view.liveset = state.current;
-        view.hbdomain = state.hbdomain;
-        view.sfdomain = state.sfdomain;
-        view.statefileAccess = state.statefileAccess;
-        view.sr2 = state.sr2;
-        view.besideXhad = state.pool.mode() == PoolConfig.Mode.INTEROP;
-        view.excluded = state.listed();
-        // A host that is still asking to join is on no other side. If it enters after all, the lease and the silence
-        // rule cover that: neither relies on this view.
-        long asking = view.besideXhad ? HostSet.EMPTY : seen.heardJoining & state.hbdomain & ~state.current;
-        view.gone = state.gone() | state.departed() | asking;
-        view.leftBehind = state.leftBehind() | asking;
-        System.arraycopy(seen.heardHbdomain, 0, view.heardHbdomain, 0, seen.hostCount);
-        System.arraycopy(seen.readHbdomain, 0, view.readHbdomain, 0, seen.hostCount);
-        System.arraycopy(seen.readSfdomain, 0, view.readSfdomain, 0, seen.hostCount);
-        System.arraycopy(seen.heardSfdomain, 0, view.heardSfdomain, 0, seen.hostCount);
-        System.arraycopy(seen.weight, 0, view.weight, 0, seen.hostCount);
-        view.readHbdomain[state.self] = state.hbdomain;
-        view.readSfdomain[state.self] = state.sfdomain;
-        view.weight[state.self] = state.weight;
-        view.dropLeavers(state.goodbyes.absent()); // Some members may have published their domains before a goodbye.
     }
 
     /** Step 3: this host either fences itself or continues with the other survivors. */

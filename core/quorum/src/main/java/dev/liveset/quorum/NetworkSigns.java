@@ -58,5 +58,8 @@ public final class NetworkSigns {
     /** This incarnation has left, and will never act as a member again. */
     static final int GOODBYE = 1 << 6;
 
+    /** What a link with a carrier adds to the weight of its host. */
+    public static final int LINK_WEIGHT = 16;
+
     private NetworkSigns() {}
 }

@@ -2,6 +2,7 @@ package dev.liveset.quorum;
 
 import dev.liveset.HostSet;
 import dev.liveset.Internal;
+import dev.liveset.fencing.SurvivalFacts;
 
 /**
  * The snapshot from which a host decides whether it survives; see fault handling in
@@ -67,5 +68,17 @@ public final class SurvivalView {
     /** Returns the members of the liveset that this host sees writing to the statefile. */
     public long sfd() {
         return sfdomain & liveset;
+    }
+
+    /** Converts this view into the facts that the fencing policy needs. */
+    public SurvivalFacts facts(boolean rule1, boolean rule2) {
+        long others = HostSet.without(sfd(), self);
+        for (long rest = HostSet.without(hbd(), self); rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if (HostSet.contains(heardSfdomain[host], host)) {
+                others = HostSet.with(others, host);
+            }
+        }
+        return new SurvivalFacts(self, configured, liveset, gone, hbd(), sfd(), others != 0, sr2, rule1, rule2);
     }
 }

@@ -1,18 +1,17 @@
-package dev.liveset.agent;
+package dev.liveset.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.fencing.SurvivalFacts;
-import dev.liveset.quorum.SurvivalView;
 import org.junit.jupiter.api.Test;
 
 /** What the fencing policy is told of a judgement. */
-class FenceVerdictsTest {
+class SurvivalViewTest {
     private final SurvivalView view = new SurvivalView();
 
-    FenceVerdictsTest() {
+    SurvivalViewTest() {
         view.self = 1;
         view.hostCount = 3;
         view.configured = 0b111;
@@ -25,21 +24,21 @@ class FenceVerdictsTest {
     void shouldTellThePolicyTheSetsWithinTheLiveset() {
         view.liveset = 0b011;
         view.sr2 = true;
-        SurvivalFacts facts = FenceVerdicts.facts(view, true, false);
+        SurvivalFacts facts = view.facts(true, false);
         assertEquals(new SurvivalFacts(1, 0b111, 0b011, 0, 0b011, 0b010, false, true, true, false), facts);
     }
 
     @Test
     void shouldTellWhetherAnotherHasTheStatefileByTheDiskOrByItsOwnWord() {
-        assertFalse(FenceVerdicts.facts(view, false, false).statefileElsewhere());
+        assertFalse(view.facts(false, false).statefileElsewhere());
         view.sfdomain = 0b110;
-        assertTrue(FenceVerdicts.facts(view, false, false).statefileElsewhere());
+        assertTrue(view.facts(false, false).statefileElsewhere());
         view.sfdomain = 0b010;
         view.heardSfdomain[0] = 0b110;
-        assertFalse(FenceVerdicts.facts(view, false, false).statefileElsewhere(), "host 0 says it of host 2 only");
+        assertFalse(view.facts(false, false).statefileElsewhere(), "host 0 says it of host 2 only");
         view.heardSfdomain[2] = 0b100;
-        assertTrue(FenceVerdicts.facts(view, false, false).statefileElsewhere());
+        assertTrue(view.facts(false, false).statefileElsewhere());
         view.hbdomain = 0b011;
-        assertFalse(FenceVerdicts.facts(view, false, false).statefileElsewhere(), "it is not heard any more");
+        assertFalse(view.facts(false, false).statefileElsewhere(), "it is not heard any more");
     }
 }
