@@ -9,6 +9,7 @@ import org.jspecify.annotations.NullMarked;
  * this process.
  *
  * <p>Liveset calls it from one thread, in order. A call must not block for more than a few milliseconds.
+ * Check an implementation with {@code WatchdogContract}.
  */
 @NullMarked
 public interface Watchdog extends AutoCloseable {

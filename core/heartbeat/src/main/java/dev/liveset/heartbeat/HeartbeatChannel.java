@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * lose, delay, duplicate or reorder them.
  *
  * <p>Only the agent's thread calls it, except that {@link #wakeup()}, {@link #linkUp()} and {@link #check} may be
- * called from any thread.
+ * called from any thread. Check an implementation with {@code HeartbeatChannelContract}.
  */
 @NullMarked
 public interface HeartbeatChannel extends AutoCloseable {
@@ -29,7 +29,7 @@ public interface HeartbeatChannel extends AutoCloseable {
 
     /**
      * Sends a datagram to the given host over every network, without changing the buffer's position or limit. This
-     * method must not block or throw; a datagram that cannot be sent is dropped.
+     * method must not block or throw; a datagram that cannot be sent is dropped. The caller reuses the buffer.
      */
     void send(int host, ByteBuffer datagram);
 
@@ -49,7 +49,7 @@ public interface HeartbeatChannel extends AutoCloseable {
         return null;
     }
 
-    /** Interrupts the wait of a {@link #poll} call, so that the call returns early. */
+    /** Makes a waiting {@link #poll} return early. If none is waiting, the next one does not wait. */
     void wakeup();
 
     /** Returns whether at least one of this host's network links has a carrier. */

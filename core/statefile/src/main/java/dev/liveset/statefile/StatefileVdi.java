@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  * every cache between the host and the shared storage.
  *
  * <p>A call may block forever if the disk hangs. Liveset makes one call at a time from a dedicated thread, and never
- * interrupts that thread.
+ * interrupts that thread. Check an implementation with {@code StatefileVdiContract}.
  */
 @NullMarked
 public interface StatefileVdi extends AutoCloseable {
@@ -30,6 +30,8 @@ public interface StatefileVdi extends AutoCloseable {
     /**
      * Writes the buffer, from its position to its limit, at the given offset. The data must be durable when this method
      * returns. If it throws, any part of the data may have reached the disk or may still reach it later.
+     *
+     * @throws IOException if not all of the bytes could be written, as beyond the end of the disk
      */
     void write(long offset, ByteBuffer from) throws IOException;
 
