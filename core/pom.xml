@@ -82,7 +82,7 @@
             <plugin>
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
-                    <!-- The tests that an embedder's hypervisor must pass, for the embedder to extend. -->
+                    <!-- The tests that an embedder's adapters must pass, for the embedder to extend. -->
                     <execution>
                         <id>contract</id>
                         <goals>
@@ -91,7 +91,8 @@
                         <configuration>
                             <classifier>contract</classifier>
                             <includes>
-                                <include>dev/liveset/contract/HypervisorContract*</include>
+                                <include>dev/liveset/contract/*Contract.*</include>
+                                <include>dev/liveset/contract/*Contract$*</include>
                                 <include>dev/liveset/contract/ReleasedSignatures*</include>
                             </includes>
                         </configuration>
@@ -207,6 +208,13 @@
                     <type>test-jar</type>
                     <scope>test</scope>
                 </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-etcd</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
             </dependencies>
         </profile>
 
@@ -290,7 +298,7 @@
                                 <configuration>
                                     <classifier>contract-sources</classifier>
                                     <includes>
-                                        <include>dev/liveset/contract/HypervisorContract*</include>
+                                        <include>dev/liveset/contract/*Contract.java</include>
                                         <include>dev/liveset/contract/ReleasedSignatures*</include>
                                     </includes>
                                 </configuration>

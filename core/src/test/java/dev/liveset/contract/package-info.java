@@ -1,5 +1,6 @@
 /**
- * What every {@link dev.liveset.recovery.Hypervisor} has to keep, as JUnit tests to inherit. They lie in a jar of their own: the
- * artifact {@code liveset-core} of type {@code test-jar} with the classifier {@code contract}, for the scope {@code test}.
+ * What every adapter of a port has to keep, as JUnit tests to inherit: {@code HypervisorContract},
+ * {@code StatefileVdiContract}, {@code HeartbeatChannelContract} and {@code WatchdogContract}. They are in a jar of their
+ * own: the artifact {@code liveset-core} of type {@code test-jar} with the classifier {@code contract}.
  */
 package dev.liveset.contract;

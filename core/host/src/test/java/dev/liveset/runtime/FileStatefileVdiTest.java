@@ -33,28 +33,6 @@ class FileStatefileVdiTest {
     Path directory;
 
     @Test
-    void shouldShowToOneHostWhatAnotherWrote() throws Exception {
-        Path image = image(8192);
-        try (FileStatefileVdi one = FileStatefileVdi.open(image);
-                FileStatefileVdi other = FileStatefileVdi.open(image)) {
-            one.write(4096, ByteBuffer.wrap(new byte[] {1, 2, 3}));
-            ByteBuffer seen = ByteBuffer.allocateDirect(3);
-            other.read(4096, seen);
-            assertEquals(ByteBuffer.wrap(new byte[] {1, 2, 3}), seen.flip());
-            assertEquals(8192, other.sizeBytes());
-        }
-    }
-
-    @Test
-    void shouldFailRatherThanReadOrWritePastTheEnd() throws Exception {
-        try (FileStatefileVdi vdi = FileStatefileVdi.open(image(4096))) {
-            assertThrows(EOFException.class, () -> vdi.read(4000, ByteBuffer.allocate(97)));
-            assertThrows(EOFException.class, () -> vdi.write(4000, ByteBuffer.allocate(97)));
-            assertEquals(4096, vdi.sizeBytes());
-        }
-    }
-
-    @Test
     void shouldRefuseWhatIsNoPlainFile() {
         LivesetException device =
                 assertThrows(LivesetException.class, () -> FileStatefileVdi.open(Path.of("/dev/null")));

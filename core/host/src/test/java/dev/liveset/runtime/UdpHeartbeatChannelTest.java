@@ -32,22 +32,6 @@ class UdpHeartbeatChannelTest {
     private static final int ROUNDS = 3_000;
 
     @Test
-    void shouldDeliverToThePeerAndNameTheSender() throws Exception {
-        PoolConfig pool = pool(1);
-        try (UdpHeartbeatChannel one = UdpHeartbeatChannel.open(pool, 0);
-                UdpHeartbeatChannel other = UdpHeartbeatChannel.open(pool, 1)) {
-            ByteBuffer datagram = ByteBuffer.wrap(new byte[] {9, 8, 7});
-            one.send(1, datagram);
-            assertEquals(0, datagram.position(), "the datagram is left unchanged");
-            List<String> received = new ArrayList<>();
-            other.poll(
-                    (source, bytes) -> received.add(source + " " + bytes.remaining() + " " + bytes.get()), SECONDS_10);
-            assertEquals(List.of("0 3 9"), received);
-            assertEquals(0, other.poll((source, bytes) -> received.add("more"), 0));
-        }
-    }
-
-    @Test
     void shouldSendOverEveryNetwork() throws Exception {
         PoolConfig pool = pool(2);
         try (UdpHeartbeatChannel one = UdpHeartbeatChannel.open(pool, 0);
@@ -103,26 +87,6 @@ class UdpHeartbeatChannelTest {
             List<Integer> sources = new ArrayList<>();
             channel.poll((source, bytes) -> sources.add(source), SECONDS_10);
             assertEquals(List.of(-1), sources);
-        }
-    }
-
-    @Test
-    void shouldReturnFromAWaitThatIsWokenUp() throws Exception {
-        try (UdpHeartbeatChannel channel = UdpHeartbeatChannel.open(pool(1), 0)) {
-            channel.wakeup();
-            assertEquals(0, channel.poll((source, bytes) -> {}, Long.MAX_VALUE));
-        }
-    }
-
-    @Test
-    void shouldGoOnAfterAPeerThatDoesNotListen() throws Exception {
-        PoolConfig pool = pool(1);
-        try (UdpHeartbeatChannel one = UdpHeartbeatChannel.open(pool, 0)) {
-            one.send(1, ByteBuffer.wrap(new byte[1]));
-            try (UdpHeartbeatChannel other = UdpHeartbeatChannel.open(pool, 1)) {
-                other.send(0, ByteBuffer.wrap(new byte[1]));
-                assertEquals(1, one.poll((source, bytes) -> assertEquals(1, source), SECONDS_10));
-            }
         }
     }
 

@@ -43,7 +43,7 @@ class BlockDeviceVdiTest {
     }
 
     @Test
-    void shouldReadBackThroughAnotherOpenWhatItWrote() throws Exception {
+    void shouldTakeBuffersThatAreNotAligned() throws Exception {
         try (LoopDevice loop = LoopDevice.create(directory.resolve("disk"), SIZE);
                 BlockDeviceVdi writer = BlockDeviceVdi.open(loop.path());
                 BlockDeviceVdi reader = BlockDeviceVdi.open(loop.path())) {
@@ -57,26 +57,6 @@ class BlockDeviceVdiTest {
             reader.read(0, back);
             assertFalse(back.hasRemaining());
             assertEquals(whole.flip(), back.flip());
-
-            ByteBuffer aligned = ByteBuffer.allocateDirect(5 * SECTOR).alignedSlice(SECTOR);
-            reader.read(0, aligned.position(SECTOR).limit(3 * SECTOR));
-            assertFalse(aligned.hasRemaining());
-            assertEquals(whole.limit(2 * SECTOR), aligned.position(SECTOR));
-            assertEquals(0, aligned.getLong(0));
-        }
-    }
-
-    @Test
-    void shouldTouchOnlyTheSectorThatIsWritten() throws Exception {
-        try (LoopDevice loop = LoopDevice.create(directory.resolve("disk"), SIZE);
-                BlockDeviceVdi vdi = BlockDeviceVdi.open(loop.path())) {
-            vdi.write(0, random(3 * SECTOR, 2));
-            vdi.write(SECTOR, random(SECTOR, 3));
-
-            ByteBuffer expected = random(3 * SECTOR, 2).put(SECTOR, random(SECTOR, 3), 0, SECTOR);
-            ByteBuffer back = ByteBuffer.allocate(3 * SECTOR);
-            vdi.read(0, back);
-            assertEquals(expected, back.flip());
         }
     }
 
@@ -105,9 +85,7 @@ class BlockDeviceVdiTest {
                 BlockDeviceVdi vdi = BlockDeviceVdi.open(loop.path())) {
             IOException e = assertThrows(IOException.class, () -> vdi.read(SIZE, ByteBuffer.allocate(SECTOR)));
             assertTrue(e.getMessage().contains("too short"), e::getMessage);
-            assertThrows(IOException.class, () -> vdi.write(SIZE - SECTOR, ByteBuffer.allocate(2 * SECTOR)));
             assertThrows(IOException.class, () -> vdi.read(Long.MAX_VALUE & -SECTOR, ByteBuffer.allocate(2 * SECTOR)));
-            vdi.read(SIZE - SECTOR, ByteBuffer.allocate(SECTOR)); // And it still works.
         }
     }
 

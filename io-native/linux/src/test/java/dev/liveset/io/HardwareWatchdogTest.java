@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
+import dev.liveset.contract.WatchdogContract;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class HardwareWatchdogTest {
+class HardwareWatchdogTest extends WatchdogContract {
     private static final long SECOND = 1_000_000_000L;
     private static final long MILLI = 1_000_000L;
 
@@ -40,6 +42,41 @@ class HardwareWatchdogTest {
 
     private HardwareWatchdog watchdog(HardwareWatchdogConfig config) {
         return new HardwareWatchdog(config, driver, resetTrigger, driver::clock, () -> reboots++);
+    }
+
+    @Override
+    protected HardwareWatchdog open() {
+        return watchdog(trusted);
+    }
+
+    @Override
+    protected boolean hasFired() throws IOException {
+        return driver.running && driver.firesInSeconds() <= 0 || Files.size(resetTrigger) > 0;
+    }
+
+    @Override
+    protected boolean supportsTakeUp() {
+        return true;
+    }
+
+    @Override
+    protected Duration timeout() {
+        return Duration.ofSeconds(20);
+    }
+
+    @Override
+    protected Duration detectionDelay() {
+        return Duration.ZERO;
+    }
+
+    @Override
+    protected long nanoTime() {
+        return driver.nowNanos;
+    }
+
+    @Override
+    protected void pass(long nanos) {
+        driver.nowNanos += nanos;
     }
 
     /** A deadline this far from now. */
@@ -173,15 +210,6 @@ class HardwareWatchdogTest {
     }
 
     @Test
-    void shouldNotMoveTheDeadlineByAPauseBeforeAFeed() {
-        watchdog.arm(20 * SECOND);
-        long deadline = in(20 * SECOND);
-        driver.nowNanos += 7 * SECOND + SECOND / 2;
-        watchdog.feed(deadline);
-        assertEquals(12.5, driver.firesInSeconds());
-    }
-
-    @Test
     void shouldLeaveTheTimerAloneWhenTheDeadlineIsOver() {
         watchdog.arm(20 * SECOND);
         long deadline = in(10 * SECOND);
@@ -238,18 +266,6 @@ class HardwareWatchdogTest {
         driver.timeoutSeconds = 20;
         assertThrows(LivesetException.class, () -> watchdog.arm(20 * SECOND));
         assertFalse(driver.running);
-    }
-
-    @Test
-    void shouldStopOnlyWhenItIsDisarmed() {
-        watchdog.arm(20 * SECOND);
-        watchdog.disarm();
-        assertFalse(driver.running);
-        watchdog.arm(20 * SECOND);
-        driver.nowNanos += 5 * SECOND;
-        watchdog.close();
-        assertTrue(driver.running);
-        assertEquals(15, driver.firesInSeconds(), "fed by its close");
     }
 
     @Test

@@ -42,6 +42,10 @@ final class HostProcesses implements AutoCloseable {
         return group;
     }
 
+    boolean isLeaderAlive() {
+        return leader.isAlive();
+    }
+
     boolean isGone() {
         return !leader.isAlive() && !group.exists();
     }

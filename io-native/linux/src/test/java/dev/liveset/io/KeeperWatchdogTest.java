@@ -9,8 +9,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
+import dev.liveset.contract.WatchdogContract;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-class KeeperWatchdogTest {
+class KeeperWatchdogTest extends WatchdogContract {
     private static final long SHORT_NANOS = 300_000_000L;
     private static final long LONG_NANOS = 600_000_000_000L;
     private static final int SIGSTOP = 19;
@@ -45,6 +47,26 @@ class KeeperWatchdogTest {
 
     private KeeperWatchdog keeper() {
         return KeeperWatchdog.start(KeeperConfig.guarding(host.group()).withEvidence(evidence));
+    }
+
+    @Override
+    protected KeeperWatchdog open() {
+        return KeeperWatchdog.start(KeeperConfig.guarding(host.group()), directory.resolve("keeper"));
+    }
+
+    @Override
+    protected boolean hasFired() {
+        return !host.isLeaderAlive();
+    }
+
+    @Override
+    protected boolean supportsTakeUp() {
+        return true;
+    }
+
+    @Override
+    protected Duration timeout() {
+        return Duration.ofSeconds(6);
     }
 
     /** The process of the only keeper that this test started. */
@@ -97,20 +119,6 @@ class KeeperWatchdogTest {
             eventually("the keeper has ended", () -> !process.isAlive());
             assertThrows(LivesetException.class, () -> keeper.checkTimeout(SHORT_NANOS));
             assertFalse(host.isGone());
-        }
-    }
-
-    @Test
-    void shouldLetAFedHostLive() throws Exception {
-        try (KeeperWatchdog keeper = keeper()) {
-            keeper.arm(2_000_000_000L);
-            long end = System.nanoTime() + 3_000_000_000L;
-            eventually("one and a half timeouts have passed", () -> {
-                keeper.feed(System.nanoTime() + 2_000_000_000L);
-                return System.nanoTime() - end > 0;
-            });
-            assertFalse(host.isGone());
-            keeper.disarm();
         }
     }
 
@@ -245,18 +253,13 @@ class KeeperWatchdogTest {
         Path note = directory.resolve("keeper");
         KeeperConfig config = KeeperConfig.guarding(host.group()).withEvidence(evidence);
         KeeperWatchdog first = KeeperWatchdog.start(config, note);
-        long armedAt = System.nanoTime();
-        first.arm(5_000_000_000L);
+        first.arm(LONG_NANOS);
         first.close();
         assertFalse(KeeperWatchdog.isOver(note));
         Path other = Files.createDirectory(directory.resolve("other"));
         try (HostProcesses later = HostProcesses.start(other);
                 KeeperWatchdog next = KeeperWatchdog.start(KeeperConfig.guarding(later.group()), note)) {
             assertTrue(next.takeUp());
-            eventually("one and a half timeouts have passed", () -> {
-                next.feed(System.nanoTime() + 5_000_000_000L);
-                return System.nanoTime() - armedAt > 7_500_000_000L;
-            });
             assertFalse(host.isGone());
             assertFalse(later.isGone());
             next.feed(System.nanoTime() + SHORT_NANOS);
