@@ -56,6 +56,8 @@
         <forkCount>2</forkCount>
         <!-- Quick tests end before the optimizing compiler pays off. -->
         <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+        <!-- The coverage profile sets this. -->
+        <test.agent/>
         <!-- Tests provoke errors on purpose. Their output goes to target/*-reports. -->
         <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
@@ -75,6 +77,7 @@
         <jazzer.version>0.30.0</jazzer.version>
         <asm.version>9.6</asm.version>
         <jmh.version>1.37</jmh.version>
+        <jacoco.version>0.8.15</jacoco.version>
         <pitest.version>1.22.0</pitest.version>
         <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
 
@@ -357,7 +360,7 @@
                         <!-- Tests run as an embedder without modules would; the module path has a test of its own. -->
                         <useModulePath>false</useModulePath>
                         <trimStackTrace>false</trimStackTrace>
-                        <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit}</argLine>
+                        <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} @{test.agent}</argLine>
                         <properties>
                             <!-- jqwik prints a failing seed, which then goes into a test; it keeps no database beside the sources. -->
                             <configurationParameters>
@@ -481,6 +484,59 @@
                             <skipMain>true</skipMain>
                             <skip>true</skip>
                         </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <!-- All modules record into one file, because the simulator's tests cover much of the others. "examples" writes the report. -->
+        <profile>
+            <id>coverage</id>
+            <properties>
+                <coverage.directory>${maven.multiModuleProjectDirectory}/target/coverage</coverage.directory>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <artifactId>maven-clean-plugin</artifactId>
+                        <inherited>false</inherited>
+                        <executions>
+                            <execution>
+                                <id>forget-coverage</id>
+                                <phase>initialize</phase>
+                                <goals>
+                                    <goal>clean</goal>
+                                </goals>
+                                <configuration>
+                                    <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                                    <filesets>
+                                        <fileset>
+                                            <directory>${coverage.directory}</directory>
+                                        </fileset>
+                                    </filesets>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.jacoco</groupId>
+                        <artifactId>jacoco-maven-plugin</artifactId>
+                        <version>${jacoco.version}</version>
+                        <executions>
+                            <execution>
+                                <goals>
+                                    <goal>prepare-agent</goal>
+                                </goals>
+                                <configuration>
+                                    <propertyName>test.agent</propertyName>
+                                    <destFile>${coverage.directory}/jacoco.exec</destFile>
+                                    <includes>
+                                        <include>dev.liveset.*</include>
+                                    </includes>
+                                    <!-- What runs only beside a planted bug is not covered. -->
+                                    <exclClassLoaders>dev.liveset.sim.BrokenClasses</exclClassLoaders>
+                                </configuration>
+                            </execution>
+                        </executions>
                     </plugin>
                 </plugins>
             </build>

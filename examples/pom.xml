@@ -232,5 +232,53 @@
                 </dependency>
             </dependencies>
         </profile>
+        <!-- This is the last module of the product. JaCoCo's Maven report would show only its direct dependencies. -->
+        <profile>
+            <id>coverage</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <artifactId>maven-antrun-plugin</artifactId>
+                        <version>${antrun-plugin.version}</version>
+                        <dependencies>
+                            <dependency>
+                                <groupId>org.jacoco</groupId>
+                                <artifactId>org.jacoco.ant</artifactId>
+                                <version>${jacoco.version}</version>
+                            </dependency>
+                        </dependencies>
+                        <executions>
+                            <execution>
+                                <id>coverage-report</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>run</goal>
+                                </goals>
+                                <configuration>
+                                    <target>
+                                        <taskdef name="report" classname="org.jacoco.ant.ReportTask"/>
+                                        <report>
+                                            <executiondata>
+                                                <file file="${coverage.directory}/jacoco.exec"/>
+                                            </executiondata>
+                                            <structure name="Liveset">
+                                                <classfiles>
+                                                    <fileset dir=".." includes="**/target/classes/dev/liveset/**/*.class" excludes="benchmarks/"/>
+                                                </classfiles>
+                                                <sourcefiles encoding="UTF-8">
+                                                    <dirset dir=".." includes="**/src/main/java"/>
+                                                </sourcefiles>
+                                            </structure>
+                                            <html destdir="${coverage.directory}"/>
+                                            <csv destfile="${coverage.directory}/classes.csv"/>
+                                        </report>
+                                    </target>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
     </profiles>
 </project>
