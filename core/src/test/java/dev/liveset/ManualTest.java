@@ -129,7 +129,8 @@ class ManualTest {
         }
         Set<String> unknown = new TreeSet<>();
         List<Path> pages = new ArrayList<>(pages());
-        pages.addAll(List.of(ROOT.resolve("README.md"), ROOT.resolve(".github/CONTRIBUTING.md")));
+        pages.addAll(List.of(
+                ROOT.resolve("README.md"), ROOT.resolve("core/README.md"), ROOT.resolve(".github/CONTRIBUTING.md")));
         for (Path page : pages) {
             for (MatchResult name : all(CODE, Files.readString(page))) {
                 if (!declared.contains(name.group(1))) {
