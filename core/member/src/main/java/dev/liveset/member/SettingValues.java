@@ -65,8 +65,11 @@ final class SettingValues {
 
     /** Returns a record with these settings, which must include the name and the memory. */
     static VmRecord vm(UUID id, Map<String, String> settings, PoolConfig pool) {
-        settings.keySet().forEach(key -> Setting.named(Attribute.Scope.VM, key)); // Refuses an unknown key.
-        return VmFields.read(VmId.of(id), settings, Notation.COMMAND, pool).record(pool);
+        VmFields.Reader vm =
+                new VmFields.Reader(VmId.of(id), settings.get(VmFields.NAME.key()), Notation.COMMAND, pool);
+        settings.forEach(
+                (key, value) -> vm.read(Setting.named(Attribute.Scope.VM, key).key(), value));
+        return vm.build().record(pool);
     }
 
     static Attributes attributes(Attribute.Scope scope, Map<String, String> settings, PoolConfig pool) {

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Decides which hosts are in the liveset and which one is master. It covers failure detection, starting, joining, fault
  * handling, the survival rules and the master lock; see <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a>.
  *
- * <p>An application can ask what a fault would lead to with {@link #survivalFacts}, and influence a running quorum with a
- * {@link QuorumAdvisor}. The instance methods are internal, because the safety proofs rest on the built-in
- * implementation, {@code RendezvousQuorum}.
+ * <p>An application can ask what a fault would lead to with {@link #survivalFacts survivalFacts}, and influence a
+ * running quorum with a {@link QuorumAdvisor}. The instance methods are internal, because the safety proofs rest on the
+ * built-in implementation, {@code RendezvousQuorum}.
  */
 @NullMarked
 @SuppressWarnings("exports") // Every method of the unexported supertypes is declared again here.

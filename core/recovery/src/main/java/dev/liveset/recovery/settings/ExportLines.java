@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Writes and reads the lines of an export (FORMATS.md, "Attributes"). A VM's line has its id and then {@code key=value}
- * pairs, with the name last. A line that starts with {@code host NAME} or {@code pool} has the settings of that.
+ * pairs, with the name last. A line that starts with {@code host NAME} or {@code pool} has that host's or the
+ * pool's settings.
  */
 public final class ExportLines {
     public static final String HEADING =
@@ -138,14 +139,17 @@ public final class ExportLines {
 
     /** Parses the values on a VM's line. */
     public static Entry parse(VmId id, Map<String, String> values, PoolConfig pool) {
+        VmFields.Reader vm = new VmFields.Reader(id, values.get(VmFields.NAME.key()), Notation.EXPORT, pool);
+        boolean toRun = false;
         for (String key : values.keySet()) {
-            if (!KEYS.contains(key)) {
+            if (key.equals(TO_RUN)) {
+                toRun = Notation.either(key, values.get(key), "yes", "no");
+            } else if (KEYS.contains(key)) {
+                vm.read(key, values.get(key));
+            } else {
                 throw invalid("'" + key + "' is unknown; " + NearestWord.hint(key, KEYS) + ".");
             }
         }
-        boolean toRun = Notation.either(TO_RUN, values.getOrDefault(TO_RUN, "no"), "yes", "no");
-        Map<String, String> settings = new LinkedHashMap<>(values);
-        settings.remove(TO_RUN);
-        return new Entry(VmFields.read(id, settings, Notation.EXPORT, pool), toRun);
+        return new Entry(vm.build(), toRun);
     }
 }

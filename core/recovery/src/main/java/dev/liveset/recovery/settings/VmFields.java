@@ -15,8 +15,6 @@ import dev.liveset.recovery.VmSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -93,40 +91,53 @@ public enum VmFields {
         };
     }
 
-    /**
-     * Reads a VM from the values of its fields and attributes. The caller has checked the keys, which include the name.
-     *
-     * @throws LivesetException if a value is invalid
-     */
-    public static VmSpec read(VmId id, Map<String, String> values, Notation notation, PoolConfig pool) {
-        VmSpec.Builder vm = VmSpec.builder(id, values.get(NAME.key));
-        int group = 0;
-        boolean apart = false;
-        for (String key : values.keySet()) {
-            String text = values.get(key);
-            Optional<VmFields> field =
-                    Stream.of(values()).filter(one -> one.key.equals(key)).findFirst();
-            if (field.isEmpty()) {
-                Attribute attribute = Attribute.named(key).orElseThrow();
-                String stored = attribute.parse(text, host -> HostWords.indexOf(host, pool));
-                vm.attribute(
-                        attribute,
-                        attribute.format(stored, host -> pool.idOf(host).value()));
-                continue;
-            }
-            switch (field.get()) {
+    /** Reads a VM, one setting at a time. An invalid value throws a {@link LivesetException}. */
+    public static final class Reader {
+        private final VmSpec.Builder vm;
+        private final Notation notation;
+        private final PoolConfig pool;
+        private int group;
+        private boolean apart;
+
+        public Reader(VmId id, String name, Notation notation, PoolConfig pool) {
+            this.vm = VmSpec.builder(id, name);
+            this.notation = notation;
+            this.pool = pool;
+        }
+
+        /** The caller has checked that the key is that of a field or of a VM's attribute. */
+        public void read(String key, String text) {
+            Stream.of(values())
+                    .filter(field -> field.key.equals(key))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            field -> readField(field, text),
+                            () -> readAttribute(Attribute.named(key).orElseThrow(), text));
+        }
+
+        private void readField(VmFields field, String text) {
+            switch (field) {
                 case NAME -> {}
-                case MEMORY -> vm.memoryMib(notation.parseMib(key, text));
+                case MEMORY -> vm.memoryMib(notation.parseMib(field.key, text));
                 case PROTECTION -> vm.protection(protection(text));
-                case ORDER -> vm.order(Notation.number(key, text));
-                case DELAY -> vm.startDelay(Duration.ofMillis(notation.parseMillis(key, text)));
+                case ORDER -> vm.order(Notation.number(field.key, text));
+                case DELAY -> vm.startDelay(Duration.ofMillis(notation.parseMillis(field.key, text)));
                 case HOSTS -> vm.allowedHosts(hosts(text, notation, pool));
-                case GROUP -> group = Notation.number(key, text);
-                case APART -> apart = Notation.either(key, text, "always", "if-possible");
-                case STAYS_DOWN -> vm.haltedStaysDown(Notation.either(key, text, "yes", "no"));
+                case GROUP -> group = Notation.number(field.key, text);
+                case APART -> apart = Notation.either(field.key, text, "always", "if-possible");
+                case STAYS_DOWN -> vm.haltedStaysDown(Notation.either(field.key, text, "yes", "no"));
             }
         }
-        return vm.apartFrom(group, apart).build();
+
+        private void readAttribute(Attribute attribute, String text) {
+            String stored = attribute.parse(text, host -> HostWords.indexOf(host, pool));
+            vm.attribute(
+                    attribute, attribute.format(stored, host -> pool.idOf(host).value()));
+        }
+
+        public VmSpec build() {
+            return vm.apartFrom(group, apart).build();
+        }
     }
 
     private static Protection protection(String value) {
