@@ -105,6 +105,8 @@ public interface QuorumView {
     /**
      * Returns whether the wait for a host's removal has ended between the two times, so that only a read of the
      * statefile is missing.
+     *
+     * @hidden
      */
     default boolean endsSilence(long afterNanos, long untilNanos) {
         return false;
