@@ -110,7 +110,7 @@ final class PoolImport {
     }
 
     private void readPoolSetting(String key, String value) {
-        Step step = new Step(key + "=" + value, SettingValues.forPool(key, value, pool, commands));
+        Step step = new Step(key + "=" + value, SettingValues.forPool(key, value, () -> pool, commands));
         int most = HostSet.size(pool.countedHosts()) - 1;
         if (value.equals(SettingValues.ofPool(table, pool).get(key))) {
             return;

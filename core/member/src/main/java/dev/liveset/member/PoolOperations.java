@@ -164,7 +164,7 @@ public final class PoolOperations {
 
     /** Changes a {@link Setting} of the pool, as in {@code setPool("tolerate", "2")}. New timings take minutes. */
     public CompletableFuture<CommandResult> setPool(String key, String value) {
-        return SettingValues.forPool(key, value, current.config(), commands).get();
+        return SettingValues.forPool(key, value, current::config, commands).get();
     }
 
     /**

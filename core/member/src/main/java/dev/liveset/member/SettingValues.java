@@ -78,12 +78,16 @@ final class SettingValues {
         return Attributes.parse(scope, pairs, host -> HostWords.indexOf(host, pool));
     }
 
-    /** Checks the value of a pool setting, and returns the call that applies it. */
+    /**
+     * Checks the value of a pool setting, and returns the call that applies it.
+     *
+     * @param config throws until the member has found its pool, so only the settings that need it call it
+     */
     static Supplier<CompletableFuture<CommandResult>> forPool(
-            String key, String value, PoolConfig config, RecordedCommands commands) {
+            String key, String value, Supplier<PoolConfig> config, RecordedCommands commands) {
         Setting setting = Setting.named(Attribute.Scope.POOL, key);
         if (setting.equals(Setting.TIMINGS)) {
-            Timings timings = TimingsText.parse(value, config.timings());
+            Timings timings = TimingsText.parse(value, config.get().timings());
             return () -> result(commands.change(pool -> pool.withTimings(timings)));
         } else if (setting.equals(Setting.POLICY)) {
             PoolConfig.Policy policy = PoolConfig.Policy.valueOf(
@@ -97,7 +101,7 @@ final class SettingValues {
         } else if (setting.equals(Setting.TOLERATE)) {
             command = new PoolCommand.SetHostFailuresToTolerate(Integer.parseInt(matching(setting, value, "\\d{1,2}")));
         } else {
-            command = PoolCommand.editPool(attributes(Attribute.Scope.POOL, Map.of(key, value), config));
+            command = PoolCommand.editPool(attributes(Attribute.Scope.POOL, Map.of(key, value), config.get()));
         }
         return () -> commands.submitAndRead(command);
     }

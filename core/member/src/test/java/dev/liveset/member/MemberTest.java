@@ -104,6 +104,20 @@ class MemberTest {
     }
 
     @Test
+    void shouldAnswerAPoolSettingBeforeItHasFoundThePool(@TempDir Path empty) {
+        try (Member waiting =
+                new TestMachine(empty, "w", new UUID(9, 9)).builder().start()) {
+            PoolOperations operations = waiting.operations();
+            LivesetException unknown =
+                    assertThrows(LivesetException.class, () -> operations.setPool("polcy", "majority"));
+            assertEquals(LivesetException.Code.INVALID_CONFIG, unknown.code());
+            assertEquals(
+                    CommandResult.Status.REFUSED,
+                    operations.setPool("policy", "majority").join().status());
+        }
+    }
+
+    @Test
     @Tag("slow")
     void shouldKeepAVmRunningAndGuardedThroughChangesOfThePoolAndOfTheProcess() {
         TestMachine a = machine("a", 7);
