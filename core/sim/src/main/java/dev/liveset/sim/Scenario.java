@@ -50,7 +50,9 @@ public record Scenario(
      *   <li>{@code vms}: how many VMs are running at the start (vm1 on h1, and so on), or {@code each} for one per
      *       host. With this key, h1 starts as master. Without it, all hosts start powered off.
      *   <li>{@code late-writes}: the longest time, in seconds, after which a failed write may still reach the disk.
-     *   <li>{@code timings}: {@code fast}, or {@code original} for XenServer's defaults.
+     *   <li>{@code timings}: {@code fast}, {@code balanced}, {@code patient}, or {@code original} for XenServer's
+     *       defaults. With {@code vms}, the pool is at rest after 20 s; with {@code balanced} after 60 s, and with
+     *       {@code patient} after 200 s.
      *   <li>{@code policy}: {@code xenserver} or {@code majority}. Naming both produces one scenario each.
      *   <li>{@code power}: {@code none}, or {@code fenced} for a power fencer on every host.
      *   <li>{@code each.NAME}: values for {@code $NAME} in the timeline, separated by commas or spaces. Each value

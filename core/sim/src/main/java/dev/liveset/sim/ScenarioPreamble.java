@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +14,14 @@ final class ScenarioPreamble {
     static final int MAX_VMS = 8;
 
     private ScenarioPreamble() {}
+
+    /** Returns the lines for timings with which each step takes this many times as long. */
+    static List<String> lines(int hosts, int vms, int stretch) {
+        return lines(hosts, vms).stream()
+                .map(line -> line.split(" ", 2))
+                .map(parts -> new BigDecimal(parts[0]).multiply(BigDecimal.valueOf(stretch)) + " " + parts[1])
+                .toList();
+    }
 
     static List<String> lines(int hosts, int vms) {
         List<String> lines = new ArrayList<>();

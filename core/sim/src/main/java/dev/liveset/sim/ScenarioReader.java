@@ -3,6 +3,7 @@ package dev.liveset.sim;
 import dev.liveset.LivesetException;
 import dev.liveset.NearestWord;
 import dev.liveset.PoolConfig;
+import dev.liveset.TimingPresets;
 import dev.liveset.sim.faults.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +70,8 @@ final class ScenarioReader {
                     LivesetException.Code.INVALID_CONFIG,
                     "The timeline is empty; write what happens and what is expected, a line each.");
         }
-        List<String> lines = new ArrayList<>(vms == null ? List.of() : ScenarioPreamble.lines(hosts, vmCount));
+        List<String> lines =
+                new ArrayList<>(vms == null ? List.of() : ScenarioPreamble.lines(hosts, vmCount, stretch()));
         lines.addAll(written);
         return new Scenario(
                 name(choice),
@@ -79,7 +81,7 @@ final class ScenarioReader {
                 PlantedBug.NONE,
                 Set.of(),
                 lines,
-                vms == null ? 0 : ScenarioPreamble.SECONDS);
+                vms == null ? 0 : ScenarioPreamble.SECONDS * stretch());
     }
 
     private static String filledIn(String line, Map<String, String> choice) {
@@ -143,7 +145,17 @@ final class ScenarioReader {
         return switch (timings) {
             case "fast" -> SimPools.fast(hosts);
             case "original" -> SimPools.original(hosts);
-            default -> throw wrong("timings", "is '" + timings + "' and must be fast or original");
+            case "balanced", "patient" -> SimPools.withTimings(hosts, TimingPresets.named(timings));
+            default -> throw wrong("timings", "is '" + timings + "' and must be fast, balanced, patient or original");
+        };
+    }
+
+    /** Returns how many times as long as with fast timings the pool gets to come to rest. */
+    private int stretch() {
+        return switch (setup.getOrDefault("timings", "fast")) {
+            case "balanced" -> 3;
+            case "patient" -> 10;
+            default -> 1;
         };
     }
 

@@ -78,7 +78,7 @@ final class NoDisjointLivesets extends Checker {
     }
 
     private static boolean carriesNews(StorageLink storage) {
-        return storage.works() && !storage.slow();
+        return storage.works() && !storage.slow() && !storage.hasLatency();
     }
 
     private void since(SimHost host, SimHost other, long nanos) {

@@ -107,7 +107,7 @@ final class ResetPrices {
     /** Returns how many of the hosts from {@link #mayGo} may be lost. */
     int most(SimAction action) {
         return switch (action.verb()) {
-            case CUT_LINK, CUT_ONE_WAY, LOSE_ON_LINK -> 1;
+            case CUT_LINK, CUT_ONE_WAY, LOSE_ON_LINK, LOSE_ON_CARD, LOSE_SENT, LOSE_RECEIVED -> 1;
             default -> HostSet.size(mayGo(action));
         };
     }
@@ -143,6 +143,8 @@ final class ResetPrices {
             case CUT_LINK, CUT_ONE_WAY -> HostSet.of(action.host()) | HostSet.of(action.other());
             case LOSE_ON_LINK ->
                 action.number() <= MOST_LOSS ? 0 : HostSet.of(action.host()) | HostSet.of(action.other());
+            case LOSE_ON_CARD, LOSE_SENT, LOSE_RECEIVED -> card(action);
+            case STORAGE_LATENCY, RANDOM_LATENCY -> action.set() == config.allHosts() ? 0 : action.set();
             case LOSE_PACKETS, CORRUPT_PACKETS -> action.number() <= MOST_LOSS ? 0 : config.allHosts();
             case LOSE_NETWORK, PULL_CABLE, CUT_LINK_ON, CUT_ONE_WAY_ON, SPLIT_ON ->
                 settings.networks() > 1 ? 0 : config.allHosts();
@@ -180,6 +182,14 @@ final class ResetPrices {
         long interval = Math.max(timings.heartbeatIntervalNanos(), timings.statefileIntervalNanos());
         boolean isLong = action.forNanos() > RecoveryTimes.timeoutNanos(timings) + 2 * interval;
         return isLong ? HostSet.of(action.host()) : config.allHosts();
+    }
+
+    /** Two hosts cannot tell whose card loses the packets. */
+    private long card(SimAction action) {
+        if (action.number() <= MOST_LOSS) {
+            return 0;
+        }
+        return configs.hostCount() > 2 ? HostSet.of(action.host()) : config.allHosts();
     }
 
     private boolean isSeenByAll(SimAction action) {

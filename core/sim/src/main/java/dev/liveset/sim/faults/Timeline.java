@@ -80,7 +80,17 @@ public final class Timeline {
             action = lasts ? action.lasting(FOREVER_NANOS) : argument(action, argument, words, hostCount);
         }
         require(!words.hasNext(), "there are words left over");
+        checkDegree(action.verb(), action.number());
         return action;
+    }
+
+    private static void checkDegree(Verb verb, int number) {
+        switch (verb) {
+            case LOSE_ON_CARD, LOSE_SENT, LOSE_RECEIVED ->
+                require(number >= 0 && number <= 100, "a percentage is from 0 to 100");
+            case STORAGE_LATENCY, RANDOM_LATENCY -> require(number >= 0, "a latency is 0 or more milliseconds");
+            default -> {}
+        }
     }
 
     private static SimAction argument(SimAction action, char argument, Iterator<String> words, int hostCount) {

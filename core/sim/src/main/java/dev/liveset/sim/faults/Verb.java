@@ -55,6 +55,12 @@ public enum Verb {
     LOSE_PACKETS(Shape.NUMBER_TIME),
     /** {@code lose-on-link 30 h1 h2 for 10}: this percentage of the datagrams between two hosts is lost. */
     LOSE_ON_LINK(Shape.NUMBER_HOST_HOST_TIME),
+    /** {@code lose-on-card 90 h1 for 10}: this percentage of the datagrams to and from the host is lost. */
+    LOSE_ON_CARD(Shape.NUMBER_HOST_TIME),
+    /** {@code lose-sent 90 h1 for 10}: this percentage of the datagrams from the host is lost. */
+    LOSE_SENT(Shape.NUMBER_HOST_TIME),
+    /** {@code lose-received 90 h1 for 10}: this percentage of the datagrams to the host is lost. */
+    LOSE_RECEIVED(Shape.NUMBER_HOST_TIME),
     /** {@code delay-packets 800 for 10}: datagrams are delayed by up to this many milliseconds, and reordered. */
     DELAY_PACKETS(Shape.NUMBER_TIME),
     /** {@code repeat-packets 30 for 10}: this percentage of all datagrams arrives twice. */
@@ -77,6 +83,10 @@ public enum Verb {
     FAIL_STORAGE(Shape.HOST_TIME),
     /** {@code slow-storage h1 for 10}: I/O takes forty times as long. */
     SLOW_STORAGE(Shape.HOST_TIME),
+    /** {@code storage-latency 4000 all for 10}: each I/O of these hosts takes this many milliseconds longer. */
+    STORAGE_LATENCY(Shape.NUMBER_SET_TIME),
+    /** {@code random-latency 4000 all for 10}: like storage-latency, but exponentially distributed with this mean. */
+    RANDOM_LATENCY(Shape.NUMBER_SET_TIME),
     /** {@code stall-read h1 for 3}: delays the host's next read by this duration. */
     STALL_READ(Shape.HOST_TIME),
     /** {@code stall-write h1 for 3}: delays the host's next write by this duration. */

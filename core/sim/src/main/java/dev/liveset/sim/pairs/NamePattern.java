@@ -33,7 +33,11 @@ public final class NamePattern implements Predicate<Pair> {
 
     @Override
     public boolean test(Pair pair) {
-        return regex.matcher(pair.toString()).matches();
+        return matches(pair.toString());
+    }
+
+    public boolean matches(String name) {
+        return regex.matcher(name).matches();
     }
 
     @Override

@@ -31,7 +31,15 @@ public final class SimRandom {
     }
 
     public boolean chance(double probability) {
-        return (next() >>> 11) * 0x1.0p-53 < probability;
+        return fraction() < probability;
+    }
+
+    public long exponential(long mean) {
+        return (long) (-mean * StrictMath.log(1 - fraction()));
+    }
+
+    private double fraction() {
+        return (next() >>> 11) * 0x1.0p-53;
     }
 
     /** Returns an independent generator, so that one component's draws do not affect another's. */

@@ -30,6 +30,7 @@ public final class SimVdi implements StatefileVdi {
     private int writesUntilGivenUp = -1;
 
     private boolean failed;
+    private int accesses;
 
     /** Creates a host's access, which goes through the given link. */
     public SimVdi(SimDisk disk, StorageLink link) {
@@ -58,6 +59,12 @@ public final class SimVdi implements StatefileVdi {
         accessesUntilFailure = failingAccess;
         writesUntilGivenUp = -1;
         failed = false;
+        accesses = 0;
+    }
+
+    /** Returns the number of reads and writes in this operation. */
+    public int accesses() {
+        return accesses;
     }
 
     /** Makes the n-th write of the new operation return an error. The write may still land. */
@@ -176,6 +183,7 @@ public final class SimVdi implements StatefileVdi {
     }
 
     private void mayFail(String what) throws IOException {
+        accesses++;
         if (accessesUntilFailure == 0) {
             throw new Fault("simulated " + what + " error");
         }

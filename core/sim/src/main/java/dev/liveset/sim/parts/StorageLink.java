@@ -25,6 +25,8 @@ public final class StorageLink {
     private int stale;
     private int late;
     private boolean slowest;
+    private long latencyNanos;
+    private long meanLatencyNanos;
     private byte[] staleImage;
     private final TreeSet<Long> ends = new TreeSet<>();
     /** The blocks that are unreadable through this link, with one entry per active fault. */
@@ -77,6 +79,29 @@ public final class StorageLink {
 
     public void slow(int change) {
         slow = Math.max(0, slow + change);
+    }
+
+    /** Adds to the time that each I/O takes. */
+    public void addLatency(long nanos) {
+        latencyNanos += nanos;
+    }
+
+    /** Adds to the mean of a further, exponentially distributed time that each I/O takes. */
+    public void addRandomLatency(long meanNanos) {
+        meanLatencyNanos += meanNanos;
+    }
+
+    public boolean hasLatency() {
+        return latencyNanos > 0 || meanLatencyNanos > 0;
+    }
+
+    /** Returns the added time for this many I/Os in a row. Draws nothing unless the latency is random. */
+    public long latencyNanos(int count, SimRandom random) {
+        long nanos = 0;
+        for (int io = 0; io < count; io++) {
+            nanos += latencyNanos + (meanLatencyNanos == 0 ? 0 : random.exponential(meanLatencyNanos));
+        }
+        return nanos;
     }
 
     /** Returns the device's size as seen through this link while it is truncated, otherwise {@link Long#MAX_VALUE}. */

@@ -4,11 +4,14 @@ import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
 import dev.liveset.sim.faults.SimAction;
+import dev.liveset.sim.faults.Verb;
 import dev.liveset.sim.parts.BitRot;
 import dev.liveset.sim.parts.SimNetwork;
+import dev.liveset.sim.parts.StorageLink;
 import dev.liveset.sim.world.SimGuests;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
+import java.util.stream.Stream;
 
 /** Starts ({@code +1}) and ends ({@code -1}) the faults that have a duration. */
 public final class TransientFaults {
@@ -68,6 +71,7 @@ public final class TransientFaults {
                 network.loseMore(action.host(), action.other(), change * action.number());
                 network.loseMore(action.other(), action.host(), change * action.number());
             }
+            case LOSE_ON_CARD, LOSE_SENT, LOSE_RECEIVED -> loseOnCard(action, change * action.number());
             case DELAY_PACKETS -> network.delayMore(MILLI * change * action.number());
             case REPEAT_PACKETS -> network.repeatMore(chance);
             case CORRUPT_PACKETS -> network.corruptMore(chance);
@@ -75,11 +79,23 @@ public final class TransientFaults {
         }
     }
 
+    private void loseOnCard(SimAction action, int percent) {
+        everywhere((from, to) -> {
+            if (from == action.host() && action.verb() != Verb.LOSE_RECEIVED
+                    || to == action.host() && action.verb() != Verb.LOSE_SENT) {
+                network.loseMore(from, to, percent);
+            }
+        });
+    }
+
     private void changeHost(SimAction action, int change) {
         switch (action.verb()) {
             case HANG_STORAGE -> host(action).storage().hang(change);
             case FAIL_STORAGE -> host(action).storage().fail(change);
             case SLOW_STORAGE -> host(action).storage().slow(change);
+            case STORAGE_LATENCY -> links(action).forEach(link -> link.addLatency(MILLI * change * action.number()));
+            case RANDOM_LATENCY ->
+                links(action).forEach(link -> link.addRandomLatency(MILLI * change * action.number()));
             case HANG_ALL_STORAGE -> pool.hosts().forEach(host -> host.storage().hang(change));
             case FAIL_ALL_STORAGE -> pool.hosts().forEach(host -> host.storage().fail(change));
             case TEAR_WRITES -> host(action).storage().tear(change);
@@ -120,6 +136,12 @@ public final class TransientFaults {
 
     private SimHost host(SimAction action) {
         return pool.host(action.host());
+    }
+
+    private Stream<StorageLink> links(SimAction action) {
+        return pool.hosts().stream()
+                .filter(host -> HostSet.contains(action.set(), host.index()))
+                .map(SimHost::storage);
     }
 
     private int networkOf(SimAction action) {

@@ -107,6 +107,8 @@ public final class SimStatefile {
         private final List<Runnable> steps = new ArrayList<>();
         private int next;
         private boolean abandoned;
+        /** The latency of the further I/Os that the last step turned out to need. */
+        long furtherNanos;
 
         Operation(VirtualHost.StatefileAccess access, Runnable end) {
             this.access = access;
@@ -120,10 +122,11 @@ public final class SimStatefile {
             steps.add(step);
         }
 
-        /** Spreads the steps over the duration of the operation. */
-        final void go() {
+        /** Spreads the steps over the duration of the operation, which has at least this many I/Os. */
+        final void go(int ios) {
             long most = settings.diskLatency().toNanos() * (link.slow() ? StorageLink.SLOWDOWN : 1);
-            long share = (link.slowest() ? most : random.between(most / 50, most)) / steps.size();
+            long usual = link.slowest() ? most : random.between(most / 50, most);
+            long share = (usual + link.latencyNanos(ios, random)) / steps.size();
             long stall = link.takeStall(writes());
             queue.after(share + stall, () -> proceed(share));
         }
@@ -144,7 +147,7 @@ public final class SimStatefile {
             }
             steps.get(next++).run();
             if (next < steps.size()) {
-                queue.after(share, () -> proceed(share));
+                queue.after(share + furtherNanos, () -> proceed(share));
             }
         }
 
@@ -189,13 +192,14 @@ public final class SimStatefile {
             step(() -> {
                 if (host.isServedBy(SimStatefile.this)) {
                     attempt();
+                    furtherNanos = link.latencyNanos(vdi.accesses() - 1, random);
                     if (!link.fails() && !link.loses()) { // A host that replaces a lost statefile writes here.
                         vdi.collected().forEach(write -> write.land(disk));
                     }
                 }
             });
             step(this::done);
-            go();
+            go(1);
         }
     }
 
@@ -241,7 +245,7 @@ public final class SimStatefile {
                 landLate();
                 done();
             });
-            go();
+            go(vdi.accesses());
         }
 
         private void noteRegion(List<DiskWrite> writes) {

@@ -184,7 +184,9 @@ final class XhadProcess implements HostProcess, XhadMachine {
     /** Performs one I/O, which takes time and waits while the link hangs. It continues while the process is paused. */
     private void access(boolean write, Runnable io, Runnable orphaned) {
         long most = pool.settings().diskLatency().toNanos() * (host.storage().slow() ? StorageLink.SLOWDOWN : 1);
-        long took = random.between(most / 50, most) + host.storage().takeStall(write);
+        long took = random.between(most / 50, most)
+                + host.storage().takeStall(write)
+                + host.storage().latencyNanos(1, random);
         pool.queue().after(took, () -> proceed(io, orphaned));
     }
 

@@ -1,0 +1,152 @@
+package dev.liveset.sim;
+
+import dev.liveset.HostSet;
+import dev.liveset.sim.SweepRun.Cost;
+import dev.liveset.sim.faults.RecoveryTimes;
+import dev.liveset.sim.pairs.NamePattern;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/** Checks that no degree of a fault costs more than the total failure of that part. TESTING.md says how to run it. */
+final class Sweep {
+    private static final long SECOND = 1_000_000_000L;
+
+    private record Failure(SweepCase of, String sentence) {}
+
+    private final Map<SweepCase, Cost> totals = new HashMap<>();
+    private final Map<String, List<Failure>> causes = new TreeMap<>();
+    private int played;
+    private int failed;
+
+    /** Takes the name of one case, whose log it prints; or a pattern, seeds such as 2-5, and the size of a sample. */
+    public static void main(String[] args) {
+        Sweep sweep = new Sweep();
+        String pattern = args.length > 0 ? args[0] : "*";
+        if (SweepCase.isName(pattern)) {
+            System.out.println(sweep.play(SweepCase.parse(pattern), log -> log.forEach(System.out::println)));
+        } else {
+            int sample = args.length > 2 ? Integer.parseInt(args[2]) : Integer.MAX_VALUE;
+            select(pattern, args.length > 1 ? args[1] : "1", sample).forEach(of -> sweep.play(of, log -> {}));
+        }
+        System.out.println(sweep);
+        System.exit(sweep.hasPassed() ? 0 : 1);
+    }
+
+    static List<SweepCase> select(String pattern, String seeds, int sample) {
+        String[] range = seeds.split("-", 2);
+        long first = Long.parseLong(range[0]);
+        NamePattern wanted = new NamePattern(pattern);
+        List<SweepCase> cases = LongStream.rangeClosed(first, Long.parseLong(range[range.length - 1]))
+                .boxed()
+                .flatMap(seed -> SweepCase.all(seed).stream())
+                .filter(of -> wanted.matches(of.toString()))
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (cases.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "no case matches; a name is like 3/xenserver/balanced/card-loss:h1/90/1");
+        }
+        Collections.shuffle(cases, new Random(first));
+        return cases.subList(0, Math.min(sample, cases.size()));
+    }
+
+    Cost play(SweepCase of, Consumer<List<String>> log) {
+        boolean isTotal = of.degree() == SweepFamily.TOTAL;
+        Cost cost = isTotal ? totals.computeIfAbsent(of, any -> SweepRun.play(of, log)) : SweepRun.play(of, log);
+        String harm = harm(of, cost);
+        if (harm.isEmpty() && !isTotal && of.family().hasTotal() && isWorthComparing(of, cost)) {
+            SweepCase total = of.withDegree(SweepFamily.TOTAL);
+            harm = excess(of, cost, totals.computeIfAbsent(total, any -> SweepRun.play(total, none -> {})));
+        }
+        played++;
+        if (!harm.isEmpty()) {
+            failed++;
+            String[] parts = harm.split(": ", 2);
+            causes.computeIfAbsent(of.family().word() + ", " + parts[0], any -> new ArrayList<>())
+                    .add(new Failure(of, parts[1] + "; resets " + cost.resets()));
+        }
+        return cost;
+    }
+
+    /** Returns what even a total failure must not cost, or an empty string. */
+    static String harm(SweepCase of, Cost cost) {
+        long suspects = of.family().suspects(of.hosts(), of.host());
+        long reset = cost.resets().stream()
+                .mapToLong(each -> HostSet.of(each.host()))
+                .reduce(HostSet.EMPTY, (some, more) -> some | more);
+        if (!cost.violation().isEmpty()) {
+            return "UNSAFE: " + cost.violation();
+        } else if (!HostSet.isSubset(reset, suspects) || HostSet.size(reset) > 1) {
+            return "a healthy host was reset: " + cost.restarts() + " VM restarts";
+        } else if (!HostSet.isSubset(cost.outside(), suspects) || HostSet.size(cost.outside()) > 1) {
+            return "a healthy host left the pool: " + HostSet.format(cost.outside(), of.hosts());
+        } else if (cost.restarts() > HostSet.size(reset)) {
+            return "VMs were restarted too often: " + cost.restarts() + " times";
+        } else if (cost.downSeconds() > of.recoverySeconds()) {
+            return "a VM stayed down: " + cost.downSeconds() + " s";
+        } else if (cost.refusedSeconds() > of.recoverySeconds()) {
+            return "commands did not work: " + cost.refusedSeconds() + " s";
+        }
+        return "";
+    }
+
+    private static boolean isWorthComparing(SweepCase of, Cost cost) {
+        return cost.restarts() > 0 || cost.downSeconds() > 0 || cost.refusedSeconds() > commandSlackSeconds(of);
+    }
+
+    /** Returns what the degree costs beyond the total failure, or an empty string. */
+    static String excess(SweepCase of, Cost cost, Cost total) {
+        if (cost.restarts() > total.restarts()) {
+            return "more VM restarts than after a total failure: " + cost.restarts() + " for " + total.restarts();
+        } else if (cost.downSeconds() > total.downSeconds() + slackSeconds(of)) {
+            return "a VM was down for longer than after a total failure: " + cost.downSeconds() + " s for "
+                    + total.downSeconds();
+        } else if (of.family().hitsOneHost()
+                && cost.refusedSeconds() > total.refusedSeconds() + commandSlackSeconds(of)) {
+            return "commands failed for longer than after a total failure: " + cost.refusedSeconds() + " s for "
+                    + total.refusedSeconds();
+        }
+        return "";
+    }
+
+    /** A host is reset by its own decision or by its watchdog, and chance decides which comes first. */
+    private static long slackSeconds(SweepCase of) {
+        return RecoveryTimes.watchdogNanos(of.timings()) / SECOND;
+    }
+
+    /** A command may also just miss the moment at which the pool works again, or wait for a lost answer. */
+    private static long commandSlackSeconds(SweepCase of) {
+        return slackSeconds(of) + 2 * SweepRun.COMMAND_SECONDS;
+    }
+
+    boolean hasPassed() {
+        return failed == 0;
+    }
+
+    /** Returns the failures by cause: all their names in short, and one to replay. */
+    @Override
+    public String toString() {
+        StringBuilder report = new StringBuilder();
+        causes.forEach((cause, failures) -> {
+            report.append(failures.size() + " x " + cause + "\n");
+            failures.stream()
+                    .map(Failure::of)
+                    .sorted((one, other) -> Double.compare(one.degree(), other.degree()))
+                    .collect(Collectors.groupingBy(
+                            of -> of.toString().replaceFirst("/[^/]+/[0-9]+$", ""),
+                            TreeMap::new,
+                            Collectors.mapping(of -> of.degreeWord() + "/" + of.seed(), Collectors.joining(" "))))
+                    .forEach((kind, degrees) -> report.append("    " + kind + "/ " + degrees + "\n"));
+            report.append("  Replay: java dev.liveset.sim.Sweep "
+                    + failures.get(0).of() + "  # " + failures.get(0).sentence() + "\n");
+        });
+        return report + "cases=" + played + " failed=" + failed;
+    }
+}
