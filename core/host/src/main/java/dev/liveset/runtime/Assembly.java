@@ -34,6 +34,7 @@ import dev.liveset.runtime.changes.DiskMessages;
 import dev.liveset.runtime.commands.CommandChannel;
 import dev.liveset.runtime.commands.VmWaits;
 import dev.liveset.runtime.disk.CloneWarning;
+import dev.liveset.runtime.disk.DiskRecognizer;
 import dev.liveset.runtime.disk.HostDisks;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.fate.FateAnswers;
@@ -108,6 +109,7 @@ final class Assembly {
 
     private final PoolCodec codec;
     private final StatefileWork statefile;
+    private final DiskRecognizer recognizer;
     private final SavedRegions kept;
     private final HighWaterFile highWater;
     private final CommandChannel orders;
@@ -182,6 +184,9 @@ final class Assembly {
                 startOrResume.goesOn(),
                 machine.threads("liveset-regions-" + name, 1, SavedRegions.FILES));
         statefile.keepRegionsIn(kept);
+        recognizer = disks.recognizer();
+        recognizer.takeMembersFrom(this::status);
+        statefile.onSectionWritten(recognizer::onWritten);
         highWater = new HighWaterFile(files, pool, self, log, thread("liveset-high-water-"));
 
         // The host's reporting.
@@ -518,6 +523,7 @@ final class Assembly {
         return (nowNanos, event) -> {
             modules.poll(nowNanos);
             machine.resumeNotes().note(event);
+            recognizer.note(event);
             List<Effect> effects = agent.step(nowNanos, event);
             for (int i = 0; i < effects.size() && !hasActed; i++) {
                 hasActed = isAct(effects.get(i));

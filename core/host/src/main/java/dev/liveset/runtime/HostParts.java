@@ -52,7 +52,7 @@ final class HostParts {
         futures = new PendingFutures(machine.callbacks("liveset-continuation-" + name));
         boolean isReal = machine instanceof RealMachine;
         resumes = StartOrResume.expectsResume(spec, machine);
-        disks = new HostDisks(spec.ports(), isReal, isReal && resumes);
+        disks = new HostDisks(spec.ports(), isReal, isReal && resumes, Mount::all);
         figures = new Metrics(spec.pool().hostCount());
         fates = new FateAnswers(spec.pool(), spec.clock(), futures::over);
         requests = new HostRequests(queue, futures, spec.clock(), this::running);

@@ -498,7 +498,10 @@ public final class LivesetHost implements AutoCloseable {
             return this;
         }
 
-        /** Sets the statefile, the shared disk through which the hosts exchange heartbeats and pool state. */
+        /**
+         * Sets the statefile, the shared disk through which the hosts exchange heartbeats and pool state. Prefer
+         * {@link #statefiles}, with which the host can open it again after a remount.
+         */
         public Builder statefile(StatefileVdi vdi) {
             statefile = vdi;
             return this;
@@ -507,7 +510,8 @@ public final class LivesetHost implements AutoCloseable {
         /**
          * Sets the function that opens a statefile, given the name of its disk. Use this instead of {@link #statefile}
          * if the pool may move to another statefile while it runs (see
-         * <a href="{@docRoot}/manual/EDITIONS.html">EDITIONS</a>). The host closes every statefile that it opens.
+         * <a href="{@docRoot}/manual/EDITIONS.html">EDITIONS</a>). While a disk fails, the host opens it
+         * again, on another thread. It closes every statefile that it opens.
          *
          * @param port opens the disk that a {@link dev.liveset.StatefilePlace} names, or throws
          *     {@link LivesetException}; the empty name means the disk that this host was originally configured with

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,11 @@ public interface MemberWorld {
 
     /** Opens the heartbeat channel, if the application has no function for that. */
     HeartbeatChannel openChannel(PoolConfig pool, int self);
+
+    /** Starts a read of the shared storage. The world may start it again while it hangs; the first outcome counts. */
+    default <T> CompletableFuture<T> read(Supplier<CompletableFuture<T>> read) {
+        return read.get();
+    }
 
     /** If the place is a regular file, makes it at least this long. */
     default void makeRoom(String place, long bytes) throws IOException {}

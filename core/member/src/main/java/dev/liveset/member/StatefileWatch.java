@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -22,6 +23,8 @@ final class StatefileWatch {
 
     private final List<Watched> open = new CopyOnWriteArrayList<>();
     private final LongSupplier clock;
+    /** The number of successful writes to any of the disks. */
+    private final AtomicLong written = new AtomicLong();
 
     StatefileWatch(LongSupplier clock) {
         this.clock = clock;
@@ -58,6 +61,7 @@ final class StatefileWatch {
         private final StatefileVdi disk;
         private volatile boolean busy;
         private volatile long beganNanos;
+        private volatile long writesBefore;
         private volatile boolean lastFailed;
         private volatile long failedNanos;
         private volatile String reason = "";
@@ -69,6 +73,9 @@ final class StatefileWatch {
 
         /** Empty while the disk works. */
         String failure(long now) {
+            if (busy && written.get() != writesBefore) {
+                return ""; // The host has given this handle up, and uses another one.
+            }
             if (busy && now - beganNanos > HANGS_NANOS && !lastFailed) {
                 return "it does not answer";
             }
@@ -92,10 +99,12 @@ final class StatefileWatch {
 
         private void transfer(boolean writes, long offset, ByteBuffer buffer) throws IOException {
             beganNanos = clock.getAsLong();
+            writesBefore = written.get();
             busy = true;
             try {
                 if (writes) {
                     disk.write(offset, buffer);
+                    written.incrementAndGet();
                 } else {
                     disk.read(offset, buffer);
                 }

@@ -1,14 +1,19 @@
 package dev.liveset.member;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class StatefileWatchTest {
     private long nowNanos;
@@ -60,6 +65,20 @@ class StatefileWatchTest {
         };
         disk.read(0, ByteBuffer.allocate(0));
         assertEquals(List.of(), shown());
+    }
+
+    @Test
+    void shouldForgetAHungHandleOnceAnotherOneIsWritten(@TempDir Path directory) throws IOException {
+        Path file = Files.write(directory.resolve("statefile"), new byte[StatefileVdi.ALIGNMENT_BYTES]);
+        try (StatefileVdi reopened = watch.watch(FileStatefileVdi.open(file))) {
+            duringRead = () -> {
+                nowNanos += TimeUnit.SECONDS.toNanos(6);
+                assertEquals(1, shown().size());
+                assertDoesNotThrow(() -> reopened.write(0, ByteBuffer.allocate(StatefileVdi.ALIGNMENT_BYTES)));
+                assertEquals(List.of(), shown());
+            };
+            disk.read(0, ByteBuffer.allocate(0));
+        }
     }
 
     @Test

@@ -53,9 +53,7 @@ final class SameDevice {
         nextNanos = now + PERIOD_NANOS;
         lost = pointsToOtherDisk();
         if (lost) {
-            throw new IOException(
-                    "the path " + path + " leads to another disk than when this host opened it; put it right,"
-                            + " or stop this host and start it with the disk that the other hosts use");
+            throw new IOException("the path " + path + " leads to another disk than when this host opened it");
         }
     }
 

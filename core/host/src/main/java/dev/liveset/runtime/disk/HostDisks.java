@@ -11,6 +11,7 @@ import dev.liveset.codec.PoolEditions;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
+import dev.liveset.runtime.support.DaemonThreads;
 import dev.liveset.runtime.support.Failures;
 import dev.liveset.runtime.support.HostPorts;
 import dev.liveset.statefile.PoolWord;
@@ -20,6 +21,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Opens the disks that the host's edition names, and performs this host's share of a statefile move (EDITIONS.md). */
 public final class HostDisks {
@@ -35,6 +37,10 @@ public final class HostDisks {
     /** Whether disk calls have a deadline, which requires a thread. */
     private final boolean hasDeadlines;
 
+    private final boolean hasThreads;
+    private final Supplier<Object> mounts;
+    private final DiskRecognizer recognizer;
+
     private StatefileVdi statefile;
     /** A disk that may replace the lost statefile; null if there is none. */
     private StatefileVdi replacement;
@@ -44,13 +50,17 @@ public final class HostDisks {
      *
      * @param hasThreads false in the simulator
      * @param opensLater whether to open each disk on its first I/O instead, retrying until that succeeds
+     * @param mounts returns the machine's mounts, without blocking
      */
-    public HostDisks(HostPorts ports, boolean hasThreads, boolean opensLater) {
+    public HostDisks(HostPorts ports, boolean hasThreads, boolean opensLater, Supplier<Object> mounts) {
+        this.mounts = mounts;
         pool = ports.pool();
         self = pool.indexOf(ports.self());
         keys = ports.keys();
         clock = ports.clock();
         port = ports.disks();
+        this.hasThreads = hasThreads;
+        recognizer = new DiskRecognizer(pool, self, keys);
         hasDeadlines = hasThreads && port != null && ports.nextPool() != null;
         threadName = "liveset-disk-" + pool.host(self).name();
         Edition edition = pool.edition();
@@ -66,8 +76,23 @@ public final class HostDisks {
         }
     }
 
-    /** The deadline is the watchdog timeout, because a slower call is too late to feed the watchdog. */
     private StatefileVdi open(StatefilePlace place, boolean later) {
+        StatefileVdi disk = openFirst(place, later);
+        if (!hasThreads) {
+            return disk;
+        }
+        DiskSearch search = new DiskSearch(
+                pool,
+                () -> new DeadlineVdi(threadName, () -> open(place), pool.longestWatchdogNanos()),
+                recognizer,
+                mounts,
+                unwanted -> DaemonThreads.start(threadName, () -> DeadlineVdi.closeQuietly(unwanted)),
+                System::nanoTime);
+        return new ReopeningVdi(disk, search, task -> DaemonThreads.repeat(threadName, DiskSearch.STEP_MILLIS, task));
+    }
+
+    /** The deadline is the watchdog timeout, because a slower call is too late to feed the watchdog. */
+    private StatefileVdi openFirst(StatefilePlace place, boolean later) {
         if (later && port != null) {
             boolean isRead = place.equals(pool.edition().statefile());
             return new DeadlineVdi(threadName, () -> isRead ? reopen(place) : open(place), pool.longestWatchdogNanos());
@@ -153,6 +178,10 @@ public final class HostDisks {
             throw refused("This host cannot open the disk '" + place.disk() + "'; build it with statefiles(...).");
         }
         return port.apply(place.disk());
+    }
+
+    public DiskRecognizer recognizer() {
+        return recognizer;
     }
 
     public StatefileVdi statefile() {

@@ -54,9 +54,7 @@ public final class PathIdentityCheck {
         String what = whatHappened();
         lost = what != null;
         if (lost) {
-            throw new IOException("the statefile " + path + " " + what
-                    + " while this host had it open; put the pool's own file back, or stop this host and start it with the"
-                    + " statefile that the other hosts use");
+            throw new IOException("the statefile " + path + " " + what + " while this host had it open");
         }
     }
 

@@ -67,6 +67,7 @@ public final class StatefileWork implements Runnable, AutoCloseable {
     private volatile boolean ending;
     private final StatefileReports reports = new StatefileReports(this::report);
     private SavedRegions kept;
+    private Consumer<HostSection> onWritten = any -> {};
 
     /** The request in progress, its start time and its answer. A host's first request is always the reseal. */
     private Object request = RESEAL;
@@ -108,6 +109,11 @@ public final class StatefileWork implements Runnable, AutoCloseable {
     /** Call this before the work starts. */
     public void keepRegionsIn(SavedRegions files) {
         kept = files;
+    }
+
+    /** Call this before the work starts. */
+    public void onSectionWritten(Consumer<HostSection> listener) {
+        onWritten = listener;
     }
 
     /** Whether the effect is for the statefile. */
@@ -283,6 +289,9 @@ public final class StatefileWork implements Runnable, AutoCloseable {
             return readStatefile();
         } else if (effect instanceof Effect.WriteSection) {
             boolean ok = attempt(Access.SECTION_WRITE, () -> store.writeSection(section));
+            if (ok) {
+                onWritten.accept(section);
+            }
             figures.statefileTook(clock.getAsLong() - beganNanos);
             return written.with(ok, beganNanos);
         } else if (effect instanceof Effect.WriteGlobal write) {

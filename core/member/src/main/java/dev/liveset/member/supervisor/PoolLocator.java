@@ -91,6 +91,10 @@ final class PoolLocator {
 
     /** Searches from the last known configuration, however long the storage takes. */
     CompletableFuture<PoolConfig> findAgain(PoolConfig known) {
+        return world.read(() -> searchFrom(known));
+    }
+
+    private CompletableFuture<PoolConfig> searchFrom(PoolConfig known) {
         Search search = new Search(known);
         return search.run().thenCompose(found -> {
             liveset.onRead(world.nanoTime(), found.isGuessed() ? null : search.lastRead);

@@ -43,6 +43,10 @@ final class MemberThreads {
         var unused = timer.schedule(() -> workers.execute(task), delayNanos, TimeUnit.NANOSECONDS);
     }
 
+    boolean isClosed() {
+        return closed.isDone();
+    }
+
     /** Runs the waiting tasks now, and lets each thread end when it is idle. Later tasks still run. */
     void close() {
         closed.complete(null);

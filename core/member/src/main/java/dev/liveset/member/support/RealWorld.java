@@ -5,6 +5,7 @@ import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.member.MemberWorld;
 import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.Mount;
 import dev.liveset.runtime.StartResult;
 import dev.liveset.runtime.StateFiles;
 import dev.liveset.runtime.UdpHeartbeatChannel;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The machine that this JVM runs on. */
 public final class RealWorld implements MemberWorld {
@@ -58,6 +60,11 @@ public final class RealWorld implements MemberWorld {
     @Override
     public HeartbeatChannel openChannel(PoolConfig pool, int self) {
         return UdpHeartbeatChannel.open(pool, self);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> read(Supplier<CompletableFuture<T>> read) {
+        return HungRead.start(this, () -> threads.isClosed() ? null : Mount.all(), read);
     }
 
     @Override

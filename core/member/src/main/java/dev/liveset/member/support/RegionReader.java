@@ -99,14 +99,16 @@ public final class RegionReader {
             return CompletableFuture.completedFuture(null);
         }
         if (!underWay.containsKey(key) || underWay.get(key).isDone()) {
-            underWay.put(key, tasks.call(() -> {
-                try (StatefileVdi disk =
-                                settings.open(world, pool.edition().statefile().disk());
-                        StatefileStore store =
-                                new StatefileStore(new PoolCodec(pool, self, settings.keys()), 0, disk)) {
-                    return read.from(store);
-                }
-            }));
+            underWay.put(
+                    key,
+                    world.read(() -> tasks.call(() -> {
+                        try (StatefileVdi disk = settings.open(
+                                        world, pool.edition().statefile().disk());
+                                StatefileStore store =
+                                        new StatefileStore(new PoolCodec(pool, self, settings.keys()), 0, disk)) {
+                            return read.from(store);
+                        }
+                    })));
         }
         long limitNanos =
                 Math.max(LEAST_LIMIT_NANOS, IOS_PER_LIMIT * pool.timings().ioBoundNanos());

@@ -9,7 +9,6 @@ import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.UdpHeartbeatChannel;
 import dev.liveset.statefile.StatefileVdi;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -29,23 +28,20 @@ final class XhadHost {
             LivesetHost.Builder host,
             Supplier<Watchdog> watchdogs,
             HealthPrograms health,
-            StateLines lines)
-            throws IOException {
+            StateLines lines) {
         UdpHeartbeatChannel channel = UdpHeartbeatChannel.open(conf.pool(), conf.selfIndex(), System.err::println);
-        StatefileVdi disk = null;
         Watchdog watchdog = null;
         Consumer<String> fencing = reason -> {
             System.err.println("This host fences itself: " + reason);
             lines.fenced();
         };
         try {
-            disk = openStatefile(conf);
             watchdog = new ReportingWatchdog(watchdogs.get(), fencing, false);
             if (health != null) {
                 host.health(health, conf.health());
             }
             return host.pool(conf.pool(), conf.self())
-                    .statefile(disk)
+                    .statefiles(name -> openStatefile(conf))
                     .heartbeat(channel)
                     .watchdog(watchdog)
                     .hypervisor(new NoVms(), 1)
@@ -53,9 +49,6 @@ final class XhadHost {
                     .build();
         } catch (LivesetException e) {
             channel.close();
-            if (disk != null) {
-                disk.close();
-            }
             if (watchdog != null) {
                 watchdog.close();
             }
