@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The network transport for heartbeats. It sends datagrams to the other hosts over one or more networks, and it may
  * lose, delay, duplicate or reorder them.
  *
- * <p>Only the agent's thread calls it, except that {@link #wakeup()}, {@link #linkUp()} and {@link #check} may be
- * called from any thread. Check an implementation with {@code HeartbeatChannelContract}.
+ * <p>Only the agent's thread calls it, except that {@link #wakeup()}, {@link #linkUp()}, {@link #silentOn} and
+ * {@link #check} may be called from any thread. Check an implementation with {@code HeartbeatChannelContract}.
  */
 @NullMarked
 public interface HeartbeatChannel extends AutoCloseable {
@@ -54,6 +54,17 @@ public interface HeartbeatChannel extends AutoCloseable {
 
     /** Returns whether at least one of this host's network links has a carrier. */
     boolean linkUp();
+
+    /**
+     * Returns the hosts that this host hears on another network, but has not heard on this one for the heartbeat timeout.
+     * This host itself is among them while it cannot use its address there. The result is a {@link dev.liveset.HostSet},
+     * and serves only to warn operators. This method must not block. The default returns no host.
+     *
+     * @param network the position of the network in each host's list of addresses
+     */
+    default long silentOn(int network) {
+        return 0;
+    }
 
     /**
      * Checks, before a configuration change, that a channel of this kind could be opened for the new configuration once

@@ -1,6 +1,7 @@
 package dev.liveset.runtime;
 
 import dev.liveset.HostConfig;
+import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
@@ -9,6 +10,7 @@ import dev.liveset.runtime.net.HeartbeatAddresses;
 import dev.liveset.runtime.net.HeartbeatSocket;
 import dev.liveset.runtime.net.LinkMonitor;
 import dev.liveset.runtime.net.NetworkSockets;
+import dev.liveset.runtime.net.NetworkWatch;
 import dev.liveset.runtime.net.SendFailures;
 import dev.liveset.runtime.net.SourceMap;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.UnsupportedAddressTypeException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -31,6 +34,8 @@ import org.slf4j.LoggerFactory;
  * an address that belongs to no configured host is still delivered, with -1 in place of the sender's index in the host
  * list.
  *
+ * <p>One usable address is enough. The channel tries the others again every second.
+ *
  * <p>Sending and receiving allocate no memory as long as all hosts use their configured addresses and ports. Receiving
  * a datagram from any other address allocates about 130 bytes, unless the previous datagram came from the same sender.
  */
@@ -38,7 +43,10 @@ import org.slf4j.LoggerFactory;
 public final class UdpHeartbeatChannel implements HeartbeatChannel {
     private static final int MAX_PER_POLL = 256;
     private static final int MAX_DATAGRAM_BYTES = 2048;
+    private static final long REBIND_NANOS = 1_000_000_000L;
 
+    private final int self;
+    private final NetworkWatch watch;
     private final List<InetSocketAddress> own;
     private final NetworkSockets[] networks;
     private final SourceMap sources;
@@ -48,24 +56,51 @@ public final class UdpHeartbeatChannel implements HeartbeatChannel {
     private final SendFailures troubles;
     private final HeartbeatSocket[] ready;
     private final Consumer<SelectionKey> collector;
+    private boolean hasUnbound;
+    private long triedBindNanos;
     private int readyCount;
     private int turn;
     private NetworkSockets lastNetwork;
     private InetSocketAddress lastSender;
 
-    private UdpHeartbeatChannel(PoolConfig pool, int self, Selector selector, Consumer<String> listener)
-            throws IOException {
+    private UdpHeartbeatChannel(PoolConfig pool, int self, Selector selector, Consumer<String> listener) {
         this.selector = selector;
+        this.self = self;
         own = pool.host(self).addresses();
         sources = new SourceMap(pool);
         networks = new NetworkSockets[own.size()];
         for (int network = 0; network < networks.length; network++) {
-            networks[network] = new NetworkSockets(selector, addressesIn(network, pool), self);
+            networks[network] = new NetworkSockets(selector, network, addressesIn(network, pool), self);
         }
+        LivesetException unusable = bindAll();
+        if (Arrays.stream(networks).noneMatch(NetworkSockets::isBound)) {
+            throw unusable;
+        }
+        watch = new NetworkWatch(
+                networks.length, pool.hostCount(), pool.timings().heartbeatTimeoutNanos());
         ready = new HeartbeatSocket[networks.length * pool.hostCount()];
         collector = key -> ready[readyCount++] = (HeartbeatSocket) key.attachment();
         links = new LinkMonitor(pool.host(self).name(), own);
         troubles = new SendFailures(pool, self, listener);
+    }
+
+    /** Binds the addresses that are not bound yet. Returns the first failure, or null. */
+    private LivesetException bindAll() {
+        LivesetException first = null;
+        for (NetworkSockets network : networks) {
+            try {
+                if (!network.isBound()) {
+                    network.bind();
+                }
+            } catch (LivesetException e) {
+                first = first == null ? e : first;
+            } catch (IOException e) {
+                first = first == null ? NetworkSockets.unusable(own.get(network.index()), e) : first;
+            }
+        }
+        hasUnbound = first != null;
+        triedBindNanos = System.nanoTime();
+        return first;
     }
 
     private static InetSocketAddress[] addressesIn(int network, PoolConfig pool) {
@@ -79,8 +114,8 @@ public final class UdpHeartbeatChannel implements HeartbeatChannel {
      *
      * @param pool the pool; every host must have one address on each network
      * @param self the position of this host in the pool's host list
-     * @throws LivesetException if an address is unusable, for example because the port is in use or other hosts cannot
-     *     reach it
+     * @throws LivesetException if other hosts cannot reach an address, or if none can be bound, for example because
+     *     the port is in use
      */
     public static UdpHeartbeatChannel open(PoolConfig pool, int self) {
         Logger log = LoggerFactory.getLogger("dev.liveset");
@@ -99,7 +134,7 @@ public final class UdpHeartbeatChannel implements HeartbeatChannel {
             Selector selector = Selector.open();
             try {
                 return new UdpHeartbeatChannel(pool, self, selector, troubles);
-            } catch (RuntimeException | IOException e) {
+            } catch (RuntimeException e) {
                 closeAll(selector);
                 throw e;
             }
@@ -124,6 +159,9 @@ public final class UdpHeartbeatChannel implements HeartbeatChannel {
 
     @Override
     public int poll(DatagramHandler handler, long timeoutNanos) {
+        if (hasUnbound && System.nanoTime() - triedBindNanos >= REBIND_NANOS) {
+            LivesetException unused = bindAll(); // silentOn reports it.
+        }
         try {
             readyCount = 0;
             if (timeoutNanos <= 0) {
@@ -157,20 +195,36 @@ public final class UdpHeartbeatChannel implements HeartbeatChannel {
         return links.up();
     }
 
+    @Override
+    public long silentOn(int network) {
+        long silent = watch.silentOn(network, System.nanoTime());
+        return networks[network].isBound() ? silent : HostSet.with(silent, self);
+    }
+
     /**
-     * Checks the addresses in a proposed configuration, and briefly binds each address of this host. Addresses that
-     * this channel already uses are checked too, because they may have been removed from the machine since the channel
-     * was opened.
+     * Checks the addresses in a proposed configuration, and briefly binds each address of this host. Every new address
+     * must be usable. Of those that this channel already has, which may have been removed from the machine since, one is
+     * enough.
      */
     @Override
     public void check(PoolConfig next, int self) {
         HeartbeatAddresses.check(next, self);
+        LivesetException lost = null;
+        boolean keepsOne = false;
         for (InetSocketAddress address : next.host(self).addresses()) {
+            boolean isKept = own.contains(address);
             try (DatagramChannel trial = DatagramChannel.open()) {
-                trial.bind(own.contains(address) ? new InetSocketAddress(address.getAddress(), 0) : address);
+                trial.bind(isKept ? new InetSocketAddress(address.getAddress(), 0) : address);
+                keepsOne |= isKept;
             } catch (IOException | UnsupportedAddressTypeException e) {
-                throw NetworkSockets.unusable(address, e);
+                lost = NetworkSockets.unusable(address, e);
+                if (!isKept) {
+                    throw lost;
+                }
             }
+        }
+        if (lost != null && !keepsOne) {
+            throw lost;
         }
     }
 
@@ -212,6 +266,9 @@ public final class UdpHeartbeatChannel implements HeartbeatChannel {
             received.flip();
             int source = socket.isOpenToAll() ? sources.hostOf(sender) : socket.host();
             socket.network().onHeard(socket, source, sender);
+            if (source >= 0 && networks.length > 1) {
+                watch.onHeard(socket.network().index(), source, System.nanoTime());
+            }
             lastNetwork = socket.network();
             lastSender = sender;
             handler.onDatagram(source, received);

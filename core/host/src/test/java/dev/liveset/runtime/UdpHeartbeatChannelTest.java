@@ -8,6 +8,7 @@ import dev.liveset.AllocatedBytes;
 import dev.liveset.Generation;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
+import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
@@ -42,6 +43,28 @@ class UdpHeartbeatChannelTest {
                 other.poll((source, bytes) -> sources.add(source), SECONDS_10);
             }
             assertEquals(List.of(0, 0), sources);
+        }
+    }
+
+    @Test
+    void shouldRunOnOneNetworkAndBindTheOtherWhenItCan() throws Exception {
+        PoolConfig pool = pool(2);
+        DatagramSocket squatter = new DatagramSocket(pool.host(0).addresses().get(1));
+        try (squatter;
+                UdpHeartbeatChannel one = UdpHeartbeatChannel.open(pool, 0);
+                UdpHeartbeatChannel other = UdpHeartbeatChannel.open(pool, 1)) {
+            assertEquals(List.of(HostSet.EMPTY, HostSet.of(0)), List.of(one.silentOn(0), one.silentOn(1)));
+            one.check(pool, 0);
+            one.send(1, ByteBuffer.wrap(new byte[1]));
+            assertEquals(1, other.poll((source, bytes) -> {}, SECONDS_10));
+            squatter.close();
+            while (one.silentOn(1) != HostSet.EMPTY) {
+                one.poll((source, bytes) -> {}, SECONDS_10 / 100);
+            }
+            other.send(0, ByteBuffer.wrap(new byte[1]));
+            for (int heard = 0; heard < 2; ) {
+                heard += one.poll((source, bytes) -> assertEquals(1, source), SECONDS_10);
+            }
         }
     }
 

@@ -49,6 +49,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -129,6 +130,7 @@ public final class Member implements AutoCloseable {
     }
 
     private HeartbeatChannel share(HeartbeatChannel channel, PoolConfig pool) {
+        views.observe(channel, pool);
         return keeper.share(channel, pool);
     }
 
@@ -382,6 +384,30 @@ public final class Member implements AutoCloseable {
     public CompletableFuture<Void> change(UnaryOperator<PoolConfig> edit) {
         Objects.requireNonNull(edit, "edit");
         return commands.change(edit);
+    }
+
+    /**
+     * Adds a heartbeat network while VMs are running. The call is refused if a running host cannot use its address. If
+     * the pool has that network already, nothing changes.
+     *
+     * @param addresses the new address of every host of the pool, by id
+     */
+    public CompletableFuture<Void> addNetwork(Map<UUID, InetSocketAddress> addresses) {
+        Map<UUID, InetSocketAddress> copy = Map.copyOf(addresses);
+        return commands.run("add a heartbeat network", null, () -> editor.change(pool -> Networks.with(pool, copy)));
+    }
+
+    /**
+     * Removes a heartbeat network while VMs are running. The call is refused if this host hears another one only there.
+     *
+     * @param address any host's address on that network
+     */
+    public CompletableFuture<Void> removeNetwork(InetSocketAddress address) {
+        Objects.requireNonNull(address, "address");
+        return commands.run(
+                "remove a heartbeat network",
+                null,
+                () -> editor.change(pool -> views.requireHeard(Networks.without(pool, address))));
     }
 
     /**

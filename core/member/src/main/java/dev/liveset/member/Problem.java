@@ -136,6 +136,8 @@ public final class Problem {
         STATEFILE_RESTORED("restored", Severity.WARNING, Scope.LOCAL, ""),
         /** A host's heartbeats came close to their timeout within the last hour. */
         HEARTBEATS_LATE("late", Severity.WARNING, Scope.LOCAL, "HA_HEARTBEAT_APPROACHING_TIMEOUT"),
+        /** One of the observer's heartbeat networks does not work, and another one does. */
+        NETWORK_DOWN("link", Severity.WARNING, Scope.LOCAL, ""),
         /** The disk of the observer's state directory is almost full. */
         STATE_DIRECTORY_FULL("space", Severity.WARNING, Scope.LOCAL, ""),
         /** The observer's hypervisor does not respond. */

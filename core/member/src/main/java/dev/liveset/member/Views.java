@@ -7,6 +7,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.agent.LivesetReport;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.member.supervisor.RunningAgent;
 import dev.liveset.member.supervisor.Supervisor;
 import dev.liveset.member.support.MemberSettings;
@@ -38,6 +39,10 @@ final class Views {
     private final Observations observations;
     private final List<Supplier<List<Problem>>> sources;
     private volatile StatefileWatch statefile;
+    /** Null before the first agent. */
+    private volatile Network network;
+
+    private record Network(PoolConfig pool, int self, HeartbeatChannel channel) {}
 
     Views(Supervisor supervisor, MemberSettings settings, MemberWorld world, List<Supplier<List<Problem>>> sources) {
         this.supervisor = supervisor;
@@ -55,6 +60,17 @@ final class Views {
         statefile = watch;
         agent.observer(observations.onNewAgent(pool, pool.indexOf(supervisor.self())))
                 .wrapStatefiles(watch::watch);
+    }
+
+    /** Follows the channel of the agent that is being built. */
+    void observe(HeartbeatChannel channel, PoolConfig pool) {
+        network = new Network(pool, pool.indexOf(supervisor.self()), channel);
+    }
+
+    /** Returns {@code next}, unless it drops the only network on which this host hears some other host. */
+    PoolConfig requireHeard(PoolConfig next) {
+        Network now = network;
+        return Networks.requireHeard(now.pool, next, now.self, now.channel);
     }
 
     CompletableFuture<PoolView> take() {
@@ -164,6 +180,10 @@ final class Views {
 
     private List<Problem> ownProblems() {
         List<Problem> found = new ArrayList<>(statefile.problems());
+        Network now = network;
+        if (now != null && supervisor.isActive()) {
+            found.addAll(Networks.problems(now.pool, now.self, now.channel));
+        }
         for (Supplier<List<Problem>> source : sources) {
             try {
                 found.addAll(List.copyOf(source.get()));

@@ -117,6 +117,74 @@ class MemberTest {
         }
     }
 
+    private Member joinSecond(Member first, TestMachine second) {
+        Member member = start(second.builder());
+        first.admit(second.id, second.name, second.address).join();
+        member.joined().join();
+        done(first.operations().setPool("ha", "yes"));
+        await(() -> second.armed);
+        return member;
+    }
+
+    private static List<String> problems(Member member, Problem.Code code) {
+        return member.view().join().problems().stream()
+                .filter(problem -> problem.code() == code)
+                .map(Problem::message)
+                .toList();
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldUseTheStatefileAgainAfterARemount() throws IOException {
+        TestMachine a = machine("a", 1);
+        TestMachine b = machine("b", 2);
+        Member first = start(creating(a)).joined().join();
+        Member second = joinSecond(first, b);
+        Path away = Files.move(root.resolve("statefile"), root.resolve("away"));
+        await(() -> Stream.of(first, second)
+                .noneMatch(member -> member.host().status().statefileAccess()));
+        Files.move(Files.copy(away, root.resolve("same contents")), root.resolve("statefile"));
+        await(() ->
+                first.operations().add(VM.uuid(), "db", 512, Map.of()).join().status() == CommandResult.Status.DONE);
+        assertEquals(Set.of(a.id, b.id), second.live());
+        assertEquals(List.of(List.of(), List.of()), List.of(a.history, b.history));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldAddANetworkAndReportItsLossWithoutNeedingIt() throws IOException {
+        TestMachine a = machine("a", 1);
+        TestMachine b = machine("b", 2);
+        Member first = start(creating(a)).joined().join();
+        Member second = joinSecond(first, b);
+        Map<UUID, InetSocketAddress> network = Map.of(a.id, TestMachine.freeAddress(), b.id, TestMachine.freeAddress());
+        assertTrue(failure(first.addNetwork(Map.of(a.id, network.get(a.id))))
+                .getMessage()
+                .endsWith("Give one for b."));
+        assertTrue(failure(first.removeNetwork(a.address)).getMessage().contains("only heartbeat network"));
+        first.addNetwork(network).join();
+        long edition = first.config().edition().number();
+        first.addNetwork(network).join();
+        assertEquals(edition, first.config().edition().number());
+
+        await(() ->
+                second.config().edition().number() == edition && second.master().isPresent());
+        second.close();
+        Member again;
+        try (DatagramSocket unused = new DatagramSocket(network.get(b.id))) {
+            again = start(b.builder()).joined().join();
+            assertTrue(problems(again, Problem.Code.NETWORK_DOWN).get(0).startsWith("b cannot use its address on"));
+            await(() -> problems(first, Problem.Code.NETWORK_DOWN).stream()
+                    .anyMatch(message -> message.startsWith("a does not hear b on heartbeat network 2")));
+            assertTrue(failure(first.removeNetwork(a.address)).getMessage().startsWith("Only that network connects b"));
+        }
+        await(() -> Stream.of(first, again)
+                .allMatch(member -> problems(member, Problem.Code.NETWORK_DOWN).isEmpty()));
+        first.removeNetwork(a.address).join();
+        assertEquals(List.of(network.get(b.id)), first.config().host(1).addresses());
+        assertEquals(List.of(), a.history);
+    }
+
     @Test
     @Tag("slow")
     void shouldKeepAVmRunningAndGuardedThroughChangesOfThePoolAndOfTheProcess() {

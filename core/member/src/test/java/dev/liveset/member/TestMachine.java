@@ -54,7 +54,7 @@ final class TestMachine implements Hypervisor {
         this.id = id;
     }
 
-    private static InetSocketAddress freeAddress() {
+    static InetSocketAddress freeAddress() {
         try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             return (InetSocketAddress) socket.getLocalSocketAddress();
         } catch (IOException e) {

@@ -33,7 +33,7 @@ public final class NetworkSockets {
     private final Selector selector;
     private final int self;
     private final InetSocketAddress[] addresses;
-    private final HeartbeatSocket open;
+    private final int index;
     private final HeartbeatSocket[] connected;
     /** For each host, how many more heartbeats must arrive before it gets its own socket. */
     private final int[] missing;
@@ -41,13 +41,12 @@ public final class NetworkSockets {
     private final int[] demanded;
 
     private int due = NOBODY;
+    /** The shared socket; null until it is bound. */
+    private volatile HeartbeatSocket open;
 
-    /**
-     * Binds the shared socket. Throws {@link LivesetException} if this host's address is unusable.
-     *
-     * @param addresses each host's address on this network; null for a vacant slot
-     */
-    public NetworkSockets(Selector selector, InetSocketAddress[] addresses, int self) throws IOException {
+    /** @param addresses each host's address on this network; null for a vacant slot */
+    public NetworkSockets(Selector selector, int index, InetSocketAddress[] addresses, int self) {
+        this.index = index;
         this.selector = selector;
         this.self = self;
         this.addresses = addresses;
@@ -56,13 +55,27 @@ public final class NetworkSockets {
         demanded = new int[addresses.length];
         Arrays.fill(missing, FIRST_BEATS);
         Arrays.fill(demanded, FIRST_BEATS);
-        open = new HeartbeatSocket(bindAlone(), this, HeartbeatSocket.EVERYBODY);
-        open.channel().register(selector, SelectionKey.OP_READ, open);
+    }
+
+    /** Binds the shared socket. Throws {@link LivesetException} if this host's address is unusable. */
+    public void bind() throws IOException {
+        HeartbeatSocket socket = new HeartbeatSocket(bindAlone(), this, HeartbeatSocket.EVERYBODY);
+        socket.channel().register(selector, SelectionKey.OP_READ, socket);
+        open = socket;
+    }
+
+    public boolean isBound() {
+        return open != null;
+    }
+
+    /** Returns the position of this network in each host's list of addresses. */
+    public int index() {
+        return index;
     }
 
     /** Throws if the datagram cannot leave this machine. */
     public void send(int host, ByteBuffer datagram) throws IOException {
-        if (addresses[host] != null) {
+        if (addresses[host] != null && open != null) {
             open.channel().send(datagram, addresses[host]);
         }
     }

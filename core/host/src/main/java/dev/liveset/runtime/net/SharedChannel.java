@@ -86,6 +86,11 @@ public final class SharedChannel implements HeartbeatChannel {
     }
 
     @Override
+    public long silentOn(int network) {
+        return behind.silentOn(network);
+    }
+
+    @Override
     public void close() {
         behind.close();
     }

@@ -12,9 +12,13 @@ import java.util.List;
  * cannot mask their failure. Both an accepted and a refused connection count as reachable.
  */
 public final class WitnessProbe {
-    private final InetSocketAddress witness;
+    /** A name server may be slow, which must not delay the report that the witness is lost. */
+    private static final int MISSES_TO_RESOLVE = 2;
+
     private final List<InetAddress> from;
     private final int timeoutMillis;
+    private InetSocketAddress witness;
+    private int misses;
 
     /**
      * @param timeoutMillis the total timeout for all of this host's addresses
@@ -25,14 +29,18 @@ public final class WitnessProbe {
         this.timeoutMillis = Math.max(1, timeoutMillis / Math.max(1, from.size()));
     }
 
-    /** Returns whether the witness is reachable from any of this host's addresses. Blocks for at most the timeout. */
+    /**
+     * Returns whether the witness is reachable from any of this host's addresses. Blocks for at most the timeout, unless
+     * the witness is lost already: its name is then resolved again.
+     */
     public boolean reached() {
-        for (InetAddress own : from) {
-            if (reachedFrom(own)) {
-                return true;
-            }
+        if (misses >= MISSES_TO_RESOLVE) {
+            InetSocketAddress resolved = new InetSocketAddress(witness.getHostString(), witness.getPort());
+            witness = resolved.isUnresolved() ? witness : resolved;
         }
-        return false;
+        boolean reached = from.stream().anyMatch(this::reachedFrom);
+        misses = reached ? 0 : Math.min(MISSES_TO_RESOLVE, misses + 1);
+        return reached;
     }
 
     private boolean reachedFrom(InetAddress own) {

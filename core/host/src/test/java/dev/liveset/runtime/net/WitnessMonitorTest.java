@@ -53,6 +53,16 @@ class WitnessMonitorTest {
     }
 
     @Test
+    void shouldResolveItsNameAgainOnceItIsLost() throws Exception {
+        InetAddress own = InetAddress.getByName("localhost");
+        try (ServerSocket listening = new ServerSocket(0, 1, own)) {
+            WitnessProbe probe = new WitnessProbe(
+                    InetSocketAddress.createUnresolved("localhost", listening.getLocalPort()), List.of(own), 10_000);
+            assertEquals(List.of(false, false, true), List.of(probe.reached(), probe.reached(), probe.reached()));
+        }
+    }
+
+    @Test
     void shouldNotReachItFromAnAddressThatTheMachineDoesNotHave() throws Exception {
         InetAddress own = InetAddress.getLoopbackAddress();
         InetAddress gone = InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 1});

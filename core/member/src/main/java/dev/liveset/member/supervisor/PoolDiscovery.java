@@ -1,6 +1,7 @@
 package dev.liveset.member.supervisor;
 
 import dev.liveset.Generation;
+import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolAddresses;
@@ -9,11 +10,13 @@ import dev.liveset.codec.FormatGuard;
 import dev.liveset.codec.PoolRecord;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.fencing.Watchdog;
+import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.member.MemberWorld;
 import dev.liveset.member.support.MemberSettings;
 import dev.liveset.member.support.Tasks;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -93,7 +96,17 @@ final class PoolDiscovery {
     /** The statefile overrides the settings, so a mistake that reached it could not be corrected there any more. */
     private PoolConfig requireRunnable(PoolConfig pool) {
         if (settings.heartbeat() == null) {
-            world.openChannel(pool, 0).close();
+            try (HeartbeatChannel channel = world.openChannel(pool, 0)) {
+                List<InetSocketAddress> own = pool.host(0).addresses();
+                for (int network = 0; network < own.size(); network++) {
+                    if (channel.silentOn(network) != HostSet.EMPTY) {
+                        throw new LivesetException(
+                                Code.INVALID_CONFIG,
+                                "The heartbeat address " + own.get(network)
+                                        + " cannot be used; give this host an address of its own and a free port.");
+                    }
+                }
+            }
         }
         if (settings.watchdog() != null) {
             try (Watchdog watchdog = settings.watchdog().get()) {

@@ -161,6 +161,7 @@ public final class ControlHandler {
 
             case HA_ON, HA_OFF -> PoolVerbs.set(call, Map.of("ha", verb == Verb.HA_ON ? "yes" : "no"));
             case HA_DISK -> isBare ? PoolVerbs.configuration(call) : changes.disk(call);
+            case HA_NETWORK -> NetworkVerbs.answer(call);
             case HA_SETTING -> PoolVerbs.setting(call);
             case POOL_OFF -> PoolVerbs.off(call);
             case POOL_ON -> PoolVerbs.on(call, pendingStarts);

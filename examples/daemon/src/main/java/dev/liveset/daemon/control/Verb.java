@@ -123,6 +123,10 @@ public enum Verb {
             Formats a disk or a new file, and moves the statefile there.
             vms=N makes room for more VMs. old=gone replaces a lost statefile while
             a host is down, and confirms that no host can reach the old one again."""),
+    HA_NETWORK(Needs.POOL, "ha network [add|remove] [ARGUMENT]...", """
+            Lists the heartbeat networks, adds one, or removes one.
+              liveset ha network add alpha=10.0.1.1 beta=10.0.1.2
+              liveset ha network remove 2"""),
     HA_SETTING(Needs.POOL, "ha SETTING [VALUE]", "Shows or changes a setting, for example: liveset ha tolerate 1"),
 
     // Commands that only xe has.

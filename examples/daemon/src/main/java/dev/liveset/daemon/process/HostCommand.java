@@ -11,6 +11,7 @@ import dev.liveset.daemon.cli.HostRestartCommand;
 import dev.liveset.daemon.cli.HostStopCommand;
 import dev.liveset.daemon.cli.InterimProcess;
 import dev.liveset.daemon.config.HostFile;
+import dev.liveset.daemon.config.HostNames;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.daemon.output.HostOutput;
@@ -263,7 +264,8 @@ public final class HostCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         long startNanos = System.nanoTime();
-        PoolFile given = settings();
+        PoolFile written = settings();
+        PoolFile given = HostNames.complete(written, stateDirectory);
         log.apply();
         PoolKeys keys = keyFile == null ? PoolKeys.none() : PoolKeys.read(keyFile);
         if (watchdog == null && watchdogOptions.given()) {

@@ -11,6 +11,7 @@ import dev.liveset.daemon.commands.ConfigChanges;
 import dev.liveset.daemon.commands.ControlHandler;
 import dev.liveset.daemon.commands.VmVerbs;
 import dev.liveset.daemon.compat.LegacyStartList;
+import dev.liveset.daemon.config.HostNames;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.ControlSocket;
@@ -379,7 +380,12 @@ final class HostRun {
             exitCode = 1;
             return false;
         }
-
+        if (HostNames.areResolvableAgain(options.file().pool())) {
+            System.err.println(
+                    "The hosts' names can be resolved now. This process ends, so that the next one uses them.");
+            exitCode = 1;
+            return false;
+        }
         return true;
     }
 

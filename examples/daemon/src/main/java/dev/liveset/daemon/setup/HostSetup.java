@@ -7,6 +7,7 @@ import dev.liveset.Timings;
 import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
+import dev.liveset.daemon.support.Addresses;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.daemon.support.Backoff;
 import dev.liveset.io.Finding;
@@ -96,13 +97,7 @@ final class HostSetup {
 
     /** Returns the addresses that the operator gave, in the form of the configuration file. */
     List<String> givenAddresses(int port) {
-        return addresses.stream()
-                .map(word -> {
-                    boolean hasPort = word.matches("(\\[.*]|[^:]*):[0-9]+");
-                    boolean isBareIpv6 = word.contains(":") && !word.startsWith("[");
-                    return hasPort ? word : (isBareIpv6 ? "[" + word + "]" : word) + ":" + port;
-                })
-                .toList();
+        return addresses.stream().map(word -> Addresses.withPort(word, port)).toList();
     }
 
     /** @param peer another host on the same network, or null in a new pool */

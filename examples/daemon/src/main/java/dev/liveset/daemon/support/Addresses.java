@@ -5,9 +5,22 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the heartbeat addresses of a new host. */
+/** Reads and writes heartbeat addresses. */
 public final class Addresses {
     private Addresses() {}
+
+    /** Adds the port to an address that has none. */
+    public static String withPort(String word, int port) {
+        boolean hasPort = word.matches("(\\[.*]|[^:]*):[0-9]+");
+        boolean isBareIpv6 = word.contains(":") && !word.startsWith("[");
+        return hasPort ? word : (isBareIpv6 ? "[" + word + "]" : word) + ":" + port;
+    }
+
+    /** Returns the form that {@link #parse} reads. */
+    public static String text(InetSocketAddress address) {
+        String host = address.getHostString();
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+    }
 
     public static InetSocketAddress[] parse(List<String> words) {
         List<InetSocketAddress> addresses = new ArrayList<>();
@@ -25,7 +38,7 @@ public final class Addresses {
         if (addresses.isEmpty() || addresses.stream().anyMatch(InetSocketAddress::isUnresolved)) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
-                    "Give the new machine's heartbeat address, for example 10.0.0.4:21694.");
+                    "Give the machine's heartbeat address, for example 10.0.0.4:21694.");
         }
         return addresses.toArray(InetSocketAddress[]::new);
     }
