@@ -37,6 +37,14 @@ public record Attributes(String text) {
     public static final int MAX_BYTES = 480;
 
     /**
+     * The key of {@link VmRecord#unmirroredHost}.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final String UNMIRRORED = "unmirrored";
+
+    /**
      * Validates and sorts the pairs.
      *
      * @throws IllegalArgumentException if the text is too long or malformed, or a known attribute has an invalid value
@@ -79,6 +87,16 @@ public record Attributes(String text) {
         return parsed;
     }
 
+    /**
+     * Returns the change that sets {@link VmRecord#unmirroredHost}.
+     *
+     * @hidden
+     */
+    @Internal
+    public static Attributes unmirrored(int host) {
+        return new Attributes(UNMIRRORED + "=" + (host < 0 ? "" : Integer.toString(host)));
+    }
+
     /** Returns the attributes that this release knows, as the pairs that {@link #parse} reads. */
     public List<String> format(IntFunction<String> hostNames) {
         return Stream.of(Attribute.values())
@@ -93,7 +111,10 @@ public record Attributes(String text) {
 
     /** Returns the stored value, which is empty if the attribute is not set. */
     public String get(Attribute attribute) {
-        String key = attribute.key();
+        return get(attribute.key());
+    }
+
+    String get(String key) {
         int begin = 0;
         while (begin < text.length()) {
             int space = text.indexOf(' ', begin);

@@ -107,7 +107,8 @@ public interface Hypervisor {
      * Tells a hypervisor that looks after VMs in the background which ones are the pool's. Liveset calls this each time
      * the host starts, before it lists the VMs. Unlike the other methods, it must neither block nor throw.
      *
-     * @param poolVms returns the pool's VMs at that moment, or empty while this host does not know them; thread-safe
+     * @param poolVms returns the pool's VMs at that moment, or empty while this host does not know them; thread-safe.
+     *     It is a {@link PoolLink}, so a wrapper must pass it on as it is.
      */
     default void attach(Supplier<Optional<Set<VmId>>> poolVms) {}
 

@@ -36,7 +36,12 @@ public final class PlacementRules {
 
     /** Returns the hosts on which the VM is allowed and could start. */
     public static long fitHosts(VmRecord vm) {
-        return vm.allowedHosts() & ~vm.attributes().hosts(Attribute.CANNOT_START_ON);
+        return safeHosts(vm) & ~vm.attributes().hosts(Attribute.CANNOT_START_ON);
+    }
+
+    /** Returns the hosts on which the VM is allowed and would start from its latest disks. */
+    public static long safeHosts(VmRecord vm) {
+        return vm.allowedHosts() & (vm.unmirroredHost() < 0 ? -1L : HostSet.of(vm.unmirroredHost()));
     }
 
     /** Returns the positions of the VMs that a live host could not start, although they are allowed on it. */

@@ -68,6 +68,15 @@ public sealed interface PoolCommand {
         return new DefineVm(values, DefineVm.Mode.EDIT, settings);
     }
 
+    /**
+     * Returns a command that sets a VM's {@link VmRecord#unmirroredHost}. With -1, any host may start the VM again,
+     * <b>possibly from an older disk</b>.
+     */
+    static PoolCommand unmirrored(VmId vm, int host) {
+        VmRecord carrier = VmRecord.agile(vm, vm.toString(), 1, VmRecord.Protection.UNPROTECTED);
+        return edit(carrier.withAttributes(Attributes.unmirrored(host)), Set.of(VmSetting.ATTRIBUTES));
+    }
+
     /** Returns a command that changes the given attributes of a host, even if the host is down. */
     static PoolCommand editHost(int host, Attributes changes) {
         if (host < 0 || host >= HostSet.MAX_HOSTS) {

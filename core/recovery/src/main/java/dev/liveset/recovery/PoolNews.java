@@ -125,6 +125,9 @@ public interface PoolNews {
     /** A host's hypervisor has stopped reporting which VMs are running, or has started reporting again. */
     record HypervisorSilent(int host, boolean silent, String sentence) implements PoolNews {}
 
+    /** This host's hypervisor has given a {@linkplain PoolLink#warn warning}, about a VM or else about the host. */
+    record HypervisorWarning(@Nullable VmId vm, String sentence) implements PoolNews {}
+
     /** A host's health check has started to fail, or passes again. */
     record HostDegraded(int host, boolean degraded, String sentence) implements PoolNews {}
 

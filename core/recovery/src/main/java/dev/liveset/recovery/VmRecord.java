@@ -236,6 +236,15 @@ public record VmRecord(
         return assignment != null && assignment.host() == host;
     }
 
+    /**
+     * Returns the index of the only host that knows the VM's latest disks, or -1 if shared storage describes them. No
+     * other host starts the VM. See {@link PoolLink#reportMirrored}.
+     */
+    public int unmirroredHost() {
+        String host = attributes.get(Attributes.UNMIRRORED);
+        return !host.isEmpty() && host.matches("[1-5]?[0-9]|6[0-3]") ? Integer.parseInt(host) : -1;
+    }
+
     /** Returns whether the VM is being moved to the host with the given index. */
     public boolean isMovingTo(int host) {
         return move != null && move.host() == host;

@@ -117,6 +117,8 @@ public final class EmbedderCalls {
     private void startInTime(VmRecord vm, Permit permit, Consumer<Throwable> end) {
         if (overdue.getAsBoolean()) {
             end.accept(new VmNotStartedException("this host stood still past its watchdog's deadline"));
+        } else if (vm.unmirroredHost() >= 0 && vm.unmirroredHost() != permit.host()) {
+            end.accept(new VmNotStartedException("its latest disks were not mirrored, so it could lose writes here"));
         } else {
             hypervisor.start(vm, permit, end);
         }

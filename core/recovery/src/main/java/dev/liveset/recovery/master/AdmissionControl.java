@@ -7,6 +7,7 @@ import dev.liveset.failover.targets.Placing;
 import dev.liveset.failover.targets.VmChanges;
 import dev.liveset.failover.targets.VmChanges.Change;
 import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Operation;
 import dev.liveset.recovery.PlacementRules;
@@ -15,6 +16,7 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +26,8 @@ import java.util.stream.Stream;
 
 /** Asks whether commands to start, edit or move VMs break the pool's targets (RECOVERY.md, "Admission control"). */
 final class AdmissionControl {
+    private static final Set<String> REPORTS = Set.of(Attribute.CANNOT_START_ON.key(), Attributes.UNMIRRORED);
+
     private final Planning planning;
     private final MasterTable table;
     private final AssignmentFacts facts;
@@ -79,10 +83,11 @@ final class AdmissionControl {
         } else if (operation instanceof Operation.DefineVm define) {
             return edit(define.vm(), VmSetting.ALL, view);
         }
-        // With this attribute, a host reports what is already true.
+        // With these attributes, a host reports what is already true.
         return operation instanceof Operation.EditVm edit
                         && !(edit.settings().contains(VmSetting.ATTRIBUTES)
-                                && edit.values().attributes().keys().contains(Attribute.CANNOT_START_ON.key()))
+                                && !Collections.disjoint(
+                                        edit.values().attributes().keys(), REPORTS))
                 ? edit(edit.values(), edit.settings(), view)
                 : null;
     }

@@ -33,7 +33,8 @@ final class AttributeCheck {
         for (String key : after.keys()) {
             Attribute attribute =
                     Attribute.named(key).filter(known -> known.scope() == scope).orElse(null);
-            if (attribute == null && !before.keys().contains(key)) {
+            boolean isReport = scope == Attribute.Scope.VM && key.equals(Attributes.UNMIRRORED);
+            if (attribute == null && !isReport && !before.keys().contains(key)) {
                 return "The master does not know the setting '" + key + "'; "
                         + NearestWord.hint(key, Attribute.keys(scope)) + ".";
             }

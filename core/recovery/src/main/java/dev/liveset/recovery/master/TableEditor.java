@@ -147,7 +147,9 @@ final class TableEditor {
         VmRecord vm = known == null
                 ? given.withDesired(false).withAssignment(null).withMove(null)
                 : known.withSettings(given, VmSetting.ALL);
-        return VmNote.strip(vm.withAttributes(Attributes.NONE.merge(given.attributes())));
+        // New settings neither hold a restart nor release it.
+        int unmirrored = known == null ? -1 : known.unmirroredHost();
+        return VmNote.strip(vm.withAttributes(given.attributes().merge(Attributes.unmirrored(unmirrored))));
     }
 
     private String add(VmRecord vm, RecoveryView view) {
@@ -226,7 +228,12 @@ final class TableEditor {
         }
         if (record.desiredRunning() && !isDown(record, view)) {
             startAgainWhereItIsMissed(record, view);
-            return null;
+            Claim claim = assignmentFacts.assignedClaim(record, view);
+            return claim != null && claim.problem() == Claim.Problem.PAUSED
+                    ? "VM " + record.name() + " is paused or asleep on host "
+                            + settings.name(record.assignment().host())
+                            + "; resume or wake it in the hypervisor there."
+                    : null;
         }
         if (assignmentFacts.isEnded(vm, record.assignment(), view) && record.move() == null) {
             restarts.rememberHost(record);
