@@ -1,11 +1,18 @@
 /** The values that the other modules share: ids, sets of hosts, timings and the pool's configuration. */
-@SuppressWarnings("module") // dev.liveset.host is compiled later.
+@SuppressWarnings("module") // The modules named after "to" are compiled later.
 module dev.liveset.base {
     requires static org.jspecify;
 
     exports dev.liveset;
+    exports dev.liveset.answers to
+            dev.liveset.recovery,
+            dev.liveset.protocol,
+            dev.liveset.host,
+            dev.liveset.member;
 
     // A recording copies the agent's state by reflection, so every package must be open to the recorder.
     opens dev.liveset to
+            dev.liveset.host;
+    opens dev.liveset.answers to
             dev.liveset.host;
 }

@@ -7,6 +7,7 @@ module dev.liveset.recovery {
 
     exports dev.liveset.recovery;
     exports dev.liveset.recovery.settings to
+            dev.liveset.host,
             dev.liveset.member;
 
     // A recording copies the agent's state by reflection, so every package must be open to the recorder.

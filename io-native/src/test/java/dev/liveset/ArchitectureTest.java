@@ -42,6 +42,9 @@ class ArchitectureTest {
             BASE + ".NearestWord",
             BASE + ".ShellWords",
             BASE + ".Words",
+            BASE + ".answers.Refusal",
+            BASE + ".answers.Unchanged",
+            BASE + ".recovery.settings.Spellings",
             BASE + ".runtime.files.AtomicFiles");
 
     /** Released classes that cannot move, and so may use the packages below their own. */
@@ -66,6 +69,7 @@ class ArchitectureTest {
     /** Package of ours → the packages of ours that it may know besides itself; {@code ""} is the base package. */
     private static final Map<String, Set<String>> MAY_KNOW = Map.ofEntries(
             Map.entry("", Set.of()),
+            Map.entry("answers", Set.of("")),
             Map.entry("observer", Set.of()),
             Map.entry("observer.protocol", Set.of("observer")),
             Map.entry("observer.udp", Set.of("observer", "observer.protocol")),
@@ -90,6 +94,7 @@ class ArchitectureTest {
                             "recovery",
                             "recovery.support",
                             "recovery.regions",
+                            "recovery.settings",
                             "recovery.local")),
             Map.entry(
                     "agent",
@@ -100,7 +105,7 @@ class ArchitectureTest {
             Map.entry("agent.watchdog", AGENT_BASE),
             Map.entry("agent.checks", AGENT_BASE),
             Map.entry("replay", Set.of("", "heartbeat", "statefile", "failover", "recovery", "agent")),
-            Map.entry("codec", Set.of("", "heartbeat", "statefile", "recovery")),
+            Map.entry("codec", Set.of("", "heartbeat", "statefile", "recovery", "recovery.settings")),
             Map.entry("etcd", Set.of("", "statefile", "codec")),
             Map.entry("runtime.metrics", PROTOCOL_AND_CODEC),
             Map.entry("runtime.support", and(PROTOCOL_AND_CODEC, "runtime.metrics")),

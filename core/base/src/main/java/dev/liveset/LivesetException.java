@@ -1,5 +1,6 @@
 package dev.liveset;
 
+import dev.liveset.answers.Refusal;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +79,7 @@ public final class LivesetException extends RuntimeException {
 
     private final Code code;
     private boolean isOutcomeUnknown;
+    private @Nullable Reason reason;
 
     public LivesetException(Code code, String sentence) {
         super(sentence);
@@ -91,6 +93,25 @@ public final class LivesetException extends RuntimeException {
 
     public Code code() {
         return code;
+    }
+
+    /** Returns why the call was not carried out. It is {@code OTHER} unless the pool has refused an operation. */
+    public Reason reason() {
+        return reason == null ? Refusal.reasonIn(String.valueOf(getMessage())) : reason;
+    }
+
+    /**
+     * Returns the failure of a command that has had no effect.
+     *
+     * @hidden
+     */
+    @Internal
+    public static LivesetException refused(Reason reason, String sentence) {
+        boolean isMistake = reason == Reason.NO_SUCH_VM || reason == Reason.NO_SUCH_HOST;
+        LivesetException failure =
+                new LivesetException(isMistake ? Code.INVALID_CONFIG : Code.INVALID_LOCALHOST_STATE, sentence);
+        failure.reason = reason;
+        return failure;
     }
 
     /** Returns the failure of a call whose {@linkplain #isOutcomeUnknown outcome is unknown}. */

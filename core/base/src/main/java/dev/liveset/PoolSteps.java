@@ -1,5 +1,6 @@
 package dev.liveset;
 
+import dev.liveset.answers.Refusal;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -186,7 +187,7 @@ public final class PoolSteps {
                         + " with withoutHost in a change of its own.";
             }
             if (next.host(host).isVacant() && !before.isVacant() && !HostSet.contains(out, host)) {
-                return "Host " + before.name() + " is in the pool; take it out first.";
+                return Refusal.HOST_IN_POOL.of(before.name());
             }
         }
         String taken = takenAddress(now, next);

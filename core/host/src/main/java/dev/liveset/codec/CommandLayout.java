@@ -50,6 +50,9 @@ final class CommandLayout {
     static final int COMMAND_INCARNATION = CONTENT + 8;
     static final int COMMAND_VM = CONTENT + 16;
 
+    /** In an answer without text: the sequence of a table that was already as the command wanted it, or 0. */
+    static final int ANSWER_UNCHANGED = CONTENT + 8;
+
     /** The maximum length of an answer's text, in bytes. */
     static final int TEXT_BYTES = BYTES - CONTENT - Integer.BYTES;
 

@@ -1,6 +1,7 @@
 package dev.liveset.codec;
 
 import static dev.liveset.codec.CommandLayout.ANSWER_MAGIC;
+import static dev.liveset.codec.CommandLayout.ANSWER_UNCHANGED;
 import static dev.liveset.codec.CommandLayout.BYTES;
 import static dev.liveset.codec.CommandLayout.COMMAND_INCARNATION;
 import static dev.liveset.codec.CommandLayout.COMMAND_MAGIC;
@@ -24,6 +25,7 @@ import static dev.liveset.codec.CommandLayout.VERSION_VALUE;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
+import dev.liveset.answers.Unchanged;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Operation;
 import dev.liveset.recovery.PoolCommand;
@@ -124,7 +126,7 @@ public final class OrderCodec implements AutoCloseable {
             memory.putInt(KIND, putCommand(from.order()));
         } else {
             memory.putInt(KIND, from.state().ordinal());
-            ShortText.putCut(from.sentence(), TEXT_BYTES, memory, CONTENT);
+            putAnswer(from.sentence());
         }
         seal.put(memory, 0, CRC, CONTENT, BYTES - CONTENT);
         ByteBuffer datagram = ByteBuffer.allocate(BYTES);
@@ -178,7 +180,20 @@ public final class OrderCodec implements AutoCloseable {
                 ticket(),
                 null,
                 STATES[state],
-                ShortText.get(memory, CONTENT));
+                getAnswer());
+    }
+
+    /** An older release ignores what follows the text, and so sees a plain success. */
+    private void putAnswer(String sentence) {
+        long unchanged = Unchanged.sequenceIn(sentence);
+        memory.putLong(ANSWER_UNCHANGED, unchanged);
+        ShortText.putCut(unchanged > 0 ? "" : sentence, TEXT_BYTES, memory, CONTENT);
+    }
+
+    private String getAnswer() {
+        String text = ShortText.get(memory, CONTENT);
+        long unchanged = text.isEmpty() ? memory.getLong(ANSWER_UNCHANGED) : 0;
+        return unchanged > 0 ? Unchanged.sentence(unchanged) : text;
     }
 
     private OrderTicket ticket() {

@@ -26,6 +26,12 @@ public final class PoolRecord {
         boolean unused = StatefileMove.signpost(disk, pool, keys);
     }
 
+    /** Like {@link #format}, with HA on and a target of one host failure. */
+    public static void formatWithHa(StatefileVdi disk, PoolConfig pool, int maxVms, PoolKeys keys) throws IOException {
+        StatefileFormat.formatNew(disk, pool, maxVms, keys, true);
+        boolean unused = StatefileMove.signpost(disk, pool, keys);
+    }
+
     /** Returns whether the disk has been formatted completely, or starts with other data. */
     public static boolean isInUse(StatefileVdi disk) throws IOException {
         return !isZero(disk, PAGE);

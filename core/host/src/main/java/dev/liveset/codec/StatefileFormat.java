@@ -2,6 +2,7 @@ package dev.liveset.codec;
 
 import dev.liveset.HostId;
 import dev.liveset.HostSet;
+import dev.liveset.Internal;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
@@ -9,6 +10,7 @@ import dev.liveset.PoolState;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RegionKind;
+import dev.liveset.recovery.settings.FirstTable;
 import dev.liveset.statefile.GlobalSection;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
@@ -68,6 +70,23 @@ public final class StatefileFormat {
      */
     public static void format(StatefileVdi vdi, PoolConfig pool, int maxVms, PoolKeys keys, boolean overwrite)
             throws IOException {
+        format(vdi, pool, maxVms, keys, overwrite, PoolTable.EMPTY);
+    }
+
+    /**
+     * Formats the disk for a new pool that should tolerate one host failure as soon as it has two hosts.
+     *
+     * @hidden
+     */
+    @Internal
+    public static void formatNew(StatefileVdi vdi, PoolConfig pool, int maxVms, PoolKeys keys, boolean haEnabled)
+            throws IOException {
+        format(vdi, pool, maxVms, keys, false, FirstTable.of(pool, haEnabled));
+    }
+
+    private static void format(
+            StatefileVdi vdi, PoolConfig pool, int maxVms, PoolKeys keys, boolean overwrite, PoolTable first)
+            throws IOException {
         long needed = sizeBytes(pool, maxVms);
         if (vdi.sizeBytes() < needed) {
             throw new LivesetException(
@@ -97,7 +116,7 @@ public final class StatefileFormat {
                 PoolCodec codec = new PoolCodec(pool, 0, keys)) {
             vdi.write(0, memory.buffer(0, Geometry.AREA));
             if (codec.ids.strict) {
-                formatArea(vdi, codec, new Geometry(pool.hostCount(), maxVms));
+                formatArea(vdi, codec, new Geometry(pool.hostCount(), maxVms), first);
             }
             for (int host = 0; host < HostSet.MAX_HOSTS; host++) {
                 HostSectionCodec.encodeFrame(memory, HostSectionLayout.offset(host));
@@ -111,9 +130,15 @@ public final class StatefileFormat {
         }
     }
 
-    private static void formatArea(StatefileVdi vdi, PoolCodec codec, Geometry geometry) throws IOException {
+    private static void formatArea(StatefileVdi vdi, PoolCodec codec, Geometry geometry, PoolTable first)
+            throws IOException {
         addRegions(vdi, codec, geometry, 0);
         try (CheckedMemory memory = CheckedMemory.allocate(CheckedMemory.PAGE_BYTES)) {
+            for (int host = 0; first.sequence() > 0 && host < geometry.hosts(); host++) {
+                int bytes = codec.slot.putTable(memory, first, new VmRecordCache(), host, 0, 0);
+                writeBothSlots(vdi, geometry, host, RegionKind.MASTER, memory, bytes);
+            }
+            memory.zero(0, memory.sizeBytes());
             codec.area.encode(geometry, memory, 0);
             vdi.write(Geometry.AREA, memory.buffer(0, CheckedMemory.PAGE_BYTES));
         }

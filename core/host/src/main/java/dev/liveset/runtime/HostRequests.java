@@ -9,6 +9,7 @@ import dev.liveset.agent.Event;
 import dev.liveset.agent.Input;
 import dev.liveset.agent.LivesetReport;
 import dev.liveset.agent.ReplacementRule.Occasion;
+import dev.liveset.answers.Refusal;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.changes.ChangeRunner;
@@ -55,6 +56,11 @@ final class HostRequests {
      * @param patienceNanos how long a pool command may wait for a master to accept it
      */
     CompletableFuture<CommandResult> submit(Command command, long patienceNanos) {
+        return PoolOrders.mapped(submitWithNote(command, patienceNanos), PoolOrders::withoutNote);
+    }
+
+    /** Like {@link #submit}, but a success keeps the master's warning, or its note that nothing has changed. */
+    CompletableFuture<CommandResult> submitWithNote(Command command, long patienceNanos) {
         long untilNanos = clock.getAsLong() + patienceNanos;
         return give(id -> new Event.CommandGiven(id, command, untilNanos));
     }
@@ -166,7 +172,7 @@ final class HostRequests {
         long id = runs ? futures.newCommand(answer, end) : -1;
         if (id < 0) {
             answer.complete(
-                    CommandResult.refused(runs ? PendingFutures.tooMany("commands") : "The host does not run."));
+                    CommandResult.refused(runs ? PendingFutures.tooMany("commands") : Refusal.AGENT_ENDED.of()));
         }
         return id;
     }

@@ -26,6 +26,7 @@ import dev.liveset.quorum.QuorumAdvisor;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.LivesetOnlyRecovery;
+import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.VmRecovery;
 import dev.liveset.replay.HostRecorder;
@@ -127,6 +128,16 @@ public final class LivesetHost implements AutoCloseable {
      */
     public CompletableFuture<CommandResult> submit(Command command, Duration patience) {
         return parts.requests().submit(Objects.requireNonNull(command, "command"), patience.toNanos());
+    }
+
+    /**
+     * Like {@link #submit(Command)}, but a success keeps the master's warning or note.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<CommandResult> submitWithNote(PoolCommand command) {
+        return parts.requests().submitWithNote(new Command.ForPool(command), COMMAND_PATIENCE.toNanos());
     }
 
     /**

@@ -4,8 +4,8 @@ import dev.liveset.HostId;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
-import dev.liveset.agent.Command;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.answers.Unchanged;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -44,14 +45,26 @@ public final class PoolOrders {
         /** Returns the current agent. */
         LivesetHost host();
 
+        /** A success may have a warning, or the note that nothing has changed. */
         default CompletableFuture<CommandResult> submit(PoolCommand command) {
-            return host().submit(new Command.ForPool(command));
+            return host().submitWithNote(command);
+        }
+
+        /** Returns a result as the caller gets it. */
+        default CommandResult show(CommandResult result) {
+            return withoutNote(result);
         }
 
         /** @param wait makes the given agent wait, for at most the given time, until a command is carried out */
         default CompletableFuture<CommandResult> await(
                 BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
             return wait.apply(host(), limit);
+        }
+
+        /** Like {@link #await(BiFunction, Duration)}, for a route that may learn sooner what has become of the VM. */
+        default CompletableFuture<CommandResult> await(
+                VmId vm, BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+            return await(wait, limit);
         }
     }
 
@@ -235,19 +248,50 @@ public final class PoolOrders {
     }
 
     private VmOrder order(PoolCommand command, VmGoal goal) {
-        return track(() -> submit(command), goal);
+        return track(() -> route.submit(command), goal);
     }
 
     private VmOrder track(Supplier<CompletableFuture<CommandResult>> commands, VmGoal goal) {
         PoolStatus before = route.host().status();
         long known = before == null ? 0 : before.table().sequence();
-        return new VmOrder(
-                commands.get(),
-                limit ->
-                        route.await((host, left) -> host.parts().requests().await(goal, known, left.toNanos()), limit));
+        CompletableFuture<CommandResult> written = commands.get();
+        return new VmOrder(written.thenApply(route::show), limit -> {
+            long unchanged = Unchanged.sequenceIn(written.join().sentence());
+            long newerThan = unchanged > 0 ? unchanged - 1 : known;
+            return route.await(
+                            goal.vm(),
+                            (host, left) -> host.parts().requests().await(goal, newerThan, left.toNanos()),
+                            limit)
+                    .thenApply(route::show);
+        });
     }
 
     private CompletableFuture<CommandResult> submit(PoolCommand command) {
-        return route.submit(command);
+        return mapped(route.submit(command), route::show);
+    }
+
+    /** Programs that were written for 0.2.0 compare a success with {@code OK}. */
+    static CommandResult withoutNote(CommandResult result) {
+        return result.status() == CommandResult.Status.DONE ? CommandResult.OK : result;
+    }
+
+    /** Like {@code thenApply}, but cancelling the result, or a timeout of it, still reaches the call. */
+    static CompletableFuture<CommandResult> mapped(
+            CompletableFuture<CommandResult> call, UnaryOperator<CommandResult> map) {
+        CompletableFuture<CommandResult> result = new CompletableFuture<>() {
+            @Override
+            public boolean cancel(boolean mayInterrupt) {
+                return call.cancel(mayInterrupt) && super.cancel(mayInterrupt);
+            }
+        };
+        var unused = call.whenComplete((value, failure) -> {
+            if (failure == null) {
+                result.complete(map.apply(value));
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        unused = result.whenComplete((value, failure) -> call.cancel(false));
+        return result;
     }
 }

@@ -41,9 +41,11 @@ public final class VmOrder {
     /**
      * Returns a future that completes with {@code DONE} when the VM has started, stopped or moved as requested. The
      * result is {@code REFUSED} if the VM is no longer going to reach that state, and {@code UNKNOWN} if the VM has not
-     * reached it within the limit. Both results include the reason. Neither result cancels the command. If a
-     * stop had to cut the power, or the
-     * command has broken a target of the pool, the result is {@code DONE} with a sentence that says so.
+     * reached it within the limit. Both results include the reason. Neither result cancels the command.
+     *
+     * <p>An order of {@code Member.operations()} answers sooner if something lasting keeps the VM down, such as a lack of
+     * room. The result is then {@code UNKNOWN} if the pool keeps trying. Its {@code DONE} has a sentence if a stop had to
+     * cut the power, or the command has broken a target of the pool.
      */
     public CompletableFuture<CommandResult> done(Duration limit) {
         return written.thenCompose(result -> result.status() == CommandResult.Status.DONE

@@ -12,6 +12,7 @@ import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
 import dev.liveset.recovery.settings.Notation;
+import dev.liveset.recovery.settings.Protect;
 import dev.liveset.recovery.settings.VmFields;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ record CommandText(PoolConfig pool, PoolStatus status, long nowMillis) {
         } else if (operation instanceof Operation.DefineVm define) {
             return ofNew("define ", define.vm());
         } else if (operation instanceof Operation.AddVm add) {
-            return ofNew("add ", add.vm());
+            return ofNew(Protect.isAsked(add.vm()) ? "protect " : "add ", add.vm());
         } else if (operation instanceof Operation.EditVm edit) {
             return ofVm("set ", edit.values().vm(), " " + settings(edit.values(), edit.settings()));
         } else if (operation instanceof Operation.EditHost edit) {
@@ -108,7 +109,7 @@ record CommandText(PoolConfig pool, PoolStatus status, long nowMillis) {
         List<String> pairs = new ArrayList<>();
         for (VmFields field : VmFields.values()) {
             if (changed.contains(field.setting())) {
-                pairs.add(field.key() + "=" + value(field, vm));
+                pairs.add(field.key() + "=" + field.write(vm, Notation.COMMAND, pool));
             }
         }
         if (changed.contains(VmSetting.ATTRIBUTES)) {
@@ -117,22 +118,12 @@ record CommandText(PoolConfig pool, PoolStatus status, long nowMillis) {
         return String.join(" ", pairs);
     }
 
-    /** The journal spells three values differently from a command. */
-    private String value(VmFields field, VmRecord vm) {
-        return switch (field) {
-            case PROTECTION -> vm.protection().name().toLowerCase(Locale.ROOT);
-            case DELAY -> vm.startDelayMillis() + " ms";
-            case HOSTS -> String.join(",", pool.names(vm.allowedHosts() & pool.countedHosts()));
-            default -> field.write(vm, Notation.COMMAND, pool);
-        };
-    }
-
     private String attributes(Attributes changes) {
         List<String> pairs = new ArrayList<>(changes.format(this::name));
         // The format leaves out what the command clears.
         Stream.of(changes.text().split(" ", -1))
                 .filter(pair -> pair.endsWith("="))
-                .forEach(pair -> pairs.add(pair + "(default)"));
+                .forEach(pair -> pairs.add(pair + "none"));
         return String.join(" ", pairs);
     }
 

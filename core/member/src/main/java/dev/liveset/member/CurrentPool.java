@@ -1,9 +1,11 @@
 package dev.liveset.member;
 
 import dev.liveset.HostId;
+import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.answers.Refusal;
 import dev.liveset.member.supervisor.PoolEditor;
 import dev.liveset.member.supervisor.Supervisor;
 import dev.liveset.member.support.MemberSettings;
@@ -59,10 +61,18 @@ final class CurrentPool {
         return supervisor.state();
     }
 
+    boolean isOutForMaintenance(int host) {
+        return host == supervisor.index()
+                ? state() == MemberState.IN_MAINTENANCE
+                : status().filter(now ->
+                                now.table().intent().isInMaintenance(host) && !HostSet.contains(now.liveset(), host))
+                        .isPresent();
+    }
+
     int placeOf(UUID host) {
         int place = PoolEditor.placeOf(config(), HostId.of(host));
         if (place < 0) {
-            throw new LivesetException(LivesetException.Code.INVALID_CONFIG, "The pool has no host " + host + ".");
+            throw new LivesetException(LivesetException.Code.INVALID_CONFIG, Refusal.NO_HOST.of(host));
         }
         return place;
     }
@@ -75,7 +85,7 @@ final class CurrentPool {
         if (value == null) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_LOCALHOST_STATE,
-                    "This host has not joined its pool yet. " + problem().orElse("Wait for Member.joined."));
+                    Refusal.NOT_JOINED.of(problem().orElse("Wait for Member.joined.")));
         }
         return value;
     }

@@ -90,6 +90,16 @@ public class JournalEvent {
         };
     }
 
+    /**
+     * Returns a text that identifies the event on every host and after every restart, as the key of a copy in your own
+     * database. A gap, and the history of release 0.2.0, exist only on one host.
+     */
+    public final String id() {
+        return entry.stamp() == 0
+                ? "local-" + entry.millis() + "-" + position
+                : entry.stamp() + "-" + entry.get(Field.BY);
+    }
+
     /** Returns what has happened. */
     public final Type type() {
         return entry.type();

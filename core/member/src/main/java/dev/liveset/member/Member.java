@@ -2,10 +2,12 @@ package dev.liveset.member;
 
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
+import dev.liveset.HostSet;
 import dev.liveset.Internal;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
+import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
@@ -27,6 +29,7 @@ import dev.liveset.member.supervisor.RetryPolicy;
 import dev.liveset.member.supervisor.RunningAgent;
 import dev.liveset.member.supervisor.Supervisor;
 import dev.liveset.member.supervisor.TakeoverCheck;
+import dev.liveset.member.support.HostAddress;
 import dev.liveset.member.support.MemberSettings;
 import dev.liveset.member.support.RealWorld;
 import dev.liveset.member.support.RegionReader;
@@ -88,6 +91,7 @@ public final class Member implements AutoCloseable {
     private final RegionReader disk;
     private final Views views;
     private final CurrentPool current;
+    private final OrderWatch watch;
 
     private Member(
             MemberSettings settings, MemberWorld world, MemberHooks hooks, List<Supplier<List<Problem>>> problems) {
@@ -97,6 +101,7 @@ public final class Member implements AutoCloseable {
         supervisor = new Supervisor(settings, world, hooks, this::observe, this::share);
         views = new Views(supervisor, settings, world, problems);
         current = new CurrentPool(settings, supervisor, views, tasks);
+        watch = new OrderWatch(views, world);
         editor = new PoolEditor(supervisor, settings, world);
         procedures = new ProcedureRunner(supervisor, world, settings.hasVms());
         keeper = new JournalKeeper(settings, world, supervisor, views);
@@ -107,6 +112,7 @@ public final class Member implements AutoCloseable {
                 keeper,
                 supervisor,
                 world,
+                new RecentRefusals(),
                 "the application");
     }
 
@@ -118,6 +124,7 @@ public final class Member implements AutoCloseable {
         supervisor = same.supervisor;
         views = same.views;
         current = same.current;
+        watch = same.watch;
         editor = same.editor;
         procedures = same.procedures;
         keeper = same.keeper;
@@ -288,7 +295,7 @@ public final class Member implements AutoCloseable {
 
     /** Returns the operations on VMs, hosts and settings, which take the ids of the {@link #view}. */
     public PoolOperations operations() {
-        return new PoolOperations(current, commands, disk, world);
+        return new PoolOperations(current, commands, disk, watch, world);
     }
 
     /**
@@ -299,7 +306,7 @@ public final class Member implements AutoCloseable {
      */
     @Deprecated(since = "0.3.0")
     public PoolOrders orders() {
-        return PoolOrders.via(commands);
+        return PoolOrders.via(commands.untilDurable());
     }
 
     /**
@@ -340,7 +347,7 @@ public final class Member implements AutoCloseable {
      */
     public CompletableFuture<Void> admit(UUID id, String name, InetSocketAddress... addresses) {
         HostConfig host = hostConfig(id, name, addresses);
-        return commands.run("admit " + name, id, () -> editor.admit(host));
+        return commands.runIfNeeded("admit " + name, id, onBegin -> editor.admit(host, onBegin));
     }
 
     /**
@@ -371,7 +378,7 @@ public final class Member implements AutoCloseable {
      * Ejecting a host that is not in the pool changes nothing.
      */
     public CompletableFuture<Void> eject(UUID host) {
-        return commands.run("eject %s", host, () -> editor.eject(HostId.of(host)));
+        return commands.runIfNeeded("eject %s", host, onBegin -> editor.eject(HostId.of(host), onBegin));
     }
 
     /**
@@ -464,6 +471,9 @@ public final class Member implements AutoCloseable {
 
     private CompletableFuture<Set<VmId>> drain(int target, boolean forReboot) {
         Drain drain = new Drain(world.nanoTime(), target, forReboot);
+        if (!forReboot && current.isOutForMaintenance(target == Drain.SELF ? supervisor.index() : target)) {
+            return procedures.run(drain, drain::stranded); // The journal has nothing to record.
+        }
         return commands.run(
                 forReboot ? CommandText.REBOOT : CommandText.MAINTENANCE,
                 target == Drain.SELF ? null : config().idOf(target).uuid(),
@@ -475,7 +485,8 @@ public final class Member implements AutoCloseable {
      * nothing keeps the host out any more; {@link #state} shows when it has joined.
      */
     public CompletableFuture<Void> rejoin() {
-        return commands.run(CommandText.HOST_ON, null, () -> procedures.run(new Rejoin()));
+        Supplier<CompletableFuture<Void>> rejoin = () -> procedures.run(new Rejoin());
+        return state() == MemberState.ONLINE ? rejoin.get() : commands.run(CommandText.HOST_ON, null, rejoin);
     }
 
     /**
@@ -630,6 +641,17 @@ public final class Member implements AutoCloseable {
         }
 
         /**
+         * Identifies this host by its name or address, with {@code :port} unless that is 21694. That text is also the
+         * host's name in the pool, and its id is {@link UUID#nameUUIDFromBytes} of it. So always write it the same way.
+         *
+         * @throws LivesetException if the name cannot be resolved
+         */
+        public Builder self(String host) {
+            self = HostAddress.parse(host).resolve();
+            return this;
+        }
+
+        /**
          * Identifies this host. The name and addresses are used to create a pool. In an existing pool, those that the
          * host was {@linkplain Member#admit admitted} with apply.
          *
@@ -638,6 +660,26 @@ public final class Member implements AutoCloseable {
          */
         public Builder self(UUID id, String name, InetSocketAddress... addresses) {
             self = hostConfig(id, name, addresses);
+            return this;
+        }
+
+        /**
+         * Creates a pool of these hosts if the statefile is missing or blank. It has the {@code balanced} timings, room
+         * for 1000 VMs, HA on, and a target of one host failure once it has two hosts. Give every host the same list:
+         * the first one creates the pool, and the others wait for it. An existing pool is left as it is, so this is
+         * right at every boot, and a host that was ejected stays out.
+         *
+         * @param hosts each as for {@link #self(String)}
+         */
+        public Builder createIfMissing(String poolName, List<String> hosts) {
+            List<HostAddress> all = hosts.stream().map(HostAddress::parse).toList();
+            if (all.isEmpty()
+                    || all.size() > HostSet.MAX_HOSTS
+                    || Set.copyOf(all).size() < all.size()) {
+                throw new IllegalArgumentException("a pool has 1 to 64 different hosts, not " + hosts);
+            }
+            newPool = new MemberSettings.NewPool(
+                    Objects.requireNonNull(poolName, "poolName"), TimingPresets.balanced(), USUAL_MAX_VMS, all);
             return this;
         }
 
@@ -658,7 +700,10 @@ public final class Member implements AutoCloseable {
                 throw new IllegalArgumentException("a pool has room for 1 to 65536 VMs, not " + maxVms);
             }
             newPool = new MemberSettings.NewPool(
-                    Objects.requireNonNull(poolName, "poolName"), Objects.requireNonNull(timings, "timings"), maxVms);
+                    Objects.requireNonNull(poolName, "poolName"),
+                    Objects.requireNonNull(timings, "timings"),
+                    maxVms,
+                    List.of());
             return this;
         }
 

@@ -115,7 +115,7 @@ final class PoolImport {
         if (value.equals(SettingValues.ofPool(table, pool).get(key))) {
             return;
         }
-        if (key.equals(Setting.TOLERATE.key()) && Integer.parseInt(value) > most) {
+        if (key.equals(Setting.TOLERATE.key()) && SettingValues.target(value) > most) {
             remarks.add(
                     "Warning: this pool has too few hosts for " + step.subject + ", so its target is " + most + ".");
             readPoolSetting(key, Integer.toString(most));

@@ -2,6 +2,7 @@ package dev.liveset.member;
 
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
+import dev.liveset.answers.Refusal;
 import dev.liveset.member.support.RegionReader;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
@@ -9,6 +10,8 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSpec;
+import dev.liveset.recovery.settings.Protect;
 import dev.liveset.runtime.PoolOrders;
 import dev.liveset.runtime.VmOrder;
 import java.util.LinkedHashMap;
@@ -16,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,9 +28,11 @@ import org.jspecify.annotations.NullMarked;
  * that take a host out of the pool or into it, such as {@link Member#enterMaintenance}, are methods of the member.
  *
  * <p>Thread-safe, and no method blocks. A future completes with {@code DONE} once the change is durable and this member
- * has read it; its sentence may then hold a warning. An unknown host or an invalid value throws a {@link
- * LivesetException} at once, and so does a member that has not joined yet. An operation of several steps ends if this
- * member does; call it again to continue.
+ * has read it; its sentence may then hold a warning. A call that changes nothing is answered without a write, and leaves
+ * no event in the journal. An operation of several steps ends if this member does; call it again to continue.
+ *
+ * <p>An unknown host or an invalid value throws a {@link LivesetException} at once, and so does a member that has not
+ * joined yet. {@link CommandResult#orThrow} turns every other failure into the same exception.
  */
 @NullMarked
 public final class PoolOperations {
@@ -36,12 +42,42 @@ public final class PoolOperations {
     private final VmProcedures procedures;
     private final PoolOrders orders;
 
-    PoolOperations(CurrentPool current, RecordedCommands commands, RegionReader disk, MemberWorld world) {
+    PoolOperations(
+            CurrentPool current, RecordedCommands commands, RegionReader disk, OrderWatch watch, MemberWorld world) {
         this.current = current;
         this.commands = commands;
         this.disk = disk;
-        orders = PoolOrders.via(commands.untilRead());
-        procedures = new VmProcedures(current, commands, orders, world);
+        PoolOrders.Route route = commands.untilRead(watch);
+        orders = PoolOrders.via(route);
+        procedures = new VmProcedures(current, commands, route, world);
+    }
+
+    /**
+     * Adds a VM to the pool and has it started, in one step. A VM that the pool knows is left as it is, whatever its
+     * settings and even if it is stopped. To wait until a new VM runs, follow this with {@link #start}.
+     */
+    public CompletableFuture<CommandResult> protect(VmSpec vm) {
+        VmRecord record = vm.record(current.config());
+        if (procedures.table().find(vm.vm()) == null) {
+            requireOwnName(record);
+        }
+        return commands.submitAndRead(Protect.command(record));
+    }
+
+    /**
+     * Changes those settings of a VM that {@code change} sets, as in {@code update(db, vm -> vm.memoryMib(8192))}.
+     * Concurrent changes to its other settings are preserved.
+     */
+    public CompletableFuture<CommandResult> update(UUID vm, Consumer<VmSpec.Builder> change) {
+        VmRecord known = procedures.table().find(VmId.of(vm));
+        VmSpec.Builder builder = (known == null
+                        ? VmSpec.builder(vm, vm.toString()).memoryMib(1).build()
+                        : VmSpec.of(known, current.config()))
+                .toBuilder();
+        change.accept(builder);
+        PoolCommand.DefineVm edit = builder.edit(current.config());
+        requireOwnName(edit.vm());
+        return procedures.edit(edit.vm(), edit.settings());
     }
 
     /**
@@ -55,7 +91,7 @@ public final class PoolOperations {
                 PoolCommand.add(record.withAttributes(Attributes.NONE.merge(record.attributes()))));
     }
 
-    /** Changes these {@link Setting}s of a VM together. Concurrent changes to its other settings are preserved. */
+    /** Like {@link #update}, with the {@link Setting}s as text, for a command line or a form. */
     public CompletableFuture<CommandResult> setVm(UUID vm, Map<String, String> settings) {
         VmRecord known = procedures.table().find(VmId.of(vm));
         VmRecord values = record(vm, known == null ? vm.toString() : known.name(), 1, settings);
@@ -66,21 +102,24 @@ public final class PoolOperations {
                         .collect(Collectors.toSet()));
     }
 
-    /** A VM may keep a name that it already shares, but not take that of another. */
     private VmRecord record(UUID vm, String name, long memoryMib, Map<String, String> settings) {
         Map<String, String> all = new LinkedHashMap<>(settings);
         all.putIfAbsent("name", name);
         all.putIfAbsent("memory", memoryMib + " MiB");
         VmRecord record = SettingValues.vm(vm, all, current.config());
+        requireOwnName(record);
+        return record;
+    }
+
+    /** A VM may keep a name that it already shares, but not take that of another. */
+    private void requireOwnName(VmRecord record) {
         List<VmId> named = procedures.table().vms().stream()
                 .filter(other -> other.name().equals(record.name()))
                 .map(VmRecord::vm)
                 .toList();
         if (!named.isEmpty() && !named.contains(record.vm())) {
-            throw SettingValues.invalid(
-                    "Another VM is already named '" + record.name() + "'. Choose a different name.");
+            throw SettingValues.invalid(Refusal.NAME_TAKEN.of(record.name()));
         }
-        return record;
     }
 
     /** Removes a stopped VM from the pool. */
@@ -162,7 +201,22 @@ public final class PoolOperations {
         return procedures.submitToAnyAgent(new PoolCommand.ConfirmHostDead(current.placeOf(host), incarnation));
     }
 
-    /** Changes a {@link Setting} of the pool, as in {@code setPool("tolerate", "2")}. New timings take minutes. */
+    /** Turns HA on or off. While it is on, the VMs of a failed host are restarted. */
+    public CompletableFuture<CommandResult> enableHa(boolean enabled) {
+        return orders.enableHa(enabled);
+    }
+
+    /** Sets how many host failures the pool should tolerate. It raises a problem whenever it cannot. */
+    public CompletableFuture<CommandResult> tolerate(int hostFailures) {
+        return orders.tolerate(hostFailures);
+    }
+
+    /** Sets whether the pool refuses a command that would break its targets, or start a VM for which it has no room. */
+    public CompletableFuture<CommandResult> admissionControl(boolean enabled) {
+        return commands.submitAndRead(PoolCommand.editPool(Attributes.NONE.with(Attribute.ADMISSION_CONTROL, enabled)));
+    }
+
+    /** Changes any {@link Setting} of the pool from its text, for a command line or a form. New timings take minutes. */
     public CompletableFuture<CommandResult> setPool(String key, String value) {
         return SettingValues.forPool(key, value, current::config, commands).get();
     }
@@ -187,8 +241,7 @@ public final class PoolOperations {
 
     /** Plans a rebalancing, and changes nothing. The future fails while the pool is handling a fault. */
     public CompletableFuture<RebalancePlan> planRebalance() {
-        return current.view()
-                .thenApply(view -> new RebalancePlan(VmProcedures.settled(view, "The pool cannot be rebalanced now")));
+        return current.view().thenApply(view -> new RebalancePlan(VmProcedures.settled(view)));
     }
 
     /** Carries out a plan, one migration at a time, and stops at the first that fails. */

@@ -345,8 +345,16 @@ final class PoolPicture {
         if (!hasDisk()) {
             return -1;
         }
-        return new Targets(0, false, PlacementRules.unfit(table().vms(), status.liveset()))
-                .tolerated(planned(), new SearchingPlanner());
+        return targets().tolerated(planned(), new SearchingPlanner());
+    }
+
+    private Targets targets() {
+        return new Targets(0, false, PlacementRules.unfit(table().vms(), status.liveset()), mostAtOnce());
+    }
+
+    /** How many hosts may fail together before the pool's policy resets the others. */
+    int mostAtOnce() {
+        return PlacementRules.mostAtOnce(pool.policy(), pool.countedHosts());
     }
 
     /** The protected VMs that {@link #tolerates} does not cover, each with its reason as a clause. */

@@ -3,7 +3,9 @@ package dev.liveset.member;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
+import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.answers.Unchanged;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.member.supervisor.PendingCommands;
@@ -20,20 +22,26 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Records the commands of one origin in the journal. A command's future completes after its result is recorded. */
-final class RecordedCommands implements PoolOrders.Route {
+/**
+ * Records the commands of one origin in the journal, except those that change nothing. A command's future completes
+ * after its result is recorded.
+ */
+final class RecordedCommands {
     private final PendingCommands commands;
     private final PoolEditor editor;
     private final JournalKeeper keeper;
     private final Supervisor supervisor;
     private final MemberWorld world;
     private final String origin;
+    private final RecentRefusals refusals;
 
     RecordedCommands(
             PendingCommands commands,
@@ -41,45 +49,66 @@ final class RecordedCommands implements PoolOrders.Route {
             JournalKeeper keeper,
             Supervisor supervisor,
             MemberWorld world,
+            RecentRefusals refusals,
             String origin) {
         this.commands = commands;
         this.editor = editor;
         this.keeper = keeper;
         this.supervisor = supervisor;
         this.world = world;
+        this.refusals = refusals;
         this.origin = origin;
     }
 
     RecordedCommands from(String other) {
-        return new RecordedCommands(commands, editor, keeper, supervisor, world, other);
+        return new RecordedCommands(commands, editor, keeper, supervisor, world, refusals, other);
     }
 
-    @Override
-    public LivesetHost host() {
-        return commands.host();
+    /** Completes when the command is durable. */
+    CompletableFuture<CommandResult> submit(PoolCommand command) {
+        return submit(command, commands::submit, RecordedCommands::shown);
     }
 
-    @Override
-    public CompletableFuture<CommandResult> await(
-            BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
-        return commands.await(wait, limit);
-    }
-
-    @Override
-    public CompletableFuture<CommandResult> submit(PoolCommand command) {
-        return submit(command, commands::submit);
-    }
-
+    /** Completes when this member has read the command's effect. */
     CompletableFuture<CommandResult> submitAndRead(PoolCommand command) {
-        return submit(command, commands::submitAndRead);
+        return submit(command, commands::submitAndRead, RecordedCommands::shown);
     }
 
-    /** Returns the route whose commands complete when this member has read them, and not as soon as they are durable. */
-    PoolOrders.Route untilRead() {
-        return new UntilRead(this);
+    private static CommandResult shown(CommandResult result) {
+        return isUnchanged(result) ? CommandResult.OK : result;
     }
 
-    private record UntilRead(RecordedCommands commands) implements PoolOrders.Route {
+    private static boolean isUnchanged(CommandResult result) {
+        return Unchanged.sequenceIn(result.sentence()) > 0;
+    }
+
+    /** Returns the route of {@link Member#orders}, whose commands complete as soon as they are durable. */
+    PoolOrders.Route untilDurable() {
+        return new Route();
+    }
+
+    /** Returns the route of {@link PoolOperations}, which keeps warnings and lets the watch end a wait. */
+    PoolOrders.Route untilRead(OrderWatch watch) {
+        return new Route() {
+            @Override
+            public CompletableFuture<CommandResult> submit(PoolCommand command) {
+                return RecordedCommands.this.submit(command, commands::submitAndRead, UnaryOperator.identity());
+            }
+
+            @Override
+            public CommandResult show(CommandResult result) {
+                return shown(result);
+            }
+
+            @Override
+            public CompletableFuture<CommandResult> await(
+                    VmId vm, BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+                return watch.follow(vm, part -> await(wait, part), limit);
+            }
+        };
+    }
+
+    private class Route implements PoolOrders.Route {
         @Override
         public LivesetHost host() {
             return commands.host();
@@ -87,7 +116,7 @@ final class RecordedCommands implements PoolOrders.Route {
 
         @Override
         public CompletableFuture<CommandResult> submit(PoolCommand command) {
-            return commands.submitAndRead(command);
+            return RecordedCommands.this.submit(command, commands::submit, UnaryOperator.identity());
         }
 
         @Override
@@ -98,13 +127,16 @@ final class RecordedCommands implements PoolOrders.Route {
     }
 
     private CompletableFuture<CommandResult> submit(
-            PoolCommand command, Function<PoolCommand, CompletableFuture<CommandResult>> way) {
-        if (!keeper.isStarted()) {
-            return way.apply(command);
-        }
-        PoolStatus before = host().status();
-        JournalEntry given = new CommandText(supervisor.pool(), before, world.wallClockMillis()).of(command);
-        return follow(() -> given, way.apply(command));
+            PoolCommand command,
+            Function<PoolCommand, CompletableFuture<CommandResult>> way,
+            UnaryOperator<CommandResult> show) {
+        PoolStatus before = commands.host().status();
+        CommandText text = new CommandText(supervisor.pool(), before, world.wallClockMillis());
+        return follow(
+                () -> text.of(command),
+                result -> !isUnchanged(result) && !isRepeat(text.of(command), result),
+                way.apply(command),
+                show);
     }
 
     /**
@@ -114,8 +146,17 @@ final class RecordedCommands implements PoolOrders.Route {
      * @param host null for this one
      */
     <T> CompletableFuture<T> run(String what, UUID host, Supplier<CompletableFuture<T>> procedure) {
+        return runIfNeeded(what, host, onBegin -> {
+            CompletableFuture<T> call = procedure.get();
+            onBegin.run();
+            return call;
+        });
+    }
+
+    /** Like {@link #run}, for a procedure that says when it has found something to do. */
+    <T> CompletableFuture<T> runIfNeeded(String what, UUID host, Function<Runnable, CompletableFuture<T>> procedure) {
         if (!keeper.isStarted() || supervisor.index() < 0) {
-            return procedure.get();
+            return procedure.apply(() -> {});
         }
         PoolConfig pool = supervisor.pool();
         int index = host == null ? supervisor.index() : PoolEditor.placeOf(pool, HostId.of(host));
@@ -123,27 +164,47 @@ final class RecordedCommands implements PoolOrders.Route {
         JournalEntry given = index < 0
                 ? text.of(what.replace("%s", String.valueOf(host))).with(Field.HOST, host)
                 : text.ofHost(what, index);
-        CompletableFuture<T> call = procedure.get();
-        record(given, JournalEvent.Type.COMMAND_BEGUN, "Begun.");
-        return follow(() -> given, call);
+        return followFromBeginning(() -> given, procedure);
     }
 
     /** What a change is about is known only once the editor has called the application's function. */
     CompletableFuture<Void> change(UnaryOperator<PoolConfig> edit) {
         PoolConfig before = supervisor.pool();
         if (!keeper.isStarted() || before == null) {
-            return editor.change(edit);
+            return editor.change(() -> {}, edit);
         }
         CommandText text = new CommandText(before, null, world.wallClockMillis());
         AtomicReference<PoolConfig> wanted = new AtomicReference<>();
-        record(text.of(before), JournalEvent.Type.COMMAND_BEGUN, "Begun.");
-        return follow(() -> text.of(Objects.requireNonNullElse(wanted.get(), before)), editor.change(current -> {
-            wanted.set(edit.apply(current));
-            return wanted.get();
-        }));
+        return followFromBeginning(
+                () -> text.of(Objects.requireNonNullElse(wanted.get(), before)),
+                onBegin -> editor.change(onBegin, current -> {
+                    wanted.set(edit.apply(current));
+                    return wanted.get();
+                }));
     }
 
-    private <T> CompletableFuture<T> follow(Supplier<JournalEntry> given, CompletableFuture<T> call) {
+    private <T> CompletableFuture<T> followFromBeginning(
+            Supplier<JournalEntry> given, Function<Runnable, CompletableFuture<T>> procedure) {
+        AtomicBoolean hasBegun = new AtomicBoolean();
+        CompletableFuture<T> call = procedure.apply(() -> {
+            if (!hasBegun.getAndSet(true)) {
+                record(given.get(), JournalEvent.Type.COMMAND_BEGUN, "Begun.");
+            }
+        });
+        return follow(
+                given,
+                result -> hasBegun.get()
+                        || result.status() != CommandResult.Status.DONE && !isRepeat(given.get(), result),
+                call,
+                UnaryOperator.identity());
+    }
+
+    /** @param isWorthRecording decides by the result */
+    private <T> CompletableFuture<T> follow(
+            Supplier<JournalEntry> given,
+            Predicate<CommandResult> isWorthRecording,
+            CompletableFuture<T> call,
+            UnaryOperator<T> show) {
         CompletableFuture<T> recorded = new CompletableFuture<>() {
             @Override
             public boolean cancel(boolean mayInterrupt) {
@@ -151,11 +212,18 @@ final class RecordedCommands implements PoolOrders.Route {
             }
         };
         CompletableFuture<T> afterRecording = call.handle((value, failure) -> resultOf(value, failure))
-                .thenCompose(result -> record(given.get(), result))
-                .thenCompose(any -> call);
+                .thenCompose(result -> keeper.isStarted() && isWorthRecording.test(result)
+                        ? record(given.get(), result)
+                        : CompletableFuture.completedFuture(null))
+                .thenCompose(any -> call)
+                .thenApply(show);
         // A timeout of the application's future withdraws the call too.
         var unused = recorded.whenComplete((value, failure) -> call.cancel(false));
         return new Tasks(world).publish(afterRecording, recorded);
+    }
+
+    private boolean isRepeat(JournalEntry given, CommandResult result) {
+        return refusals.isRepeat(origin + ": " + given.get(Field.COMMAND), result, world.nanoTime());
     }
 
     private static CommandResult resultOf(Object value, Throwable failure) {
@@ -171,6 +239,7 @@ final class RecordedCommands implements PoolOrders.Route {
     }
 
     private CompletableFuture<?> record(JournalEntry given, CommandResult result) {
+
         String outcome = switch (result.status()) {
             case DONE -> "Done. ";
             case REFUSED, NOT_MASTER -> "Refused. ";

@@ -12,7 +12,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A setting of a VM, a host or the pool, with its value as text. {@link #of} lists them, so that a command line or a form
- * needs no list of its own, and {@link PoolOperations} changes them.
+ * needs no list of its own, and {@link PoolOperations} changes them. Every setting takes the usual spellings, such as
+ * {@code true}, {@code on} or {@code 4G}, and {@code none} for its default if it has one.
  */
 @NullMarked
 public final class Setting {

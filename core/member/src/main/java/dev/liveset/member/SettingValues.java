@@ -14,6 +14,7 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.settings.ExportLines;
 import dev.liveset.recovery.settings.HostWords;
 import dev.liveset.recovery.settings.Notation;
+import dev.liveset.recovery.settings.Spellings;
 import dev.liveset.recovery.settings.VmFields;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -87,33 +88,42 @@ final class SettingValues {
             String key, String value, Supplier<PoolConfig> config, RecordedCommands commands) {
         Setting setting = Setting.named(Attribute.Scope.POOL, key);
         if (setting.equals(Setting.TIMINGS)) {
-            Timings timings = TimingsText.parse(value, config.get().timings());
+            Timings timings = TimingsText.parse(
+                    Spellings.isNone(value) ? "balanced" : value, config.get().timings());
             return () -> result(commands.change(pool -> pool.withTimings(timings)));
         } else if (setting.equals(Setting.POLICY)) {
             PoolConfig.Policy policy = PoolConfig.Policy.valueOf(
-                    matching(setting, value, "(?i)" + setting.form()).toUpperCase(Locale.ROOT));
+                    matching(setting, Spellings.isNone(value) ? "xenserver" : value.strip(), "(?i)" + setting.form())
+                            .toUpperCase(Locale.ROOT));
             return () -> result(commands.change(pool -> pool.withPolicy(policy)));
         }
         PoolCommand command;
         if (setting.equals(Setting.HA)) {
-            command = new PoolCommand.EnableHa(
-                    matching(setting, value, setting.form()).equals("yes"));
+            command = new PoolCommand.EnableHa(Spellings.flag(value).orElseThrow(() -> invalid(setting, value)));
         } else if (setting.equals(Setting.TOLERATE)) {
-            command = new PoolCommand.SetHostFailuresToTolerate(Integer.parseInt(matching(setting, value, "\\d{1,2}")));
+            command = new PoolCommand.SetHostFailuresToTolerate(target(value));
         } else {
             command = PoolCommand.editPool(attributes(Attribute.Scope.POOL, Map.of(key, value), config.get()));
         }
         return () -> commands.submitAndRead(command);
     }
 
+    static int target(String value) {
+        return Spellings.isNone(value) ? 0 : Integer.parseInt(matching(Setting.TOLERATE, value.strip(), "\\d{1,2}"));
+    }
+
     private static String matching(Setting setting, String value, String pattern) {
         if (!value.matches(pattern)) {
-            throw invalid("There is no " + setting.key() + " value '" + value + "'; write "
-                    + (setting.form().equals("N")
-                            ? "a number from 0 to 63"
-                            : setting.form().replace("|", " or ")) + ".");
+            throw invalid(setting, value);
         }
         return value;
+    }
+
+    private static LivesetException invalid(Setting setting, String value) {
+        return invalid("There is no " + setting.key() + " value '" + value + "'; write "
+                + (setting.form().equals("N")
+                        ? "a number from 0 to 63"
+                        : setting.form().replace("|", " or ")) + ".");
     }
 
     private static CompletableFuture<CommandResult> result(CompletableFuture<Void> change) {

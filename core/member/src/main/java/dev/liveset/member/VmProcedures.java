@@ -7,6 +7,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.Words;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.answers.Refusal;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
@@ -46,14 +47,16 @@ final class VmProcedures {
 
     private final CurrentPool current;
     private final RecordedCommands commands;
+    private final PoolOrders.Route route;
     private final PoolOrders orders;
     private final MemberWorld world;
     private final Tasks tasks;
 
-    VmProcedures(CurrentPool current, RecordedCommands commands, PoolOrders orders, MemberWorld world) {
+    VmProcedures(CurrentPool current, RecordedCommands commands, PoolOrders.Route route, MemberWorld world) {
         this.current = current;
         this.commands = commands;
-        this.orders = orders;
+        this.route = route;
+        orders = PoolOrders.via(route);
         this.world = world;
         tasks = new Tasks(world);
     }
@@ -73,11 +76,12 @@ final class VmProcedures {
         return tasks.until(() -> wanted.test(table()), READ_NANOS);
     }
 
-    static PoolPicture settled(PoolView view, String refusal) {
+    static PoolPicture settled(PoolView view) {
         if (!isSettled(view)) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_LOCALHOST_STATE,
-                    refusal + ". " + view.whyStale().orElse("It is handling a failure; try again in a moment."));
+                    Refusal.CANNOT_REBALANCE.of(
+                            view.whyStale().orElse("It is handling a failure; try again in a moment.")));
         }
         return view.picture();
     }
@@ -115,7 +119,7 @@ final class VmProcedures {
     private CompletableFuture<CommandResult> manageAndStart(VmId vm, PoolCommand start) {
         VmRecord known = table().find(vm);
         if (known == null || !known.attributes().isSet(Attribute.UNMANAGED)) {
-            return commands.submitAndRead(start);
+            return route.submit(start);
         }
         VmRecord managed = known.withAttributes(Attributes.NONE.with(Attribute.UNMANAGED, false));
         return then(
@@ -131,7 +135,7 @@ final class VmProcedures {
             }
             PoolPicture picture = view.picture();
             VmRecord record = picture.table().find(vm);
-            String refusal = record == null ? "The pool has no VM " + vm + "." : whyNoRestart(view, picture.vm(record));
+            String refusal = record == null ? Refusal.NO_VM.of(vm) : whyNoRestart(view, picture.vm(record));
             if (refusal != null) {
                 return completedFuture(CommandResult.refused(refusal));
             }
@@ -153,14 +157,13 @@ final class VmProcedures {
         PoolPicture picture = view.picture();
         VmRecord record = vm.record();
         if (vm.state() != PoolPicture.VmState.RUNS || !record.isToRunNow()) {
-            return "VM " + record.name() + " is not running under the pool's control, so it cannot be restarted. "
-                    + (record.desiredRunning() ? "Wait until it runs." : "Start it instead.");
+            return Refusal.NOTHING_TO_RESTART.of(
+                    record.name(), record.desiredRunning() ? "Wait until it runs." : "Start it instead.");
         }
         Set<Problem.Code> belowTarget = Set.of(Problem.Code.OVERCOMMITTED, Problem.Code.RACK_NOT_TOLERATED);
         if (picture.table().poolAttributes().isSet(Attribute.ADMISSION_CONTROL)
                 && view.problems().stream().map(Problem::code).anyMatch(belowTarget::contains)) {
-            return "VM " + record.name()
-                    + " was not restarted: the pool is below its failure target, so admission control could refuse to start it again. Lower the target first.";
+            return Refusal.BELOW_TARGET.of(record.name());
         }
         PlannerPool planned = view.planned();
         int place = picture.table().vms().indexOf(record);
@@ -169,8 +172,9 @@ final class VmProcedures {
                 .build();
         return new SearchingPlanner().plan(stopped, new BitSet()).hostOf(place) >= 0
                 ? null
-                : "VM " + record.name() + " was not restarted, because no host could start it again. "
-                        + (picture.isCordoned(vm.host())
+                : Refusal.NO_PLACE_AFTER_STOP.of(
+                        record.name(),
+                        picture.isCordoned(vm.host())
                                 ? "Uncordon " + picture.name(vm.host()) + " first."
                                 : "Check its memory, its allowed hosts and its group.");
     }
@@ -209,7 +213,7 @@ final class VmProcedures {
             });
             return stuck.isEmpty()
                     ? migrate(moves)
-                    : completedFuture(CommandResult.refused("No other host can take " + Words.few(stuck) + "."));
+                    : completedFuture(CommandResult.refused(Refusal.CANNOT_EVACUATE.of(Words.few(stuck))));
         });
     }
 
@@ -243,8 +247,7 @@ final class VmProcedures {
             PoolPicture picture = view.picture();
             boolean isCurrent = !view.isStale() && picture.hasDisk();
             if (isCurrent && !picture.intent().poolOff()) {
-                return completedFuture(
-                        CommandResult.refused("Another command has turned the pool on again in the meantime."));
+                return completedFuture(CommandResult.refused(Refusal.POOL_ON_AGAIN.of()));
             }
             List<String> up = isCurrent ? stillUp(picture) : before;
             return isCurrent && up.isEmpty()

@@ -5,6 +5,7 @@ import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSpec;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -110,6 +111,11 @@ public final class VmView {
      */
     public Optional<String> whyNotCovered() {
         return Optional.ofNullable(pool.uncovered().get(record.vm()));
+    }
+
+    /** Returns all settings of the VM. It equals the one that they were made with, if that gave hosts by id. */
+    public VmSpec spec() {
+        return VmSpec.of(record, pool.picture().pool());
     }
 
     /** Returns the memory that the VM needs. */

@@ -52,6 +52,7 @@ final class RecoveryLink implements RecoveryActions, FateActions {
         view.vacant = config.pool().vacantPlaces();
         view.hardwareUnknown = config.machine() == 0;
         view.timings = config.pool().timings();
+        view.policy = config.pool().policy();
     }
 
     /**

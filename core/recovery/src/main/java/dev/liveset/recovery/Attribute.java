@@ -2,7 +2,9 @@ package dev.liveset.recovery;
 
 import dev.liveset.Internal;
 import dev.liveset.LivesetException;
+import dev.liveset.recovery.settings.Spellings;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
@@ -133,11 +135,12 @@ public enum Attribute {
      * @throws LivesetException if the value is invalid
      */
     public String parse(String written, ToIntFunction<String> hosts) {
-        if (written.isEmpty() || written.equals(defaultValue()) || type == Type.NUMBER && written.equals("none")) {
+        String usual = usual(written);
+        if (usual.isEmpty()) {
             return "";
         }
         String value = type != Type.HOSTS
-                ? (type == Type.TIME ? written.replaceFirst(" (?=[sm])", "") : written)
+                ? usual
                 : Stream.of(written.split(",", -1))
                         .map(name -> hosts.applyAsInt(name.strip()))
                         .distinct()
@@ -153,6 +156,44 @@ public enum Attribute {
                             + (type == Type.FLAG ? "." : ", or " + key + "=none."));
         }
         return value;
+    }
+
+    /** Returns the one spelling of a value that is stored, or an empty string for the default. Invalid text stays so. */
+    private String usual(String written) {
+        if (written.isEmpty() || (type == Type.NAME ? written.equals("none") : Spellings.isNone(written))) {
+            return "";
+        }
+        return switch (type) {
+            case FLAG ->
+                Spellings.flag(written).map(isSet -> isSet ? "yes" : "").orElse(written);
+            case NUMBER -> written.strip().equals("0") ? "" : written.strip();
+            case TIME ->
+                Spellings.millis(written).map(millis -> time(millis, written)).orElse(written);
+            case NAME, HOSTS -> written;
+        };
+    }
+
+    private static String time(long millis, String written) {
+        if (millis == 0 || millis % 1_000 != 0) {
+            return written;
+        }
+        boolean inSeconds = millis % 60_000 != 0 || written.strip().matches("[0-9]+ ?s");
+        return inSeconds ? millis / 1_000 + "s" : millis / 60_000 + "min";
+    }
+
+    /** Returns a text that all spellings of a value share. It is empty for the default. */
+    String meaning(String written) {
+        String usual = usual(written);
+        return type != Type.HOSTS
+                ? usual
+                : Stream.of(usual.split(",", -1))
+                        .map(String::strip)
+                        .map(host -> host.matches("(-?\\p{XDigit}){32}")
+                                ? host.replace("-", "").toLowerCase(Locale.ROOT)
+                                : host)
+                        .distinct()
+                        .sorted()
+                        .collect(Collectors.joining(","));
     }
 
     /** Converts a stored value to the form that {@link #parse} reads. */

@@ -1,5 +1,8 @@
 package dev.liveset.recovery;
 
+import dev.liveset.LivesetException;
+import dev.liveset.Reason;
+import dev.liveset.answers.Refusal;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -7,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param status the outcome
  * @param sentence a message that explains the outcome or says what to do. On success it is empty, unless it
- *     warns that the command has broken a target of the pool.
+ *     warns that the command has broken a target of the pool. Only {@code Member.operations()} gives such warnings.
  */
 @NullMarked
 public record CommandResult(Status status, String sentence) {
@@ -30,18 +33,40 @@ public record CommandResult(Status status, String sentence) {
     public static final CommandResult OK = new CommandResult(Status.DONE, "");
 
     /**
-     * The refusal that a command gets while the statefile is unavailable or the hosts are handling a failure. Compare a
-     * result with this one to decide whether to try again.
+     * The refusal that a command gets while the statefile is unavailable or the hosts are handling a failure. To decide
+     * whether to try again, test for the {@link #reason} {@code BUSY}.
      */
-    public static final CommandResult POOL_BUSY =
-            refused("The pool cannot accept commands while it is handling a failure or the statefile is"
-                    + " unavailable. Try again in a moment.");
+    public static final CommandResult POOL_BUSY = refused(Refusal.POOL_BUSY.of());
 
-    /** The refusal that a change of the configuration gets while another is under way. Compare as with {@link #POOL_BUSY}. */
-    public static final CommandResult ANOTHER_CHANGE = refused("Another change of the pool is under way; try again.");
+    /** The refusal that a change of the configuration gets while another is under way.  */
+    public static final CommandResult ANOTHER_CHANGE = refused(Refusal.ANOTHER_CHANGE.of());
 
     /** Returns a result that refuses a command for the given reason. */
     public static CommandResult refused(String sentence) {
         return new CommandResult(Status.REFUSED, sentence);
+    }
+
+    /** Returns why the command was not carried out, or not yet. It is {@code NONE} exactly if the status is {@code DONE}. */
+    public Reason reason() {
+        return switch (status) {
+            case DONE -> Reason.NONE;
+            case NOT_MASTER -> Reason.BUSY;
+            case REFUSED, UNKNOWN -> Refusal.reasonIn(sentence);
+        };
+    }
+
+    /**
+     * Returns this result if it is {@code DONE}.
+     *
+     * @throws LivesetException otherwise, with this result's sentence and {@link #reason}. For {@code UNKNOWN}, its
+     *     {@linkplain LivesetException#isOutcomeUnknown outcome is unknown}.
+     */
+    public CommandResult orThrow() {
+        if (status == Status.DONE) {
+            return this;
+        }
+        throw status == Status.UNKNOWN
+                ? LivesetException.outcomeUnknown(sentence)
+                : LivesetException.refused(reason(), sentence);
     }
 }

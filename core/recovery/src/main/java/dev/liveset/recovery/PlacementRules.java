@@ -2,6 +2,7 @@ package dev.liveset.recovery;
 
 import dev.liveset.HostSet;
 import dev.liveset.Internal;
+import dev.liveset.PoolConfig;
 import dev.liveset.failover.AntiAffinityGroup;
 import dev.liveset.failover.PlannerHost;
 import dev.liveset.failover.PlannerPool;
@@ -53,9 +54,21 @@ public final class PlacementRules {
         return unfit;
     }
 
+    /** Returns how many hosts may fail together before the policy resets the others. A majority needs half the pool. */
+    public static int mostAtOnce(PoolConfig.Policy policy, long hosts) {
+        return policy == PoolConfig.Policy.MAJORITY ? HostSet.size(hosts) / 2 : HostSet.MAX_HOSTS;
+    }
+
     public static PlannerHost host(String name, Manifest manifest, Attributes attributes) {
         long memory = manifest == null ? 0 : Math.max(0, Math.min(MAX_MIB, manifest.memoryMib()));
         return PlannerHost.of(name, memory).inRack(attributes.get(Attribute.RACK));
+    }
+
+    /** Whether the VM is allowed on that other host and fits there, even if the host takes no VMs now. */
+    public static boolean hasRoom(PlannerPool pool, int host, PlannerVm vm) {
+        return vm.host() != host
+                && (vm.allowedHosts() == null || vm.allowedHosts().get(host))
+                && pool.freeMib(host) >= vm.memoryMib();
     }
 
     /** Adds the VMs' anti-affinity groups to the pool, and returns their indexes by number. */

@@ -1,6 +1,7 @@
 package dev.liveset.recovery;
 
 import dev.liveset.HostSet;
+import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
@@ -106,6 +107,9 @@ public final class RecoveryView {
 
     /** The pool's timings. */
     public Timings timings = Timings.builder().build();
+
+    /** The pool's policy. */
+    public PoolConfig.Policy policy = PoolConfig.Policy.XENSERVER;
 
     /** Whether a different machine has ever been seen to write this host's section of the statefile. */
     public boolean onOtherMachine;

@@ -2,6 +2,7 @@ package dev.liveset.recovery;
 
 import dev.liveset.HostId;
 import dev.liveset.HostSet;
+import dev.liveset.Internal;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
@@ -10,12 +11,17 @@ import dev.liveset.recovery.VmRecord.Protection;
 import dev.liveset.recovery.settings.HostWords;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a VM, as its owner defines them. {@link VmRecord} also says whether the VM should be running, and on
@@ -105,6 +111,56 @@ public record VmSpec(
         return new Builder(vm, name);
     }
 
+    /** Like {@link #builder(VmId, String)}, for the id that a member's operations take. */
+    public static Builder builder(UUID vm, String name) {
+        return builder(VmId.of(vm), name);
+    }
+
+    /** Returns a builder that starts with these settings. */
+    public Builder toBuilder() {
+        Builder builder = builder(vm, name)
+                .memoryMib(memoryMib)
+                .protection(protection)
+                .order(order)
+                .startDelay(startDelay)
+                .allowedHosts(allowedHosts)
+                .apartFrom(group, hardGroup)
+                .haltedStaysDown(haltedStaysDown);
+        builder.attributes.putAll(attributes);
+        builder.touched.clear();
+        return builder;
+    }
+
+    /** Attributes are compared by their meaning: one that has its default value equals one that is not set. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof VmSpec spec && meaning().equals(spec.meaning());
+    }
+
+    @Override
+    public int hashCode() {
+        return meaning().hashCode();
+    }
+
+    private List<Object> meaning() {
+        Map<Attribute, String> set = new EnumMap<>(Attribute.class);
+        attributes.forEach((attribute, value) -> set.put(attribute, attribute.meaning(value)));
+        set.values().removeIf(String::isEmpty);
+        Set<UUID> hosts = allowedHosts.stream().map(HostId::uuid).collect(Collectors.toSet());
+        return List.of(
+                vm,
+                name,
+                memoryMib,
+                protection,
+                order,
+                startDelay.toMillis(),
+                hosts,
+                group,
+                hardGroup,
+                haltedStaysDown,
+                set);
+    }
+
     /** Extracts a VM's settings from its record in the {@link PoolTable}. */
     public static VmSpec of(VmRecord record, PoolConfig pool) {
         Set<HostId> allowed = Set.of();
@@ -173,7 +229,7 @@ public record VmSpec(
     /** Builds a {@link VmSpec}. */
     public static final class Builder {
         private final VmId vm;
-        private final String name;
+        private String name;
         private long memoryMib;
         private Protection protection = Protection.RESTART;
         private int order;
@@ -183,22 +239,30 @@ public record VmSpec(
         private boolean hardGroup;
         private boolean haltedStaysDown;
         private final Map<Attribute, String> attributes = new HashMap<>();
+        private final Set<VmSetting> touched = EnumSet.noneOf(VmSetting.class);
+        private final Set<Attribute> touchedAttributes = EnumSet.noneOf(Attribute.class);
 
         private Builder(VmId vm, String name) {
             this.vm = vm;
             this.name = name;
         }
 
+        /** Sets the name that operators see. */
+        public Builder name(String shown) {
+            name = shown;
+            return touch(VmSetting.NAME);
+        }
+
         /** Sets the memory that the VM needs, in MiB. This setting is required. */
         public Builder memoryMib(long mib) {
             memoryMib = mib;
-            return this;
+            return touch(VmSetting.MEMORY);
         }
 
         /** Sets when the pool restarts the VM. The default is {@link Protection#RESTART}. */
         public Builder protection(Protection kind) {
             protection = kind;
-            return this;
+            return touch(VmSetting.PROTECTION);
         }
 
         /**
@@ -207,19 +271,19 @@ public record VmSpec(
          */
         public Builder order(int number) {
             order = number;
-            return this;
+            return touch(VmSetting.ORDER);
         }
 
         /** Sets how long VMs later in the restart order wait after this VM is running. */
         public Builder startDelay(Duration delay) {
             startDelay = delay;
-            return this;
+            return touch(VmSetting.START_DELAY);
         }
 
         /** Restricts the VM to the given hosts. By default it may run on any host. */
         public Builder allowedHosts(Set<HostId> hosts) {
             allowedHosts = hosts;
-            return this;
+            return touch(VmSetting.ALLOWED_HOSTS);
         }
 
         /**
@@ -230,7 +294,7 @@ public record VmSpec(
         public Builder apartFrom(int groupNumber, boolean always) {
             group = groupNumber;
             hardGroup = always;
-            return this;
+            return touch(VmSetting.GROUP).touch(VmSetting.HARD_GROUP);
         }
 
         /**
@@ -239,7 +303,7 @@ public record VmSpec(
          */
         public Builder haltedStaysDown(boolean staysDown) {
             haltedStaysDown = staysDown;
-            return this;
+            return touch(VmSetting.HALTED_STAYS_DOWN);
         }
 
         /**
@@ -257,7 +321,26 @@ public record VmSpec(
         /** Sets an attribute to a value that is written as for {@code liveset vm set}. */
         public Builder attribute(Attribute attribute, String value) {
             attributes.put(attribute, value);
+            touchedAttributes.add(attribute);
+            return touch(VmSetting.ATTRIBUTES);
+        }
+
+        private Builder touch(VmSetting setting) {
+            touched.add(setting);
             return this;
+        }
+
+        /**
+         * Returns the command that changes only what was set since {@link #toBuilder}. A comparison would not do: the
+         * settings that it started with may be out of date.
+         *
+         * @hidden
+         */
+        @Internal
+        public PoolCommand.DefineVm edit(PoolConfig pool) {
+            Builder only = build().toBuilder();
+            only.attributes.keySet().retainAll(touchedAttributes);
+            return new PoolCommand.DefineVm(only.build().record(pool), PoolCommand.DefineVm.Mode.EDIT, touched);
         }
 
         /**

@@ -1,6 +1,7 @@
 package dev.liveset.member.lifecycle;
 
 import dev.liveset.VmId;
+import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
@@ -99,7 +100,7 @@ public final class Drain implements Procedure {
 
     private Step outsideThePool(Situation now) {
         if (target != SELF) {
-            return fail("This host is not in the pool; use one that is.");
+            return fail(Refusal.NOT_IN_POOL.of());
         } else if (now.stage() == Situation.Stage.PARKED) {
             return Step.done();
         } else if (now.stage() == Situation.Stage.STARTING) {

@@ -1,5 +1,6 @@
 package dev.liveset.member.lifecycle;
 
+import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.CommandResult;
 
 /** The decisions for one call that takes a host from one {@code MemberState} to another. Pure. */
@@ -8,7 +9,7 @@ public interface Procedure {
     /** How long a procedure waits for an agent to learn which VMs run here. */
     long BLIND_NANOS = 10 * SECOND;
 
-    String VMS_RUN = "VMs may be running on this host, so it stays in the pool. Stop or move them first.";
+    String VMS_RUN = Refusal.VMS_RUN.of();
 
     /** What a procedure does to this host. */
     enum Goal {

@@ -2,6 +2,8 @@ package dev.liveset.member.supervisor;
 
 import dev.liveset.agent.Command;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.answers.Refusal;
+import dev.liveset.answers.Unchanged;
 import dev.liveset.member.MemberWorld;
 import dev.liveset.member.support.Call;
 import dev.liveset.member.support.Tasks;
@@ -29,7 +31,7 @@ public final class PendingCommands implements PoolOrders.Route {
     private static final int MAX_PENDING = 1000;
     private static final long POLL_NANOS = 50_000_000L;
     private static final long SWITCH_NANOS = 30_000_000_000L;
-    /** Short, because a command that changes nothing may not produce a new table. */
+    /** Short, because the next table may have been read already. */
     private static final long NEXT_TABLE_NANOS = 2_000_000_000L;
 
     private static final class Pending {
@@ -84,8 +86,7 @@ public final class PendingCommands implements PoolOrders.Route {
         }
         synchronized (this) {
             if (pending.size() >= MAX_PENDING) {
-                return CompletableFuture.completedFuture(
-                        CommandResult.refused("Too many commands are under way; wait for their answers first."));
+                return CompletableFuture.completedFuture(CommandResult.refused(Refusal.TOO_MANY_COMMANDS.of()));
             }
             Pending added = new Pending(command, ++lastRank, world.nanoTime());
             pending.add(added);
@@ -117,8 +118,7 @@ public final class PendingCommands implements PoolOrders.Route {
             finish(next, next.doubt);
         } else {
             next.agent = agent;
-            var unused =
-                    agent.host().submit(new Command.ForPool(next.command)).thenAccept(result -> onAnswer(next, result));
+            var unused = agent.host().submitWithNote(next.command).thenAccept(result -> onAnswer(next, result));
         }
     }
 
@@ -182,11 +182,17 @@ public final class PendingCommands implements PoolOrders.Route {
                 submit(command)
                         .thenCompose(result -> result.status() != Status.DONE
                                 ? CompletableFuture.completedFuture(result)
-                                : awaitTable(table -> table.sequence() > known, NEXT_TABLE_NANOS)
+                                : awaitTableWith(result, known)
                                         // If this host was behind, the next table is that of an earlier command.
                                         .thenCompose(any -> awaitTable(table -> !lacks(table, command), SWITCH_NANOS))
                                         .thenApply(any -> result)),
                 call);
+    }
+
+    private CompletableFuture<Boolean> awaitTableWith(CommandResult done, long known) {
+        long unchanged = Unchanged.sequenceIn(done.sentence());
+        return awaitTable(
+                table -> unchanged > 0 ? table.sequence() >= unchanged : table.sequence() > known, NEXT_TABLE_NANOS);
     }
 
     private CompletableFuture<Boolean> awaitTable(Predicate<PoolTable> wanted, long limitNanos) {

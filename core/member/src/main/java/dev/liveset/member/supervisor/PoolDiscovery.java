@@ -12,6 +12,7 @@ import dev.liveset.codec.StatefileFormat;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.member.MemberWorld;
+import dev.liveset.member.support.HostAddress;
 import dev.liveset.member.support.MemberSettings;
 import dev.liveset.member.support.Tasks;
 import dev.liveset.statefile.StatefileVdi;
@@ -37,7 +38,9 @@ final class PoolDiscovery {
 
     /** Returns some configuration of the pool, which need not be the current one. */
     CompletableFuture<PoolConfig> discover(boolean mayCreate) {
-        CompletableFuture<Void> created = settings.newPool() == null || !mayCreate ? tasks.after(0) : createIfMissing();
+        boolean creates =
+                mayCreate && settings.newPool() != null && settings.newPool().isCreatedBy(settings.self());
+        CompletableFuture<Void> created = creates ? createIfMissing() : tasks.after(0);
         return created.thenCompose(any -> tasks.call(this::read));
     }
 
@@ -59,7 +62,9 @@ final class PoolDiscovery {
         PoolConfig pool = new PoolConfig(
                 wanted.name(),
                 Generation.parse(world.newGeneration().toString()),
-                List.of(settings.self()),
+                wanted.hosts().isEmpty()
+                        ? List.of(settings.self())
+                        : wanted.hosts().stream().map(HostAddress::resolve).toList(),
                 wanted.timings(),
                 PoolConfig.Mode.STRICT);
         if (settings.heartbeat() == null && PoolAddresses.problem(pool) != null) {
@@ -127,7 +132,18 @@ final class PoolDiscovery {
     }
 
     private void format(StatefileVdi disk, PoolConfig pool) throws IOException {
-        PoolRecord.format(disk, pool, settings.newPool().maxVms(), settings.keys());
+        MemberSettings.NewPool wanted = settings.newPool();
+        if (wanted.hosts().isEmpty()) {
+            PoolRecord.format(disk, pool, wanted.maxVms(), settings.keys());
+        } else {
+            PoolRecord.formatWithHa(disk, pool, wanted.maxVms(), settings.keys());
+        }
+    }
+
+    private String whoCreates() {
+        return settings.newPool() == null || settings.newPool().hosts().isEmpty()
+                ? "Start one host with createIfMissing."
+                : "Start " + settings.newPool().hosts().get(0).name() + ", which creates it.";
     }
 
     private PoolConfig read() throws IOException {
@@ -137,7 +153,7 @@ final class PoolDiscovery {
                         Code.CANNOT_ACCESS_STATEFILE,
                         "The statefile " + settings.place() + " holds no pool yet. "
                                 + (PoolRecord.isBlank(disk)
-                                        ? "Start one host with createIfMissing."
+                                        ? whoCreates()
                                         : "If no other host is creating one, check that this is the right disk, and"
                                                 + " erase it."));
             }

@@ -10,6 +10,7 @@ import dev.liveset.PoolSteps;
 import dev.liveset.StatefilePlace;
 import dev.liveset.agent.Command;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.answers.Refusal;
 import dev.liveset.codec.StatefileDump;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
@@ -60,8 +61,8 @@ public final class PoolEditor {
         tasks = new Tasks(world);
     }
 
-    public CompletableFuture<Void> admit(HostConfig host) {
-        return change(pool -> {
+    public CompletableFuture<Void> admit(HostConfig host, Runnable onBegin) {
+        return change(onBegin, pool -> {
             int place = placeOf(pool, host.id());
             if (place >= 0
                     && pool.host(place).name().equals(host.name())
@@ -69,9 +70,8 @@ public final class PoolEditor {
                 return pool;
             }
             if (place >= 0 || pool.names(pool.allHosts()).contains(host.name())) {
-                throw refused("The pool already has a host with the "
-                        + (place >= 0 ? "id " + host.id().uuid() : "name " + host.name())
-                        + ". Eject that host first, or give the new one its own id and name.");
+                throw refused(
+                        Refusal.HOST_EXISTS.of(place >= 0 ? "id " + host.id().uuid() : "name " + host.name()));
             }
             return pool.withHost(host);
         });
@@ -100,10 +100,9 @@ public final class PoolEditor {
     private PoolConfig replaced(PoolConfig pool, HostConfig machine) {
         int place = placeOf(pool, machine.id());
         if (place < 0) {
-            throw refused("The pool has no host " + machine.id().uuid() + ".");
+            throw refused(Refusal.NO_HOST.of(machine.id().uuid()));
         } else if (isLive(place)) {
-            throw refused(
-                    pool.host(place).name() + " is online. To replace it, power it off or put it into maintenance.");
+            throw refused(Refusal.HOST_ONLINE.of(pool.host(place).name()));
         } else if (pool.names(HostSet.without(pool.allHosts(), place)).contains(machine.name())) {
             throw refused("The pool already has another host with the name " + machine.name() + ".");
         }
@@ -140,12 +139,12 @@ public final class PoolEditor {
                 });
     }
 
-    public CompletableFuture<Void> eject(HostId id) {
+    public CompletableFuture<Void> eject(HostId id, Runnable onBegin) {
         return enqueue(call -> awaitOut(id)
-                .thenCompose(any -> apply(call, pool -> {
+                .thenCompose(any -> apply(call, announced(onBegin, pool -> {
                     int place = placeOf(pool, id);
                     return place < 0 ? pool : pool.withoutHost(pool.idOf(place));
-                })));
+                }))));
     }
 
     /** Waits for a host that has just left, because the others remove it only when its watchdog must have fired. */
@@ -182,8 +181,19 @@ public final class PoolEditor {
         return -1;
     }
 
-    public CompletableFuture<Void> change(UnaryOperator<PoolConfig> edit) {
-        return enqueue(call -> apply(call, edit));
+    /** @param onBegin runs unless the edit leaves nothing to do, and perhaps more than once */
+    public CompletableFuture<Void> change(Runnable onBegin, UnaryOperator<PoolConfig> edit) {
+        return enqueue(call -> apply(call, announced(onBegin, edit)));
+    }
+
+    private static UnaryOperator<PoolConfig> announced(Runnable onBegin, UnaryOperator<PoolConfig> edit) {
+        return pool -> {
+            PoolConfig wanted = edit.apply(pool);
+            if (!pool.equals(wanted) || pool.edition().isUnderWay()) {
+                onBegin.run();
+            }
+            return wanted;
+        };
     }
 
     public CompletableFuture<Void> replaceStatefile(StatefilePlace place, boolean neverReturns) {
@@ -198,8 +208,7 @@ public final class PoolEditor {
 
     private synchronized CompletableFuture<Void> enqueue(Function<Call<?>, CompletableFuture<Void>> change) {
         if (!room.tryAcquire()) {
-            return CompletableFuture.failedFuture(
-                    refused("Too many changes of the pool are waiting. Try again when they are done."));
+            return CompletableFuture.failedFuture(refused(Refusal.TOO_MANY_CHANGES.of()));
         }
         Call<Void> call = new Call<>();
         CompletableFuture<Void> done = last.thenCompose(any -> tasks.begin(() -> change.apply(call)));
@@ -294,10 +303,7 @@ public final class PoolEditor {
             throw e;
         }
         if (!agent.host().status().statefileAccess()) {
-            throw new LivesetException(
-                    Code.CANNOT_ACCESS_STATEFILE,
-                    "The pool cannot be changed while its statefile is unavailable. If the statefile is permanently"
-                            + " lost, replace it first.");
+            throw new LivesetException(Code.CANNOT_ACCESS_STATEFILE, Refusal.NO_STATEFILE.of());
         }
         // Which hosts are out is checked with each step.
         String refusal = PoolSteps.firstRefusal(now, wanted, now.allHosts());
@@ -370,7 +376,7 @@ public final class PoolEditor {
     private RunningAgent requireOnline() {
         RunningAgent agent = supervisor.agent();
         if (agent == null || agent.online() == null) {
-            throw refused("This host is not in the pool; make the change on one that is.");
+            throw refused(Refusal.NOT_IN_POOL.of());
         }
         return agent;
     }

@@ -10,6 +10,7 @@ import dev.liveset.member.MemberWorld;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.statefile.StatefileVdi;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -41,8 +42,17 @@ public record MemberSettings(
         Consumer<LivesetHost.Builder> custom) {
     public static final int MAX_VMS = 65_536;
 
-    /** The pool to create on an empty statefile. */
-    public record NewPool(String name, Timings timings, int maxVms) {}
+    /**
+     * The pool to create on an empty statefile.
+     *
+     * @param hosts all hosts of a pool that starts with HA on; empty for a pool of only this host, with HA off
+     */
+    public record NewPool(String name, Timings timings, int maxVms, List<HostAddress> hosts) {
+        /** Of a list of hosts, only the first creates the pool. */
+        public boolean isCreatedBy(HostConfig self) {
+            return hosts.isEmpty() || hosts.get(0).id().equals(self.id());
+        }
+    }
 
     /** Resolves the name of a disk in the pool's configuration. The empty name means the member's own setting. */
     public String resolve(String disk) {

@@ -10,19 +10,23 @@ import java.util.Optional;
 /**
  * A target that a changed pool misses.
  *
- * @param isOfRack whether that is the loss of a rack, and not the number of host failures
  * @param example empty if the planner could neither prove nor refute the target
  */
-public record Breach(boolean isOfRack, int tolerated, int target, PlannerPool pool, Optional<CounterExample> example) {
-    /** XenServer's name for the refusal, which scripts look for. */
-    public static final String CODE = "HA_OPERATION_WOULD_BREAK_FAILOVER_PLAN: ";
+public record Breach(Kind kind, int tolerated, int target, PlannerPool pool, Optional<CounterExample> example) {
+    /** What is missed. */
+    public enum Kind {
+        HOST_FAILURES,
+        RACK,
+        /** A VM that should start has no place even now. The example has it. */
+        PLACE
+    }
 
     private static final int MOST_NAMED = 4;
 
     /** @param condition the change, as the start of a sentence: "Without h2" */
     public String sentence(String condition) {
         int left = Math.max(0, tolerated);
-        String what = isOfRack
+        String what = kind == Kind.RACK
                 ? "cannot tolerate the loss of a rack"
                 : target == 0
                         ? "cannot run all protected VMs"

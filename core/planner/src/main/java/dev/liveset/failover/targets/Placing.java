@@ -6,6 +6,7 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.VmPreference;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A pool, with everything else that decides where its VMs start. */
@@ -13,6 +14,15 @@ public record Placing(PlannerPool pool, List<VmPreference> preferences, int targ
     /** Places the waiting VMs in a variant of the pool that has the same VMs. */
     public FailoverPlan answerIn(PlannerPool variant, FailoverPlanner planner) {
         return planner.place(variant, preferences, target);
+    }
+
+    /** Returns a copy with one more VM, which does not run. */
+    public Placing with(PlannerVm vm, VmPreference preference) {
+        PlannerPool.Builder larger = pool.toBuilder();
+        larger.add(vm.with(Protection.UNPROTECTED));
+        List<VmPreference> all = new ArrayList<>(preferences);
+        all.add(preference);
+        return new Placing(larger.build(), all, target);
     }
 
     public boolean isSameAs(Placing other) {

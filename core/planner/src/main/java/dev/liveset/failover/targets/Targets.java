@@ -20,11 +20,12 @@ import java.util.stream.Stream;
  * @param rack whether that includes the loss of any one rack
  * @param unfit the VMs that some of their hosts could not start. The planner exempts a VM whose hosts are all lost,
  *     which is right only if an operator has chosen them, so these VMs limit the guarantee instead.
+ * @param mostAtOnce how many hosts may fail together before the pool's policy resets the others
  */
-public record Targets(int hostFailures, boolean rack, BitSet unfit) {
+public record Targets(int hostFailures, boolean rack, BitSet unfit, int mostAtOnce) {
     /** Returns how many host failures the pool tolerates, or {@link FailoverPromise#DOES_NOT_FIT}. */
     public int tolerated(PlannerPool pool, FailoverPlanner planner) {
-        int planned = planner.toleratedHostFailures(pool);
+        int planned = Math.min(mostAtOnce, planner.toleratedHostFailures(pool));
         return weakest(pool)
                 .map(loss -> Math.min(planned, loss.lostHosts().size() - 1))
                 .orElse(planned);
@@ -45,11 +46,12 @@ public record Targets(int hostFailures, boolean rack, BitSet unfit) {
     public Optional<Breach> brokenBy(Supplier<PlannerPool> before, PlannerPool after, FailoverPlanner planner) {
         int left = tolerated(after, planner);
         if (left < hostFailures && tolerated(before.get(), planner) >= hostFailures) {
-            return Optional.of(new Breach(false, left, hostFailures, after, example(after, planner)));
+            return Optional.of(
+                    new Breach(Breach.Kind.HOST_FAILURES, left, hostFailures, after, example(after, planner)));
         }
         Optional<CounterExample> lostRack = rack ? planner.rackTolerance(after).counterExample() : Optional.empty();
         return lostRack.filter(any -> planner.rackTolerance(before.get()).survives())
-                .map(any -> new Breach(true, left, hostFailures, after, lostRack));
+                .map(any -> new Breach(Breach.Kind.RACK, left, hostFailures, after, lostRack));
     }
 
     private Optional<CounterExample> example(PlannerPool pool, FailoverPlanner planner) {
@@ -73,6 +75,9 @@ public record Targets(int hostFailures, boolean rack, BitSet unfit) {
 
     /** Not {@code equals}, which a record links at its first call, in the middle of a failover. */
     public boolean isSameAs(Targets other) {
-        return hostFailures == other.hostFailures && rack == other.rack && unfit.equals(other.unfit);
+        return hostFailures == other.hostFailures
+                && rack == other.rack
+                && unfit.equals(other.unfit)
+                && mostAtOnce == other.mostAtOnce;
     }
 }

@@ -1,7 +1,9 @@
 package dev.liveset.failover.targets;
 
+import dev.liveset.failover.CounterExample;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.LeftOver;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
@@ -17,8 +19,10 @@ import java.util.stream.Stream;
  * migrations have ended.
  *
  * @param pending the starts that the pool has already accepted
+ * @param needsPlaces whether a change also counts as a breach if it leaves a VM without a place now
  */
-public record VmChanges(Placing placing, Targets targets, List<Change> pending, List<Change> proposed) {
+public record VmChanges(
+        Placing placing, Targets targets, List<Change> pending, List<Change> proposed, boolean needsPlaces) {
     /**
      * A VM as it should be. If it has no host, it starts.
      *
@@ -52,7 +56,38 @@ public record VmChanges(Placing placing, Targets targets, List<Change> pending, 
     }
 
     private Optional<Breach> brokenBy(int count, FailoverPlanner planner) {
-        return targets.brokenBy(() -> after(0, planner), after(count, planner), planner);
+        PlannerPool after = after(count, planner);
+        List<Change> homeless = needsPlaces ? homeless(count, after) : List.of();
+        if (!homeless.isEmpty()
+                && homeless.size() > homeless(0, after(0, planner)).size()) {
+            return Optional.of(noPlace(proposed.get(count - 1), after(count - 1, planner), planner));
+        }
+        return targets.brokenBy(() -> after(0, planner), after, planner);
+    }
+
+    private List<Change> homeless(int count, PlannerPool pool) {
+        Map<Integer, Change> homeless = new TreeMap<>();
+        Stream.concat(pending.stream(), proposed.stream().limit(count))
+                .filter(change -> pool.vm(change.index).host() == PlannerVm.NO_HOST)
+                .forEach(change -> homeless.put(change.index, change));
+        return List.copyOf(homeless.values());
+    }
+
+    /** Explains what the VM lacks beside those that have a host. */
+    private Breach noPlace(Change change, PlannerPool before, FailoverPlanner planner) {
+        PlannerPool.Builder alone = before.toBuilder();
+        for (int vm = 0; vm < before.vmCount(); vm++) {
+            alone.set(vm, before.vm(vm).with(Protection.UNPROTECTED));
+        }
+        PlannerPool pool = alone.set(
+                        change.index, change.vm.on(PlannerVm.NO_HOST).with(Protection.PROTECTED))
+                .build();
+        List<LeftOver> left = planner.plan(pool, new BitSet()).leftOver();
+        LeftOver why = left.isEmpty()
+                ? new LeftOver(change.index, LeftOver.Reason.NO_ROOM, PlannerVm.NO_HOST, "", 0)
+                : left.get(0);
+        return new Breach(
+                Breach.Kind.PLACE, 0, 0, pool, Optional.of(new CounterExample(List.of(), List.of(why), true)));
     }
 
     private PlannerPool after(int count, FailoverPlanner planner) {

@@ -29,8 +29,9 @@ class TargetsTest {
             starts.add(new VmChanges.Change(pool.add(vm.with(Protection.UNPROTECTED)), vm, number % 3 - 1));
         }
         Placing placing = new Placing(pool.build(), Collections.nCopies(9, new VmPreference(0, 0, -1)), 1);
-        Targets targets = new Targets(1, false, new BitSet());
-        var verdicts = new VmChanges(placing, targets, starts.subList(0, 2), starts.subList(2, 9)).check(planner);
+        Targets targets = new Targets(1, false, new BitSet(), 64);
+        var verdicts =
+                new VmChanges(placing, targets, starts.subList(0, 2), starts.subList(2, 9), false).check(planner);
         assertEquals(Set.of(2, 3, 4, 5), verdicts.keySet());
         assertEquals(
                 List.of(false, false, false, true),
@@ -41,8 +42,8 @@ class TargetsTest {
     void shouldNameAPinnedVmAndCountItOnlyIfNobodyChoseItsHosts() {
         PlannerPool free = PlannerPool.of(new long[] {9, 9}, new long[] {1, 1}, new int[] {0, 1});
         PlannerPool pinned = free.toBuilder().set(0, free.vm(0).allowedOn(1L)).build();
-        assertEquals(1, new Targets(1, false, new BitSet()).tolerated(pinned, planner));
-        assertEquals(0, new Targets(1, false, BitSet.valueOf(new long[] {1})).tolerated(pinned, planner));
+        assertEquals(1, new Targets(1, false, new BitSet(), 64).tolerated(pinned, planner));
+        assertEquals(0, new Targets(1, false, BitSet.valueOf(new long[] {1}), 64).tolerated(pinned, planner));
         assertEquals(Map.of(0, "it can run only on host0"), Coverage.gaps(pinned, 1, planner));
     }
 

@@ -3,6 +3,7 @@ package dev.liveset.agent.changes;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.Fates;
+import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.StopProof;
 import dev.liveset.statefile.BootRecord;
 import java.util.function.IntFunction;
@@ -36,8 +37,7 @@ record RemovalCheck(PoolConfig running, Fates fates, IntFunction<StopProof> byRe
             int host = HostSet.lowest(rest);
             if (isInDoubt.test(host)) {
                 String name = running.host(host).name();
-                return "Host " + name + why + ", so VMs may still run there."
-                        + " Make sure that the host is off, confirm that, and then remove it.";
+                return Refusal.HOST_NOT_FENCED.of(name + why);
             }
         }
         return null;

@@ -8,6 +8,7 @@ import dev.liveset.agent.Event;
 import dev.liveset.agent.LifeNote;
 import dev.liveset.agent.Output;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.CommandPacket;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
@@ -109,10 +110,7 @@ public final class CommandForwarding {
 
     private void execute(CommandPacket packet) {
         if (received.size() >= MAX_RECEIVED) {
-            receiver.finished(
-                    nowNanos,
-                    packet,
-                    CommandResult.refused("Too many commands are under way; wait for their answers first."));
+            receiver.finished(nowNanos, packet, CommandResult.refused(Refusal.TOO_MANY_COMMANDS.of()));
             return;
         }
         received.put(++lastId, packet);

@@ -5,6 +5,7 @@ import dev.liveset.agent.Command;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.CommandPacket;
 import dev.liveset.recovery.CommandPacket.Ticket;
 import dev.liveset.recovery.CommandResult;
@@ -51,8 +52,7 @@ final class CommandSender {
 
     private static final int NOBODY = -1;
 
-    private static final CommandResult BEHIND_OTHERS = CommandResult.refused(
-            "Earlier commands of this host are still under way, so this one was not carried out; try again.");
+    private static final CommandResult BEHIND_OTHERS = CommandResult.refused(Refusal.BEHIND_OTHERS.of());
     private static final CommandResult OVERTAKEN = new CommandResult(
             Status.NOT_MASTER,
             "The master changed, and a later command of this host may have been carried out already, so this one was"

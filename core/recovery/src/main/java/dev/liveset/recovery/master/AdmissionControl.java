@@ -1,7 +1,10 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
+import dev.liveset.answers.Refusal;
 import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.LeftOver;
+import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.targets.Breach;
 import dev.liveset.failover.targets.Placing;
 import dev.liveset.failover.targets.VmChanges;
@@ -15,6 +18,7 @@ import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
+import dev.liveset.recovery.settings.Protect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +26,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Asks whether commands to start, edit or move VMs break the pool's targets (RECOVERY.md, "Admission control"). */
 final class AdmissionControl {
@@ -34,6 +37,7 @@ final class AdmissionControl {
     private final PendingStarts needs;
     private final RestartPlanner restarts;
     private final PoolModel model;
+    private final Rearming rearming;
 
     AdmissionControl(
             Planning planning,
@@ -41,13 +45,15 @@ final class AdmissionControl {
             AssignmentFacts facts,
             PendingStarts needs,
             RestartPlanner restarts,
-            PoolModel model) {
+            PoolModel model,
+            Rearming rearming) {
         this.planning = planning;
         this.table = table;
         this.facts = facts;
         this.needs = needs;
         this.restarts = restarts;
         this.model = model;
+        this.rearming = rearming;
     }
 
     private record Question(VmChanges changes) implements Planning.Question<Map<Integer, Optional<Breach>>> {
@@ -59,10 +65,12 @@ final class AdmissionControl {
 
     /** Returns what the operation does to the planner's input, or null if it needs no check. */
     Change changeBy(Operation operation, RecoveryView view) {
-        if (!table.isHaEnabled()
-                || table.hostFailuresToTolerate() == 0
-                        && !table.poolAttributes().isSet(Attribute.TOLERATE_RACK)) {
+        boolean hasTarget = table.isHaEnabled()
+                && (table.hostFailuresToTolerate() > 0 || table.poolAttributes().isSet(Attribute.TOLERATE_RACK));
+        if (!hasTarget && !needsPlaces(view)) {
             return null;
+        } else if (added(operation) != null) {
+            return new Change(table.size(), model.vm(added(operation), view), -1);
         } else if (operation instanceof Operation.StartVm start) {
             VmRecord vm = table.find(start.vm());
             // A VM that is still stopping, or that the pool is restarting anyway, has its share already.
@@ -92,6 +100,20 @@ final class AdmissionControl {
                 : null;
     }
 
+    /** Hosts that are still arming their watchdogs will take VMs in a moment. */
+    private boolean needsPlaces(RecoveryView view) {
+        return table.poolAttributes().isSet(Attribute.ADMISSION_CONTROL) && !rearming.isUnderWay(view);
+    }
+
+    /** Returns the new VM that the operation adds and starts, or null. */
+    private VmRecord added(Operation operation) {
+        return operation instanceof Operation.AddVm add
+                        && Protect.isAsked(add.vm())
+                        && table.find(add.vm().vm()) == null
+                ? add.vm().withDesired(true).withAssignment(null).withMove(null)
+                : null;
+    }
+
     private boolean isUp(VmRecord vm, RecoveryView view) {
         return vm != null && vm.shouldRun() && !facts.isEnded(vm.vm(), vm.assignment(), view);
     }
@@ -118,14 +140,18 @@ final class AdmissionControl {
 
     /** Returns the answer of {@link VmChanges#check}, or null if the pass must wait for it. */
     Map<Integer, Optional<Breach>> ask(
-            long commandId, Stream<Operation> operations, RecoveryView view, RecoveryActions actions) {
+            long commandId, List<Operation> operations, RecoveryView view, RecoveryActions actions) {
         // Negative, because this stage also asks about hosts.
         int about = Long.hashCode(commandId) | Integer.MIN_VALUE;
         return planning.ask(Planning.Stage.COMMANDS, about, () -> question(operations, view), view, actions);
     }
 
-    private Question question(Stream<Operation> operations, RecoveryView view) {
+    private Question question(List<Operation> operations, RecoveryView view) {
         Placing placing = restarts.placing(view);
+        VmRecord added = added(operations.get(0));
+        if (added != null) {
+            placing = placing.with(model.vm(added, view), PlacementRules.preference(added));
+        }
         List<Change> pending = new ArrayList<>();
         for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             VmRecord vm = table.at(place);
@@ -133,18 +159,27 @@ final class AdmissionControl {
                 pending.add(start(vm, restarts.wantedHost(vm.vm()), view));
             }
         }
-        List<Change> proposed = operations
+        List<Change> proposed = operations.stream()
                 .map(next -> changeBy(next, view))
                 .filter(Objects::nonNull)
                 .toList();
-        return new Question(new VmChanges(placing, model.targets(view), pending, proposed));
+        return new Question(new VmChanges(placing, model.targets(view), pending, proposed, needsPlaces(view)));
     }
 
     /** Returns the refusal of a command that breaks a target, or its result with a warning. */
-    CommandResult result(Breach breach) {
-        return table.poolAttributes().isSet(Attribute.ADMISSION_CONTROL)
-                ? CommandResult.refused(Breach.CODE + breach.sentence("With this change")
-                        + " Stop other VMs, add a host, lower the target, or turn admission-control off.")
-                : new CommandResult(CommandResult.Status.DONE, breach.sentence("After this change"));
+    CommandResult result(Breach breach, RecoveryView view) {
+        if (!table.poolAttributes().isSet(Attribute.ADMISSION_CONTROL)) {
+            return new CommandResult(CommandResult.Status.DONE, breach.sentence("After this change"));
+        } else if (breach.kind() != Breach.Kind.PLACE) {
+            return CommandResult.refused(Refusal.BREAKS_TARGET.of(breach.sentence("With this change")
+                    + " Stop other VMs, add a host, lower the target, or turn admission-control off."));
+        }
+        LeftOver left = breach.example().orElseThrow().leftOver().get(0);
+        PlannerVm vm = breach.pool().vm(left.vm());
+        String unarmed = model.unarmedWithRoom(breach.pool(), List.of(vm), view);
+        return CommandResult.refused(
+                unarmed.isEmpty()
+                        ? Refusal.NO_PLACE.of(vm.name(), RestartPlanner.why(left))
+                        : Refusal.NO_WATCHDOG.of("VM " + vm.name() + " was not started", unarmed));
     }
 }

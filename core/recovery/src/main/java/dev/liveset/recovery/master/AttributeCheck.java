@@ -2,6 +2,7 @@ package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
 import dev.liveset.NearestWord;
+import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Capabilities;
@@ -51,8 +52,7 @@ final class AttributeCheck {
         }
         return fits(AttributeSpace.bytes(after) - AttributeSpace.bytes(before), addsVm, view)
                 ? null
-                : "The statefile has no room for more VMs and settings; remove some, or move the pool to a larger"
-                        + " statefile.";
+                : Refusal.STATEFILE_FULL.of();
     }
 
     /** A host that has never started has no release yet, so it does not count. */

@@ -1,6 +1,8 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.RuleBranch;
+import dev.liveset.answers.Refusal;
+import dev.liveset.answers.Unchanged;
 import dev.liveset.failover.targets.Breach;
 import dev.liveset.failover.targets.VmChanges;
 import dev.liveset.recovery.CommandResult;
@@ -12,6 +14,7 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -30,6 +33,7 @@ public final class CommandQueue {
      */
     private record Waiting(long id, PoolCommand command, long untilNanos, long incarnation) {}
 
+    /** @param result null if the command has changed nothing */
     private record Applied(long id, long edits, CommandResult result) {}
 
     private final RecoverySettings settings;
@@ -63,7 +67,7 @@ public final class CommandQueue {
             actions.answer(id, CommandResult.POOL_BUSY);
             return RuleBranch.E9_COMMAND_REFUSED;
         } else if (waiting.size() + applied.size() >= CAPACITY) {
-            actions.answer(id, CommandResult.refused("Too many commands are under way; wait for their answers first."));
+            actions.answer(id, CommandResult.refused(Refusal.TOO_MANY_COMMANDS.of()));
         } else {
             waiting.add(new Waiting(id, command, view.nowNanos + PATIENCE_NANOS, said(command, view)));
         }
@@ -108,21 +112,22 @@ public final class CommandQueue {
             }
             CommandResult result = change == null
                     ? CommandResult.OK
-                    : verdicts.remove(change.index()).map(admission::result).orElse(CommandResult.OK);
+                    : verdicts.remove(change.index())
+                            .map(breach -> admission.result(breach, view))
+                            .orElse(CommandResult.OK);
             if (result.status() != CommandResult.Status.DONE) {
                 actions.answer(waiting.remove().id(), result);
                 continue;
             }
+            long edits = table.edits();
             boolean current = next.incarnation() == incarnation(next.command(), view);
-            String trouble = current
-                    ? editor.apply(operation, view, actions)
-                    : "The host has started since that was said, so it is not off; look again.";
+            String trouble = current ? editor.apply(operation, view, actions) : Refusal.HOST_RESTARTED.of();
             if (planning.hasPassStopped()) {
                 return;
             }
             waiting.remove();
             if (trouble == null) {
-                applied.add(new Applied(next.id(), table.edits(), result));
+                applied.add(new Applied(next.id(), table.edits(), table.edits() == edits ? null : result));
             } else {
                 actions.answer(next.id(), CommandResult.refused(trouble));
             }
@@ -130,25 +135,27 @@ public final class CommandQueue {
     }
 
     /** Returns the next command. A start comes with those that follow it, because an import sends thousands. */
-    private Stream<Operation> batch() {
+    private List<Operation> batch() {
         Stream<Operation> all = waiting.stream().map(next -> Operation.of(next.command()));
         return Operation.of(waiting.peek().command()) instanceof Operation.StartVm
-                ? all.takeWhile(Operation.StartVm.class::isInstance)
-                : all.limit(1);
+                ? all.takeWhile(Operation.StartVm.class::isInstance).toList()
+                : all.limit(1).toList();
     }
 
     /** Answers the commands that are durable, and those that timed out before the master could act. */
     void answer(RecoveryView view, RecoveryActions actions) {
         while (!applied.isEmpty() && applied.peek().edits() <= table.durableEdits()) {
             Applied done = applied.poll();
-            actions.answer(done.id(), done.result());
+            actions.answer(
+                    done.id(),
+                    done.result() != null
+                            ? done.result()
+                            : new CommandResult(
+                                    CommandResult.Status.DONE,
+                                    Unchanged.sentence(table.durable().sequence())));
         }
         while (!waiting.isEmpty() && view.nowNanos >= waiting.peek().untilNanos()) {
-            actions.answer(
-                    waiting.poll().id(),
-                    CommandResult.refused(
-                            "The master may not act yet: not all hosts of the liveset follow it, or the statefile"
-                                    + " cannot be read completely."));
+            actions.answer(waiting.poll().id(), CommandResult.refused(Refusal.MASTER_NOT_READY.of()));
         }
         if (!waiting.isEmpty()) {
             wake.at(waiting.peek().untilNanos());

@@ -3,8 +3,10 @@ package dev.liveset.recovery.master;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.Words;
+import dev.liveset.answers.Refusal;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.targets.Breach;
 import dev.liveset.failover.targets.HostDrain;
@@ -344,28 +346,33 @@ final class Evacuation {
         if (outcome == null) {
             return "The planner has not answered yet.";
         }
-        if (outcome.breach().isPresent()) {
-            Breach breach = outcome.breach().get();
-            return Breach.CODE + breach.sentence("Without " + settings.name(host))
-                    + " Bring other hosts back first, or "
-                    + (breach.isOfRack()
-                            ? "turn tolerate-rack off until this one is back."
-                            : breach.target() == 0
-                                    ? "shut VMs down."
-                                    : "tolerate fewer failures until this one is back.");
-        }
-        List<String> staying = new ArrayList<>();
+        PlannerPool pool = model.capacity(view);
+        List<PlannerVm> staying = new ArrayList<>();
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
             if (record.move() == null
                     && isToGo(record, HostSet.of(host), view)
                     && outcome.plan().hostOf(place) == NOWHERE) {
-                staying.add(record.name());
+                staying.add(pool.vm(place));
             }
         }
-        return staying.isEmpty()
-                ? null
-                : "Some VMs cannot move, so " + settings.name(host) + " stays in the pool: no other host has room for "
-                        + Words.few(staying) + ", or may run it. Make room on other hosts, or shut these VMs down.";
+        String name = settings.name(host);
+        String names = staying.isEmpty()
+                ? ""
+                : Words.few(staying.stream().map(PlannerVm::name).toList());
+        String unarmed = model.unarmedWithRoom(pool, staying, view);
+        if (!unarmed.isEmpty()) {
+            return Refusal.NO_WATCHDOG.of(names + " cannot leave " + name, unarmed);
+        } else if (outcome.breach().isPresent()) {
+            Breach breach = outcome.breach().get();
+            return Refusal.BREAKS_TARGET.of(breach.sentence("Without " + name)
+                    + " Bring other hosts back first, or "
+                    + (breach.kind() == Breach.Kind.RACK
+                            ? "turn tolerate-rack off until this one is back."
+                            : breach.target() == 0
+                                    ? "shut VMs down."
+                                    : "tolerate fewer failures until this one is back."));
+        }
+        return staying.isEmpty() ? null : Refusal.CANNOT_DRAIN.of(name, names);
     }
 }

@@ -20,6 +20,7 @@ import dev.liveset.recovery.local.OwnManifest;
 import dev.liveset.recovery.master.Planning.Stage;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
+import dev.liveset.recovery.settings.FirstTable;
 import dev.liveset.recovery.support.Probes;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.Set;
@@ -101,7 +102,8 @@ public final class MasterRole {
                 evacuation,
                 stops,
                 new AttributeCheck(settings, table, regionCache));
-        AdmissionControl admission = new AdmissionControl(planning, table, assignmentFacts, needs, restarts, model);
+        AdmissionControl admission =
+                new AdmissionControl(planning, table, assignmentFacts, needs, restarts, model, rearming);
         commandQueue = new CommandQueue(settings, table, editor, admission, planning, wake);
     }
 
@@ -261,11 +263,13 @@ public final class MasterRole {
         }
     }
 
-    /** After a host has been removed, the target may be impossible for a pool of this size. */
+    /** A new pool gets its target with its second host. After a host has been removed, the target may be impossible. */
     private void limitTolerance(RecoveryView view) {
         int most = view.hostCount - HostSet.size(view.vacant) - 1;
         if (view.vacant != 0 && table.hostFailuresToTolerate() > most) {
             table.tolerate(most);
+        } else if (most > 0 && FirstTable.awaitsSecondHost(table.poolAttributes())) {
+            table.tolerate(1);
         }
     }
 

@@ -15,6 +15,7 @@ import dev.liveset.recovery.local.OwnManifest;
 import dev.liveset.recovery.regions.AttributeSpace;
 import dev.liveset.recovery.regions.OwnTable;
 import dev.liveset.recovery.regions.VmNote;
+import dev.liveset.recovery.settings.FirstTable;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -160,12 +161,13 @@ public final class MasterTable {
         Integer place = places.get(record.vm());
         if (place == null) {
             append(record);
+            change();
         } else {
             VmRecord former = vms.set(place, record);
             vmAttributeBytes += AttributeSpace.bytes(record.attributes()) - AttributeSpace.bytes(former.attributes());
             unsettled.set(place);
+            changeIf(!record.equals(former));
         }
-        change();
     }
 
     /** Assigns the VM to the destination of its move, and records the source until the move is over. */
@@ -277,9 +279,9 @@ public final class MasterTable {
     }
 
     void enableHa(boolean enabled) {
+        changeIf(haEnabled != enabled || haOff == enabled);
         haEnabled = enabled;
         haOff = !enabled;
-        change();
     }
 
     PoolIntent intent() {
@@ -287,8 +289,8 @@ public final class MasterTable {
     }
 
     void intend(PoolIntent next) {
+        changeIf(!next.equals(intent));
         intent = next;
-        change();
     }
 
     Attributes poolAttributes() {
@@ -296,8 +298,8 @@ public final class MasterTable {
     }
 
     void setPoolAttributes(Attributes all) {
+        changeIf(!all.equals(poolAttributes));
         poolAttributes = all;
-        change();
     }
 
     Attributes hostAttributes(int host) {
@@ -305,8 +307,7 @@ public final class MasterTable {
     }
 
     void setHostAttributes(int host, Attributes all) {
-        hostAttributes.set(host, all);
-        change();
+        changeIf(!all.equals(hostAttributes.set(host, all)));
     }
 
     /** Removes the attributes of removed hosts and those that list them, so that a new host inherits none. */
@@ -329,8 +330,9 @@ public final class MasterTable {
     }
 
     void tolerate(int target) {
+        changeIf(target != hostFailuresToTolerate);
         hostFailuresToTolerate = target;
-        change();
+        setPoolAttributes(FirstTable.withoutNote(poolAttributes));
     }
 
     List<ConfirmedDead> confirmedDead() {
@@ -369,6 +371,13 @@ public final class MasterTable {
 
     boolean isWriteUnderWay() {
         return region.isWriteUnderWay();
+    }
+
+    /** Even an edit that changes nothing here must overrule a newer table that could not be read. */
+    private void changeIf(boolean differs) {
+        if (differs || leapsWithFirstEdit) {
+            change();
+        }
     }
 
     private void change() {

@@ -2,6 +2,7 @@ package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
+import dev.liveset.Words;
 import dev.liveset.failover.PlannerHost;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
@@ -88,7 +89,8 @@ final class PoolModel {
         return new Targets(
                 table.isHaEnabled() ? table.hostFailuresToTolerate() : 0,
                 table.isHaEnabled() && table.poolAttributes().isSet(Attribute.TOLERATE_RACK),
-                PlacementRules.unfit(table.vms(), view.liveset));
+                PlacementRules.unfit(table.vms(), view.liveset),
+                PlacementRules.mostAtOnce(view.policy, view.countedHosts()));
     }
 
     private PlannerPool build(RecoveryView view, boolean placing, boolean protects) {
@@ -162,6 +164,20 @@ final class PoolModel {
             }
         }
         return targets;
+    }
+
+    /** Names the other members that have room for one of the VMs, but no armed watchdog. Empty if there are none. */
+    String unarmedWithRoom(PlannerPool pool, List<PlannerVm> vms, RecoveryView view) {
+        List<String> names = new ArrayList<>();
+        long unarmed = assignmentFacts.members(view.liveset & ~table.intent().draining(), host -> !host.armed(), view);
+        for (long rest = unarmed; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if (!assignmentFacts.isReceiving(host, view)
+                    && vms.stream().anyMatch(vm -> PlacementRules.hasRoom(pool, host, vm))) {
+                names.add(settings.name(host));
+            }
+        }
+        return names.isEmpty() ? "" : Words.few(names);
     }
 
     private boolean hasHealthyTarget(RecoveryView view) {

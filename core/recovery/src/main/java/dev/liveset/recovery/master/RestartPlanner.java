@@ -450,11 +450,15 @@ final class RestartPlanner {
         table.put(record.withAssignment(permit).withMove(null).withHold(hold));
     }
 
-    private static String why(LeftOver leftOver) {
+    static String why(LeftOver leftOver) {
         return switch (leftOver.reason()) {
             case STRANDED -> "no host that is in the liveset may run it";
             case ANTI_AFFINITY -> "every host with room already runs a VM of its anti-affinity group";
-            case NO_ROOM -> "no host has room for it; the nearest lacks " + leftOver.missing() + " MiB of memory";
+            case NO_ROOM ->
+                "no host has room for it"
+                        + (leftOver.missing() == 0
+                                ? ""
+                                : "; the nearest lacks " + leftOver.missing() + " MiB of memory");
         };
     }
 }

@@ -2,6 +2,7 @@ package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
+import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Claim;
@@ -18,6 +19,7 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
 import dev.liveset.recovery.regions.VmNote;
+import dev.liveset.recovery.settings.Protect;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -57,7 +59,7 @@ final class TableEditor {
 
     String apply(Operation operation, RecoveryView view, RecoveryActions actions) {
         if (operation instanceof Operation.OnVm on && table.find(on.vm()) == null) {
-            return "The pool knows no VM " + on.vm() + "; define it first.";
+            return Refusal.NO_VM.of(on.vm());
         } else if (operation instanceof Operation.OnHost on && !isHost(on.host(), view)) {
             return noHost(on.host());
         } else if (operation instanceof Operation.EnableHa enable) {
@@ -68,7 +70,7 @@ final class TableEditor {
         } else if (operation instanceof Operation.DefineVm define) {
             return store(defined(define.vm()), view);
         } else if (operation instanceof Operation.AddVm add) {
-            return add(defined(add.vm()), view);
+            return Protect.isAsked(add.vm()) ? protect(add.vm(), view) : add(defined(add.vm()), view);
         } else if (operation instanceof Operation.EditVm edit) {
             return edit(edit, view);
         } else if (operation instanceof Operation.EditHost edit) {
@@ -107,8 +109,7 @@ final class TableEditor {
     private String tolerate(int target, RecoveryView view) {
         int hosts = settings.hostCount() - HostSet.size(view.vacant);
         if (target < 0 || target >= hosts) {
-            return "A pool of " + hosts + " hosts can tolerate 0 to " + (hosts - 1) + " host failures; " + target
-                    + " was asked for.";
+            return Refusal.TOO_FEW_HOSTS.of(hosts, hosts - 1, target);
         }
         table.tolerate(target);
         return null;
@@ -154,9 +155,13 @@ final class TableEditor {
 
     private String add(VmRecord vm, RecoveryView view) {
         VmRecord known = table.find(vm.vm());
-        return known == null || vm.equals(known)
-                ? store(vm, view)
-                : "The pool has a VM " + known.name() + " with other settings; change that one instead.";
+        return known == null || vm.equals(known) ? store(vm, view) : Refusal.VM_EXISTS.of(known.name());
+    }
+
+    private String protect(VmRecord asked, RecoveryView view) {
+        return table.find(asked.vm()) == null
+                ? store(defined(Protect.settings(asked)).withDesired(true), view)
+                : null;
     }
 
     private String edit(Operation.EditVm command, RecoveryView view) {
@@ -179,12 +184,10 @@ final class TableEditor {
             return "VM " + vm.name() + " is allowed on no host of the pool; allow at least one.";
         }
         if (known == null && table.size() >= PoolTable.SUPPORTED_VMS) {
-            return "The pool has " + table.size() + " VMs, and Liveset supports " + PoolTable.SUPPORTED_VMS
-                    + "; remove one, or put this VM into another pool.";
+            return Refusal.POOL_FULL.of(table.size(), PoolTable.SUPPORTED_VMS);
         }
         if (known == null && table.size() >= view.room(settings)) {
-            return "The statefile was formatted for " + view.room(settings)
-                    + " VMs and all are taken; remove one, or move the pool to a larger statefile.";
+            return Refusal.TABLE_FULL.of(view.room(settings));
         }
         String refusal = attributeCheck.refusal(
                 Attribute.Scope.VM,
@@ -201,14 +204,14 @@ final class TableEditor {
     private String remove(VmId vm, RecoveryView view) {
         VmRecord record = table.find(vm);
         if (record.desiredRunning() || record.hold().isOff()) {
-            return "VM " + record.name() + " is to run; shut it down first.";
+            return Refusal.NOT_SHUT_DOWN.of(record.name());
         }
         int keeper = record.attributes().isSet(Attribute.UNMANAGED) ? assignmentFacts.finder(vm, -1, view) : -1;
         boolean nowhere = assignmentFacts.isEnded(vm, record.assignment(), view)
                 && assignmentFacts.isEnded(vm, record.move(), view)
                 && assignmentFacts.isClear(vm, keeper, view);
         if (!nowhere) {
-            return "VM " + record.name() + " may still run on a host; wait until it is stopped everywhere.";
+            return Refusal.MAY_STILL_RUN.of(record.name());
         }
         table.remove(vm);
         return null;
@@ -245,11 +248,7 @@ final class TableEditor {
             stops.release(record, view); // The VM starts once its stop has completed.
         } else {
             String held = assignmentFacts.whyHeld(vm, view);
-            return held != null
-                    ? "VM " + record.name() + " cannot be started yet: " + held + "."
-                    : "VM " + record.name()
-                            + " is still on its way down, or its last host is not known to have stopped it;"
-                            + " try again, or confirm that the host is off.";
+            return held != null ? Refusal.START_HELD.of(record.name(), held) : Refusal.STILL_STOPPING.of(record.name());
         }
         if (preferredHost >= 0) {
             restarts.prefer(vm, preferredHost, view);
@@ -284,9 +283,7 @@ final class TableEditor {
         int claimer = assignmentFacts.claimer(vm, view);
         if (assignmentFacts.isFound(vm, view) && assignmentFacts.isEnded(vm, record.assignment(), view)) {
             if (!assignmentFacts.isReceiving(claimer, view)) {
-                return "VM " + record.name() + " runs without an order of the pool on host " + settings.name(claimer)
-                        + ", which cannot be told to stop it: it is without the statefile, or its watchdog is not"
-                        + " armed; try again when it is well, or stop the VM there.";
+                return Refusal.CANNOT_STOP.of(record.name(), settings.name(claimer));
             }
             halted = halted.withAssignment(table.permit(claimer, view.incarnation[claimer]));
         } else {
@@ -319,59 +316,53 @@ final class TableEditor {
         String where = settings.name(toHost);
         Permit assignment = record.assignment();
         if (record.move() != null) {
-            return "VM " + record.name() + " is on its way to host "
-                    + settings.name(record.move().host()) + " already; wait until it is there.";
+            return Refusal.ALREADY_MOVING.of(
+                    record.name(), settings.name(record.move().host()));
         }
         Claim source = assignmentFacts.assignedClaim(record, view);
         if (!record.isToRunNow() || source == null || source.state() != ClaimState.RUNNING) {
-            return "VM " + record.name() + " does not run, so it cannot be moved; start it on host " + where
-                    + " instead.";
+            return Refusal.NOTHING_TO_MOVE.of(record.name(), where);
         }
         if (assignment.host() == toHost) {
             return null;
         }
         if (!source.permit().equals(assignment)) {
-            return "VM " + record.name() + " was found on host " + settings.name(assignment.host())
-                    + " and is being taken over there; try again in a moment.";
+            return Refusal.BEING_TAKEN_OVER.of(record.name(), settings.name(assignment.host()));
         }
         int second = assignmentFacts.finder(vm, assignment.host(), view);
         if (second >= 0) {
-            return "VM " + record.name() + " also runs on host " + settings.name(second)
-                    + ", by no order of the pool; try again when one of the two is gone.";
+            return Refusal.RUNS_TWICE.of(record.name(), settings.name(second));
         }
         if (!HostSet.contains(record.allowedHosts(), toHost)) {
-            return "VM " + record.name() + " is not allowed on host " + where + ".";
+            return Refusal.NOT_ALLOWED.of(record.name(), where);
         }
         // A live migration may be tried, because the VM keeps running if it fails.
         if (!settings.movesRunningVms() && !HostSet.contains(PlacementRules.fitHosts(record), toHost)) {
-            return "Host " + where + " lacks something that VM " + record.name()
-                    + " needs to start; its log says what.";
+            return Refusal.HOST_UNFIT.of(where, record.name());
         }
         VmRecord apart = restarts.keptApartFrom(record, toHost, view);
         if (apart != null) {
-            return "VM " + record.name() + " is always kept apart from VM " + apart.name() + ", which is "
-                    + (apart.assignment() != null && apart.assignment().host() != toHost && apart.move() == null
-                            ? "in the same rack as host "
-                            : "on host ")
-                    + where + "; move that one away first.";
+            boolean isByRack =
+                    apart.assignment() != null && apart.assignment().host() != toHost && apart.move() == null;
+            return Refusal.KEPT_APART.of(
+                    record.name(), apart.name(), (isByRack ? "in the same rack as host " : "on host ") + where);
         }
         if (table.intent().isDraining(toHost)) {
-            return "Host " + where + " is in maintenance or about to reboot, so it takes no VM; bring it back first.";
+            return Refusal.HOST_DRAINING.of(where);
         }
         if (!assignmentFacts.isReceiving(toHost, view)) {
-            return "Host " + where + " cannot take a VM now: it is not in the liveset, or its watchdog is not armed.";
+            return Refusal.HOST_NOT_RECEIVING.of(where);
         }
         if (table.hostAttributes(toHost).isSet(Attribute.CORDONED)) {
-            return "Host " + where + " is cordoned, so it takes no VM; uncordon it first.";
+            return Refusal.HOST_CORDONED.of(where);
         }
         Manifest.Fitness fitness = assignmentFacts.fitness(toHost, view);
         if (fitness.unresponsive() || fitness.degraded()) {
-            return "Host " + where + " takes no VM, because "
-                    + (fitness.unresponsive() ? "its hypervisor does not respond." : "its health check fails.");
+            return Refusal.HOST_UNWELL.of(
+                    where, fitness.unresponsive() ? "its hypervisor does not respond" : "its health check fails");
         }
         if (!restarts.takeRoom(record, toHost, view)) {
-            return "Host " + where + " has not enough free memory for VM " + record.name() + " (" + record.memoryMib()
-                    + " MiB).";
+            return Refusal.HOST_FULL.of(where, record.name(), record.memoryMib());
         }
         VmRecord moving = record.hold().isOff() ? record : record.withHold(VmRecord.Hold.NONE);
         table.put(moving.withMove(table.permit(toHost, view.incarnation[toHost])));
@@ -383,12 +374,10 @@ final class TableEditor {
             return noHost(host);
         }
         if (HostSet.contains(view.liveset, host)) {
-            return "Host " + settings.name(host) + " is in the liveset, so it is not off.";
+            return Refusal.HOST_LIVE.of(settings.name(host));
         }
         if (HostSet.contains(view.writing, host)) {
-            return "Host " + settings.name(host)
-                    + " has just written to the statefile, so it is not off, and its VMs may run. Power it"
-                    + " off, wait until it is silent, and confirm again.";
+            return Refusal.HOST_WRITING.of(settings.name(host));
         }
         table.confirmDead(new ConfirmedDead(host, view.incarnation[host]));
         return null;
@@ -400,8 +389,8 @@ final class TableEditor {
 
     private String noHost(int host) {
         if (host >= 0 && host < settings.hostCount()) {
-            return "Host " + host + " was removed from the pool; name another one.";
+            return Refusal.HOST_REMOVED.of(host);
         }
-        return "The pool has no host " + host + "; its hosts are 0 to " + (settings.hostCount() - 1) + ".";
+        return Refusal.NO_HOST_INDEX.of(host, settings.hostCount() - 1);
     }
 }

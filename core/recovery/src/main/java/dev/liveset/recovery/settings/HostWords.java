@@ -5,6 +5,7 @@ import static dev.liveset.recovery.settings.Notation.invalid;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
+import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.VmSpec;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,8 +34,7 @@ public final class HostWords {
                 return index;
             }
         }
-        throw invalid("There is no host '" + name + "'; this pool has " + String.join(", ", pool.names(pool.allHosts()))
-                + ".");
+        throw invalid(Refusal.NO_HOST_NAMED.of(name, String.join(", ", pool.names(pool.allHosts()))));
     }
 
     static String list(long hosts, PoolConfig pool) {

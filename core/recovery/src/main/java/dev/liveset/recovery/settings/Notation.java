@@ -2,21 +2,14 @@ package dev.liveset.recovery.settings;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
-import java.util.Locale;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
 /** The two ways to write the value of a setting. */
 public enum Notation {
     /** In an export, amounts are bare MiB and milliseconds. */
     EXPORT,
-    /** In a command, amounts need a unit. */
+    /** In a command, values have their usual {@link Spellings}. */
     COMMAND;
-
-    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,10})[\\s\\p{Z}]*([a-z]+)");
-    private static final Map<String, Long> MIB = Map.of("mib", 1L, "gib", 1L << 10, "tib", 1L << 20);
-    private static final Map<String, Long> MILLIS = Map.of("ms", 1L, "s", 1_000L, "min", 60_000L);
 
     String formatMib(long mib) {
         return this == EXPORT ? Long.toString(mib) : mib + " MiB";
@@ -30,22 +23,18 @@ public enum Notation {
     }
 
     int parseMib(String key, String text) {
-        return amount(key, text, MIB, "an amount of memory; write a whole number and MiB, GiB or TiB");
+        return amount(key, text, Spellings.mib(text), "an amount of memory; write a whole number and MiB, GiB or TiB");
     }
 
     int parseMillis(String key, String text) {
-        return amount(key, text, MILLIS, "a duration; write a whole number and ms, s or min");
+        return amount(key, text, Spellings.millis(text), "a duration; write a whole number and ms, s or min");
     }
 
-    private int amount(String key, String text, Map<String, Long> units, String expected) {
+    private int amount(String key, String text, Optional<Long> spelled, String expected) {
         if (this == EXPORT) {
             return number(key, text);
         }
-        Matcher amount = AMOUNT.matcher(text.strip().toLowerCase(Locale.ROOT));
-        if (!amount.matches() || !units.containsKey(amount.group(2))) {
-            throw invalid("'" + text + "' is not " + expected + ".");
-        }
-        long value = Long.parseLong(amount.group(1)) * units.get(amount.group(2));
+        long value = spelled.orElseThrow(() -> invalid("'" + text + "' is not " + expected + "."));
         if (value > Integer.MAX_VALUE) {
             throw needsNumber(key + "=" + value);
         }
@@ -65,10 +54,12 @@ public enum Notation {
 
     /** Returns true for the first allowed value and false for the second. */
     static boolean either(String key, String value, String first, String second) {
-        if (!value.equals(first) && !value.equals(second)) {
-            throw invalid("'" + key + "=" + value + "' needs " + first + " or " + second + ".");
-        }
-        return value.equals(first);
+        String word = Spellings.word(value);
+        return word.equals(first)
+                || !word.equals(second)
+                        && Spellings.flag(value)
+                                .orElseThrow(() ->
+                                        invalid("'" + key + "=" + value + "' needs " + first + " or " + second + "."));
     }
 
     static LivesetException invalid(String sentence) {

@@ -14,7 +14,6 @@ import dev.liveset.recovery.VmSetting;
 import dev.liveset.recovery.VmSpec;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +75,15 @@ public enum VmFields {
         return write(vm, Notation.COMMAND, pool).equals(defaultValue);
     }
 
+    /** In a command, "none" asks for the default. It is a protection of its own, and may be a host's name. */
+    private String orDefault(String text, Notation notation, PoolConfig pool) {
+        boolean isValue = this == PROTECTION
+                || this == HOSTS && pool.names(pool.countedHosts()).contains(text);
+        return notation == Notation.COMMAND && defaultValue != null && Spellings.isNone(text) && !isValue
+                ? defaultValue
+                : text;
+    }
+
     /** Returns this field's value as text. */
     public String write(VmRecord vm, Notation notation, PoolConfig pool) {
         return switch (this) {
@@ -111,7 +119,7 @@ public enum VmFields {
                     .filter(field -> field.key.equals(key))
                     .findFirst()
                     .ifPresentOrElse(
-                            field -> readField(field, text),
+                            field -> readField(field, field.orDefault(text, notation, pool)),
                             () -> readAttribute(Attribute.named(key).orElseThrow(), text));
         }
 
@@ -141,7 +149,14 @@ public enum VmFields {
     }
 
     private static Protection protection(String value) {
-        int place = PROTECTIONS.indexOf(value.toLowerCase(Locale.ROOT));
+        String word = Spellings.word(value);
+        int place = PROTECTIONS.indexOf(
+                switch (word) {
+                    case "unprotected" -> "none";
+                    case "besteffort" -> "best-effort";
+                    case "protected" -> "restart";
+                    default -> word;
+                });
         if (place < 0) {
             throw invalid("'" + value + "' is no protection; " + NearestWord.hint(value, PROTECTIONS) + ".");
         }
@@ -155,6 +170,6 @@ public enum VmFields {
         } else if (text.isEmpty()) {
             throw invalid("Name at least one host, or write hosts=all.");
         }
-        return text.equals(HOSTS.defaultValue) ? Set.of() : HostWords.parseList(text, pool);
+        return Spellings.word(text).equals(HOSTS.defaultValue) ? Set.of() : HostWords.parseList(text, pool);
     }
 }

@@ -98,7 +98,7 @@ public final class PoolCreateCommand implements Callable<Integer> {
         PoolKeys keys = hasKey ? settings.keys() : PoolKeys.random();
         String instructions = token.instructions(JoinToken.shared(settings, host.config()), keys, 2);
         Files.createDirectories(settings.domains());
-        StatefileFormatter.format(disk, file.pool(), file.maxVms(), keys, false);
+        StatefileFormatter.formatNew(disk, file.pool(), file.maxVms(), keys);
         if (!hasKey) {
             Settings.write(settings.keyFile(), keys);
         }

@@ -9,6 +9,7 @@ import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
+import dev.liveset.member.MemberWorld;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,6 +31,16 @@ public final class StatefileFormatter {
 
     public static void format(Path statefile, PoolConfig pool, int vms, PoolKeys keys, boolean overwrite)
             throws IOException {
+        format(statefile, pool, vms, vdi -> StatefileFormat.format(vdi, pool, vms, keys, overwrite));
+    }
+
+    /** Formats the statefile of a pool that should tolerate one host failure as soon as it has two hosts. */
+    public static void formatNew(Path statefile, PoolConfig pool, int vms, PoolKeys keys) throws IOException {
+        format(statefile, pool, vms, vdi -> StatefileFormat.formatNew(vdi, pool, vms, keys, false));
+    }
+
+    private static void format(Path statefile, PoolConfig pool, int vms, MemberWorld.Formatter formatter)
+            throws IOException {
         Duration timeout = Duration.ofNanos(pool.timings().statefileTimeoutNanos());
         if (StatefileDisk.isFile(statefile)) {
             long size = StatefileFormat.sizeBytes(pool, vms);
@@ -41,7 +52,7 @@ public final class StatefileFormatter {
         try (StatefileVdi vdi = StatefileDisk.open(statefile)) {
             StatefileDisk.warnings(vdi).forEach(warning -> System.err.println("Warning: " + warning));
             StatefileDisk.announceWatch(vdi, timeout);
-            StatefileFormat.format(vdi, pool, vms, keys, overwrite);
+            formatter.format(vdi);
         }
     }
 

@@ -1,0 +1,24 @@
+package dev.liveset;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Why a call was not carried out. Branch on this, and show the sentence to people. Later releases may add reasons. */
+@NullMarked
+public enum Reason {
+    /** The call was carried out. */
+    NONE,
+    /** The pool is handling a failure or other commands. The same call may succeed in a moment. */
+    BUSY,
+    /** The pool has no such VM. */
+    NO_SUCH_VM,
+    /** The pool has no such host. */
+    NO_SUCH_HOST,
+    /** The state or the settings of a VM, a host or the pool do not allow the call. */
+    WRONG_STATE,
+    /** No host that may take the VM has room for it, or the statefile is full. */
+    NO_ROOM,
+    /** The pool would tolerate fewer failures than its target. */
+    BREAKS_FAILOVER_PLAN,
+    /** Anything else, such as an invalid value, an error of the hypervisor, or the answer of an older master. */
+    OTHER
+}

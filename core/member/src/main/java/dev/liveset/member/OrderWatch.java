@@ -1,0 +1,113 @@
+package dev.liveset.member;
+
+import dev.liveset.VmId;
+import dev.liveset.answers.Refusal;
+import dev.liveset.member.support.Tasks;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.CommandResult.Status;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Ends the wait for a VM's order as soon as two views in turn give the same reason why the VM is not running. */
+final class OrderWatch {
+    private static final long FIRST_LOOK_NANOS = 1_000_000_000L;
+
+    /** Longer than an agent needs to be sure that an order has failed. */
+    private static final long NEXT_LOOK_NANOS = 3_500_000_000L;
+
+    /** An import starts thousands of VMs, so their orders share a view. */
+    private static final long SHARED_NANOS = 500_000_000L;
+
+    private final Views views;
+    private final MemberWorld world;
+    private CompletableFuture<PoolView> view;
+
+    OrderWatch(Views views, MemberWorld world) {
+        this.views = views;
+        this.world = world;
+    }
+
+    /** @param wait waits for the order for at most the given time */
+    CompletableFuture<CommandResult> follow(
+            VmId vm, Function<Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+        Order order = new Order(vm, wait, world.nanoTime() + limit.toNanos());
+        order.await(FIRST_LOOK_NANOS);
+        return new Tasks(world).publish(order.result);
+    }
+
+    private final class Order {
+        final CompletableFuture<CommandResult> result = new CompletableFuture<>();
+        private final VmId vm;
+        private final Function<Duration, CompletableFuture<CommandResult>> wait;
+        private final long deadlineNanos;
+        private String lastReason = "";
+
+        Order(VmId vm, Function<Duration, CompletableFuture<CommandResult>> wait, long deadlineNanos) {
+            this.vm = vm;
+            this.wait = wait;
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        void await(long nanos) {
+            long begunNanos = world.nanoTime();
+            long partNanos = Math.min(nanos, Math.max(0, deadlineNanos - begunNanos));
+            var unused = wait.apply(Duration.ofNanos(partNanos))
+                    .thenCompose(sofar -> {
+                        boolean goesOn = sofar.status() == Status.UNKNOWN
+                                && world.nanoTime() - begunNanos >= partNanos
+                                && world.nanoTime() - deadlineNanos < 0;
+                        return goesOn
+                                ? sharedView().thenApply(this::verdict)
+                                : CompletableFuture.completedFuture(Optional.of(sofar));
+                    })
+                    .thenAccept(verdict -> verdict.ifPresentOrElse(result::complete, () -> await(NEXT_LOOK_NANOS)))
+                    .exceptionally(failure -> {
+                        result.completeExceptionally(failure);
+                        return null;
+                    });
+        }
+
+        private Optional<CommandResult> verdict(PoolView now) {
+            Optional<CommandResult> verdict = now.vm(vm.uuid())
+                    .filter(any -> !now.isStale())
+                    .flatMap(VmView::whyNotRunning)
+                    .map(why -> answer(why, now));
+            String before = lastReason;
+            lastReason = verdict.map(CommandResult::sentence).orElse("");
+            return verdict.filter(any -> lastReason.equals(before));
+        }
+    }
+
+    /** Returns null if the reason may pass by itself soon. */
+    private static CommandResult answer(Problem why, PoolView view) {
+        String reason = why.message() + " " + why.advice();
+        return switch (why.code()) {
+            case VM_NO_ROOM, VM_NO_ALLOWED_HOST, VM_ANTI_AFFINITY, VM_NEEDS_CLOSED_HOST, VM_NEEDS_ABSENT_HOST ->
+                view.vms().stream().anyMatch(OrderWatch::isLeaving)
+                        ? null
+                        : new CommandResult(Status.UNKNOWN, Refusal.WAITS_FOR_PLACE.of(reason));
+            case VM_START_FAILING, VM_KEEPS_ENDING, VM_ON_UNFENCED_HOST ->
+                new CommandResult(Status.UNKNOWN, reason + " The command remains in effect.");
+            case VM_START_FAILED, VM_NOT_RESTARTED, VM_HA_OFF -> CommandResult.refused(reason);
+            default -> null;
+        };
+    }
+
+    private static boolean isLeaving(VmView vm) {
+        return vm.state() == VmView.State.STOPPING || vm.state() == VmView.State.MIGRATING;
+    }
+
+    private synchronized CompletableFuture<PoolView> sharedView() {
+        if (view == null) {
+            view = views.take();
+            var unused = view.whenComplete((taken, failure) -> world.schedule(SHARED_NANOS, this::forgetView));
+        }
+        return view;
+    }
+
+    private synchronized void forgetView() {
+        view = null;
+    }
+}
