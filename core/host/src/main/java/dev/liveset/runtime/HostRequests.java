@@ -67,7 +67,7 @@ final class HostRequests {
 
     /** Submits the command only to this host's agent, which answers NOT_MASTER if it cannot execute it. */
     CompletableFuture<CommandResult> submitHere(Command command) {
-        return give(id -> new Event.CommandGiven(id, command, null));
+        return PoolOrders.mapped(give(id -> new Event.CommandGiven(id, command, null)), PoolOrders::withoutNote);
     }
 
     /**

@@ -401,7 +401,7 @@ public final class Member implements AutoCloseable {
      */
     public CompletableFuture<Void> addNetwork(Map<UUID, InetSocketAddress> addresses) {
         Map<UUID, InetSocketAddress> copy = Map.copyOf(addresses);
-        return commands.run("add a heartbeat network", null, () -> editor.change(pool -> Networks.with(pool, copy)));
+        return commands.runIfNeeded("add a heartbeat network", null, onBegin -> editor.change(onBegin, pool -> Networks.with(pool, copy)));
     }
 
     /**
@@ -411,10 +411,10 @@ public final class Member implements AutoCloseable {
      */
     public CompletableFuture<Void> removeNetwork(InetSocketAddress address) {
         Objects.requireNonNull(address, "address");
-        return commands.run(
+        return commands.runIfNeeded(
                 "remove a heartbeat network",
                 null,
-                () -> editor.change(pool -> views.requireHeard(Networks.without(pool, address))));
+                onBegin -> editor.change(onBegin, pool -> views.requireHeard(Networks.without(pool, address))));
     }
 
     /**

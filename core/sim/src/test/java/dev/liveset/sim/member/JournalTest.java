@@ -179,7 +179,7 @@ class JournalTest {
                 .map(CommandEvent.class::cast)
                 .toList();
         assertEquals(
-                List.of("set payroll protection=unprotected", "remove payroll", "switch HA off"),
+                List.of("set payroll protection=none", "remove payroll", "switch HA off"),
                 commands.stream().map(CommandEvent::command).toList());
         assertEquals(
                 results,

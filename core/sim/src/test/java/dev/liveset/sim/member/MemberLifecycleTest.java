@@ -241,7 +241,7 @@ class MemberLifecycleTest {
     @ValueSource(booleans = {true, false})
     void shouldShowThePoolAndTakeCommandsWhileItChanges(boolean isHaOn) {
         pool.await(first.orders().enableHa(isHaOn));
-        pool.run(Duration.ofSeconds(5));
+        pool.run(Duration.ofMillis(5_300));
         List<CompletableFuture<CommandResult>> commands = new ArrayList<>();
 
         CompletableFuture<Void> change = first.change(now -> now.withPolicy(PoolConfig.Policy.MAJORITY));

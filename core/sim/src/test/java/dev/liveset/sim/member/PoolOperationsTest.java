@@ -151,7 +151,7 @@ class PoolOperationsTest {
                         "hosts=h1,h7", "this pool has h1, h2, h3",
                         "hosts=", "hosts=all",
                         "order=first", "whole number",
-                        "memory=5", "not an amount of memory",
+                        "memory=5 kg", "not an amount of memory",
                         "name=db", "already named 'db'",
                         "unmanaged=yes", "cannot be set",
                         "cannot-start-on=h1", "cannot be set")
