@@ -48,6 +48,7 @@ public enum Refusal {
     NOT_SHUT_DOWN(Reason.WRONG_STATE, "VM %s is to run; shut it down first."),
     MAY_STILL_RUN(Reason.WRONG_STATE, "VM %s may still run on a host; wait until it is stopped everywhere."),
     START_HELD(Reason.WRONG_STATE, "VM %s cannot be started yet: %s."),
+    PAUSED(Reason.WRONG_STATE, "VM %s is paused or asleep on host %s; resume or wake it in the hypervisor there."),
     CANNOT_STOP(
             Reason.WRONG_STATE,
             "VM %s runs without an order of the pool on host %s, which cannot be told to stop it: it is "

@@ -401,7 +401,8 @@ public final class Member implements AutoCloseable {
      */
     public CompletableFuture<Void> addNetwork(Map<UUID, InetSocketAddress> addresses) {
         Map<UUID, InetSocketAddress> copy = Map.copyOf(addresses);
-        return commands.runIfNeeded("add a heartbeat network", null, onBegin -> editor.change(onBegin, pool -> Networks.with(pool, copy)));
+        return commands.runIfNeeded(
+                "add a heartbeat network", null, onBegin -> editor.change(onBegin, pool -> Networks.with(pool, copy)));
     }
 
     /**

@@ -233,9 +233,8 @@ final class TableEditor {
             startAgainWhereItIsMissed(record, view);
             Claim claim = assignmentFacts.assignedClaim(record, view);
             return claim != null && claim.problem() == Claim.Problem.PAUSED
-                    ? "VM " + record.name() + " is paused or asleep on host "
-                            + settings.name(record.assignment().host())
-                            + "; resume or wake it in the hypervisor there."
+                    ? Refusal.PAUSED.of(
+                            record.name(), settings.name(record.assignment().host()))
                     : null;
         }
         if (assignmentFacts.isEnded(vm, record.assignment(), view) && record.move() == null) {
