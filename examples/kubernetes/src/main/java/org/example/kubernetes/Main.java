@@ -36,6 +36,7 @@ public final class Main {
                 System.exit(0);
             } else if (args.length == 2 && args[0].equals("check")) {
                 Settings settings = Settings.read(Path.of(args[1]));
+                SystemdKubelet.requireGate(Path.of("/"));
                 settings.configure(linux.member()).checkTakeover();
                 if (settings.connect().node(settings.node()).isEmpty()) {
                     throw new IllegalArgumentException("The cluster has no node " + settings.node() + ".");

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A kubelet whose unit starts only while a file exists; see {@code deploy/kubelet.conf}. */
 final class SystemdKubelet implements Kubelet {
@@ -22,6 +23,22 @@ final class SystemdKubelet implements Kubelet {
         }
         this.permit = permit;
         this.cgroups = cgroups;
+    }
+
+    /** Throws unless the machine with this root directory has a kubelet that waits for the agent. */
+    static void requireGate(Path root) {
+        if (Stream.of("etc", "usr/local/lib", "usr/lib", "lib")
+                .noneMatch(place -> Files.exists(root.resolve(place + "/systemd/system/kubelet.service")))) {
+            throw new IllegalArgumentException(
+                    "This machine has no kubelet.service, so the agent cannot hold its kubelet"
+                            + " back. k3s, RKE2 and Harvester are not supported.");
+        }
+        for (String unit : List.of("kubelet.service", "shutdown.target")) {
+            Path file = Path.of("etc/systemd/system", unit + ".d", "liveset.conf");
+            if (!Files.exists(root.resolve(file))) {
+                throw new IllegalArgumentException("/" + file + " is missing. Install it as the README says.");
+            }
+        }
     }
 
     @Override

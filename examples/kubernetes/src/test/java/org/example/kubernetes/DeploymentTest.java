@@ -50,6 +50,20 @@ class DeploymentTest {
     }
 
     @Test
+    void shouldRefuseAKubeletThatDoesNotWaitForTheAgent() throws IOException {
+        for (String missing :
+                List.of("kubelet.service", "kubelet.service.d/liveset.conf", "shutdown.target.d/liveset.conf")) {
+            String message = assertThrows(IllegalArgumentException.class, () -> SystemdKubelet.requireGate(directory))
+                    .getMessage();
+            assertTrue(message.contains(missing), message);
+            Path file = directory.resolve("etc/systemd/system").resolve(missing);
+            Files.createDirectories(file.getParent());
+            Files.createFile(file);
+        }
+        SystemdKubelet.requireGate(directory);
+    }
+
+    @Test
     void shouldStayArmedWhileTheKubeletMayStartOrAContainerOutlivesIt() throws IOException {
         Files.createFile(directory.resolve("cgroup.controllers"));
         SystemdKubelet kubelet = new SystemdKubelet(directory.resolve("permit"), directory);
