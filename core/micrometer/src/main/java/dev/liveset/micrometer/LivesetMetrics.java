@@ -8,6 +8,7 @@ import dev.liveset.member.Member;
 import dev.liveset.member.Problem;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.NullMarked;
 public final class LivesetMetrics implements MeterBinder, AutoCloseable {
     private final Member member;
     private final Tags tags;
-    private final List<JournalListener> listeners = new CopyOnWriteArrayList<>();
+    /** Each undoes one registration. */
+    private final List<Runnable> removals = new CopyOnWriteArrayList<>();
 
     /** Creates a binder for a member, which need not have joined yet. */
     public LivesetMetrics(Member member) {
@@ -81,18 +83,31 @@ public final class LivesetMetrics implements MeterBinder, AutoCloseable {
                                 "failures.tolerated",
                                 "Host failures that the pool can tolerate now; only the master knows it.",
                                 status -> status.planExistsFor() < 0 ? Double.NaN : status.planExistsFor()))
-                .forEach(gauge -> gauge.register(registry));
+                .forEach(gauge -> own(registry, gauge.register(registry)));
         for (String state : List.of("runs", "waits", "down")) {
-            known("vms", "VMs by state: runs (running), waits (down) or down (stopped).", status -> vms(status, state))
-                    .tag("state", state)
-                    .register(registry);
+            own(
+                    registry,
+                    known(
+                                    "vms",
+                                    "VMs by state: runs (running), waits (down) or down (stopped).",
+                                    status -> vms(status, state))
+                            .tag("state", state)
+                            .register(registry));
         }
         for (Problem.Severity severity : Problem.Severity.values()) {
-            gauge("problems", "Problems that were raised and have not ended.", () -> problems(severity))
-                    .tag("severity", label(severity))
-                    .register(registry);
+            own(
+                    registry,
+                    gauge("problems", "Problems that were raised and have not ended.", () -> problems(severity))
+                            .tag("severity", label(severity))
+                            .register(registry));
         }
         countEvents(registry);
+    }
+
+    /** A registry keeps the first meter of a name, so one that stayed would hide that of the next member. */
+    private <M extends Meter> M own(MeterRegistry registry, M meter) {
+        removals.add(() -> registry.remove(meter));
+        return meter;
     }
 
     private void countEvents(MeterRegistry registry) {
@@ -100,14 +115,16 @@ public final class LivesetMetrics implements MeterBinder, AutoCloseable {
         for (JournalEvent.Type type : JournalEvent.Type.values()) {
             counters.put(
                     type,
-                    Counter.builder("liveset.events")
-                            .description("Events of the whole pool that this process has learned of.")
-                            .tags(tags)
-                            .tag("type", label(type))
-                            .register(registry));
+                    own(
+                            registry,
+                            Counter.builder("liveset.events")
+                                    .description("Events of the whole pool that this process has learned of.")
+                                    .tags(tags)
+                                    .tag("type", label(type))
+                                    .register(registry)));
         }
         JournalListener listener = event -> counters.get(event.type()).increment();
-        listeners.add(listener);
+        removals.add(() -> member.journal().removeListener(listener));
         member.journal().addListener(listener);
     }
 
@@ -143,9 +160,10 @@ public final class LivesetMetrics implements MeterBinder, AutoCloseable {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Stops counting events. The member keeps running. */
+    /** Removes the meters from their registries. The member keeps running. */
     @Override
     public void close() {
-        listeners.forEach(member.journal()::removeListener);
+        removals.forEach(Runnable::run);
+        removals.clear();
     }
 }

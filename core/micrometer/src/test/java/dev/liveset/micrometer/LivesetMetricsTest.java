@@ -8,11 +8,27 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class LivesetMetricsTest {
     private final MeterRegistry registry = new SimpleMeterRegistry();
+
+    @Test
+    void shouldMakeRoomForTheMetersOfTheNextMember() {
+        try (TestPool pool = TestPool.of(2)) {
+            try (LivesetMetrics first = new LivesetMetrics(pool.member("h2"))) {
+                first.bindTo(registry);
+                pool.await(pool.member("h2").leave());
+            }
+            assertEquals(List.of(), registry.getMeters());
+            try (LivesetMetrics next = new LivesetMetrics(pool.member("h1"))) {
+                next.bindTo(registry);
+                assertEquals(1, registry.get("liveset.online").gauge().value());
+            }
+        }
+    }
 
     @Test
     void shouldShowAFailoverAndAgreeWithTheMetricsText() {
