@@ -65,6 +65,11 @@ final class Secrets {
         try {
             if (!Files.exists(file)) {
                 KeyPair fresh = newKeyPair();
+                if (fresh.getPrivate().getEncoded() == null) {
+                    throw Invitation.invalid(
+                            "This Java does not let a private key be saved, as in FIPS mode, so this"
+                                    + " machine cannot use an invitation. Add the host by its address, and copy the pool's key.");
+                }
                 String text = publicKey(fresh) + "\n" + hex(fresh.getPrivate().getEncoded()) + "\n";
                 AtomicFiles.publish(file, text.getBytes(UTF_8), "rw-------");
             }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 
 /** Replaces files so that a reader sees either the old or the new content. */
 public final class AtomicFiles {
@@ -70,6 +71,20 @@ public final class AtomicFiles {
             sync(directoryOf(file));
         } catch (IOException e) {
             // Some network file systems cannot sync a directory. Their servers have made the rename durable.
+            if (!isUnsupported(e)) {
+                throw e;
+            }
+        }
+    }
+
+    /** Java gives the error only as text in the user's language. Linux cannot sync /dev/null either, which shows the text. */
+    static boolean isUnsupported(IOException failure) {
+        try {
+            sync(Path.of("/dev/null"));
+            return false;
+        } catch (IOException e) {
+            return Objects.equals(e.getMessage(), failure.getMessage())
+                    || "Operation not supported".equals(failure.getMessage());
         }
     }
 

@@ -1,7 +1,9 @@
 package dev.liveset.runtime.files;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class AtomicFilesTest {
@@ -21,6 +25,14 @@ class AtomicFilesTest {
         AtomicFiles.replace(directory.resolve("state"), new byte[] {'x'});
         assertEquals("x", Files.readString(directory.resolve("state")));
         assertEquals(List.of("state"), List.of(directory.toFile().list()));
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldTellADirectoryThatCannotBeSyncedFromAFailingDisk() {
+        assertTrue(
+                AtomicFiles.isUnsupported(assertThrows(IOException.class, () -> AtomicFiles.sync(Path.of("/proc")))));
+        assertFalse(AtomicFiles.isUnsupported(new IOException("Input/output error")));
     }
 
     @Test
