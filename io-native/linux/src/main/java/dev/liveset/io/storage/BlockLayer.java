@@ -41,6 +41,17 @@ record BlockLayer(Path directory, boolean isPath) {
         return find("/(rport-[^/]+)/");
     }
 
+    /** With NVMe's own multipath, the disk belongs to a subsystem, whose controllers may also be local. */
+    boolean isNvmeOverFabrics() throws IOException {
+        Optional<String> subsystem = find("^(.*/nvme-subsys\\d+)/");
+        for (Path entry : subsystem.isPresent() ? Sysfs.list(Path.of(subsystem.get())) : List.<Path>of()) {
+            if (Sysfs.text(entry.resolve("transport")).matches("tcp|rdma|fc")) {
+                return true;
+            }
+        }
+        return find("/(nvme-fabrics)/").isPresent();
+    }
+
     Optional<String> rbdId() {
         return find("/rbd(\\d+)(p\\d+)?$");
     }

@@ -28,6 +28,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class HostStorage {
+    /** With bg, systemd waits for the server without a limit, but no longer orders the mount before any service. */
+    private static final String AWAIT_SERVER = "bg,x-systemd.before=liveset.service";
+
     private final Path root;
     private final Path classes;
 
@@ -104,6 +107,12 @@ public final class HostStorage {
 
     private Optional<StorageFinding> examinePaths(Path statefile, Timings timings) {
         try {
+            if (isNvmeOverFabrics(statefile)) {
+                return Optional.of(new StorageFinding(
+                        false,
+                        "The statefile is on NVMe over Fabrics, whose path failover is not checked.",
+                        "Cut one path while 'liveset storage check' runs, and use timings that it accepts."));
+            }
             return pathFailover(statefile)
                     .flatMap(paths -> paths.against(timings)
                             .map(why -> new StorageFinding(
@@ -115,6 +124,15 @@ public final class HostStorage {
             return Optional.of(new StorageFinding(
                     false, "The path failover settings could not be read: " + e.getMessage() + ".", ""));
         }
+    }
+
+    private boolean isNvmeOverFabrics(Path path) throws IOException {
+        for (BlockLayer layer : layers(path)) {
+            if (layer.isNvmeOverFabrics()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Optional<StorageFinding> examineRbd(Path statefile) throws IOException {
@@ -173,6 +191,7 @@ public final class HostStorage {
     public List<StorageFinding> examineBoot(Path path) throws IOException {
         StorageAtBoot boot = new StorageAtBoot(root);
         MountTable.Entry mount = mount(path);
+        boolean isNfs = mount.type().matches("nfs4?");
         List<StorageFinding> findings = new ArrayList<>();
         if (isLocal(path)) {
             findings.add(new StorageFinding(
@@ -181,13 +200,26 @@ public final class HostStorage {
             String options = mount.options().stream()
                     .filter(option -> option.matches("vers=3|nolock|local_lock=(all|posix)"))
                     .map(option -> "," + option)
-                    .collect(Collectors.joining("", "defaults,_netdev", ""));
+                    .collect(Collectors.joining("", "defaults,_netdev", isNfs ? "," + AWAIT_SERVER : ""));
             String line = String.join(
                     " ", mount.source(), mount.point().toString().replace(" ", "\\040"), mount.type(), options, "0 0");
             findings.add(new StorageFinding(
                     true,
                     mount.point() + " is not mounted at boot.",
                     "Add it: echo " + ShellWords.quote(line) + " >> /etc/fstab"));
+        } else if (!isDevice(path) && isNfs && boot.givesUp(mount.point())) {
+            findings.add(new StorageFinding(
+                    false,
+                    mount.point()
+                            + " stays unmounted, and the VMs down, if its server boots 90 s later than this host.",
+                    "Add these options to its line in /etc/fstab, with the name of the unit that runs Liveset: "
+                            + AWAIT_SERVER));
+        }
+        if (isNvmeOverFabrics(path)) {
+            findings.add(new StorageFinding(
+                    false,
+                    "It is not checked whether this host connects to the NVMe target of " + path + " at boot.",
+                    "Reboot it once while it has no VMs."));
         }
         for (String target : boot.manualTargets(layers(path))) {
             findings.add(new StorageFinding(

@@ -10,25 +10,37 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Finds out whether the machine with this root directory attaches storage again after a reboot. */
 record StorageAtBoot(Path root) {
+    private static final String AUTOMOUNT = "x-systemd.automount";
+
     /** Whether fstab, an automounter or an enabled systemd unit mounts it. */
     boolean mounts(Path point, List<MountTable.Entry> mounted) throws IOException {
-        for (String line : MountTable.lines(root.resolve("etc/fstab"))) {
-            String[] words = line.strip().split("\\s+", -1);
-            if (words.length >= 4
-                    && !words[0].startsWith("#")
-                    && MountTable.path(words[1]).equals(Optional.of(point))) {
-                List<String> options = List.of(words[3].split(",", -1));
-                if (!options.contains("noauto") || options.contains("x-systemd.automount")) {
-                    return true;
-                }
-            }
+        if (fstab(point).anyMatch(options -> !options.contains("noauto") || options.contains(AUTOMOUNT))) {
+            return true;
         }
         return point.getNameCount() == 0
                 || mounted.stream().anyMatch(other -> other.type().equals("autofs") && point.startsWith(other.point()))
                 || SystemdUnits.isEnabled(root, unitOf(point));
+    }
+
+    /** Whether the NFS mount has a line in fstab that systemd tries for only 90 s. */
+    boolean givesUp(Path point) {
+        return fstab(point)
+                .anyMatch(options -> options.stream()
+                        .noneMatch(option -> option.matches("bg|noauto|" + AUTOMOUNT + "|x-systemd.mount-timeout=.*")));
+    }
+
+    /** Returns the options of each line for the mount point. */
+    private Stream<List<String>> fstab(Path point) {
+        return MountTable.lines(root.resolve("etc/fstab")).stream()
+                .map(line -> line.strip().split("\\s+", -1))
+                .filter(words -> words.length >= 4
+                        && !words[0].startsWith("#")
+                        && MountTable.path(words[1]).equals(Optional.of(point)))
+                .map(words -> List.of(words[3].split(",", -1)));
     }
 
     private static String unitOf(Path point) {

@@ -63,9 +63,7 @@ class HostStorageTest {
 
     @Test
     void shouldKnowWhichStorageIsSharedAndComesBack() throws IOException {
-        write(
-                "etc/fstab",
-                "nas:/a /nowhere/nfs\\040a/ nfs4 defaults 0 0\nh1:/v /nowhere/gluster glusterfs noauto 0 0\n");
+        write("etc/fstab", "nas:/a /nowhere/nfs\\040a/ nfs4 bg 0 0\nh1:/v /nowhere/gluster glusterfs noauto 0 0\n");
         assertTrue(storage.isLocal(on("")));
         assertEquals(PoolConfig.Policy.MAJORITY, storage.policyFor(on("gluster")));
         assertEquals(PoolConfig.Policy.XENSERVER, storage.policyFor(on("my-nfs")));
@@ -75,6 +73,32 @@ class HostStorageTest {
         assertTrue(storage.examineBoot(on("v3/nolock")).get(0).fix().contains("_netdev,vers=3,nolock"));
         link("etc/systemd/system/remote-fs.target.wants/nowhere-my\\x2dnfs.mount", Path.of("unit"));
         assertEquals(List.of(), storage.examineBoot(on("my-nfs")));
+    }
+
+    @Test
+    void shouldWarnOfAnNfsMountThatDoesNotWaitForItsServer() throws IOException {
+        assertTrue(storage.examineBoot(on("v3")).get(0).fix().contains(",bg,x-systemd.before=liveset.service"));
+        write("etc/fstab", "nas:/c /nowhere/v3 nfs vers=3,hard,_netdev 0 0\n");
+        StorageFinding found = storage.examineBoot(on("v3")).get(0);
+        assertTrue(!found.isProblem() && found.what().contains("90 s"), found::toString);
+        write("etc/fstab", "nas:/c /nowhere/v3 nfs vers=3,x-systemd.automount 0 0\n");
+        assertEquals(List.of(), storage.examineBoot(on("v3")));
+    }
+
+    @Test
+    void shouldSayThatNvmeOverFabricsIsNotChecked() throws IOException {
+        String subsystem = "sys/devices/virtual/nvme-subsystem/nvme-subsys3/";
+        link("sys/class/block/nvme73n1", write(subsystem + "nvme73n1/dev", "").getParent());
+        Path disk = Path.of("/dev/nvme73n1");
+        write(subsystem + "nvme73/transport", "pcie\n");
+        assertEquals(List.of(), storage.examineStatefile(disk, TimingPresets.balanced()));
+        write(subsystem + "nvme73/transport", "tcp\n");
+        assertTrue(storage.examineStatefile(disk, TimingPresets.balanced())
+                .get(0)
+                .what()
+                .contains("not checked"));
+        assertTrue(storage.examineBoot(disk).get(0).what().contains("not checked"));
+        assertTrue(storage.allows(disk, TimingPresets.balanced()));
     }
 
     @Test
