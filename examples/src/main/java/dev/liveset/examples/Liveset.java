@@ -3,7 +3,7 @@ package dev.liveset.examples;
 import dev.liveset.daemon.admin.NativeLibrary;
 import dev.liveset.daemon.cli.XeCommand;
 import dev.liveset.daemon.fence.FenceAgentCommand;
-import dev.liveset.daemon.support.Programs;
+import dev.liveset.io.JavaInstallation;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
@@ -34,7 +34,7 @@ public final class Liveset implements Runnable {
      * @param arguments the command line; {@code --help} lists what it takes
      */
     public static void main(String[] arguments) {
-        Programs.launchWithoutHelper();
+        JavaInstallation.outliveUpdates();
         NativeLibrary.preferInstalled();
         if (Utf8Streams.isAsciiLocale()) {
             Utf8Streams.enable();

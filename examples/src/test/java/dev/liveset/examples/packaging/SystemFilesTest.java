@@ -1,6 +1,5 @@
 package dev.liveset.examples.packaging;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.daemon.admin.InstalledFiles;
@@ -31,18 +30,6 @@ class SystemFilesTest {
         shell.environment().put("PATH", root + ":/usr/bin:/bin");
         return new String(
                 shell.redirectErrorStream(true).start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    }
-
-    @Test
-    void theUnitLoadsOnlyTheDriverThatTheDrillUsed() throws IOException {
-        standIn("modprobe");
-        String script = InstalledFiles.unit("jar", "liveset")
-                .replaceFirst("(?s).*\nExecStartPre=-([^\n]*).*", "$1")
-                .replace("/var/lib/liveset/", "");
-        assertEquals("", run(script));
-        assertEquals("", run("echo driver iTCO_wdt >drill; " + script));
-        assertEquals("modprobe softdog\n", run("echo driver Software Watchdog >drill; " + script));
-        assertEquals("modprobe xen_wdt\n", run("echo driver xen_wdt >drill; " + script));
     }
 
     @Test

@@ -26,8 +26,16 @@ import java.util.UUID;
  * @param delayMillis how long after the last feed the machine was last seen alive
  * @param bootId the ID of the boot in which the drill ran
  * @param detail why the drill passed or failed
+ * @param module the driver's kernel module; empty if it is unknown or built in
  */
-record DrillRecord(State state, String identity, int timeoutSeconds, long delayMillis, String bootId, String detail) {
+record DrillRecord(
+        State state,
+        String identity,
+        int timeoutSeconds,
+        long delayMillis,
+        String bootId,
+        String detail,
+        String module) {
     enum State {
         /** The drill is feeding the device, to check that this keeps it from firing. */
         FEEDING,
@@ -44,12 +52,25 @@ record DrillRecord(State state, String identity, int timeoutSeconds, long delayM
     private static final String HEADER = "liveset-fire-drill 1";
     private static final Set<String> KEYS = Set.of("state", "driver", "timeout-s", "delay-ms", "boot", "detail");
 
+    /** Earlier releases reject a key that they do not know, but skip a line without a space. */
+    static final String MODULE = "module=";
+
+    DrillRecord(State state, String identity, int timeoutSeconds, long delayMillis, String bootId, String detail) {
+        this(state, identity, timeoutSeconds, delayMillis, bootId, detail, WatchdogDriver.byIdentity(identity));
+    }
+
+    DrillRecord withModule(String name) {
+        return name.matches("\\w[\\w-]{0,59}")
+                ? new DrillRecord(state, identity, timeoutSeconds, delayMillis, bootId, detail, name)
+                : this;
+    }
+
     DrillRecord alive(long millisSinceFeed) {
-        return new DrillRecord(State.STARVING, identity, timeoutSeconds, millisSinceFeed, bootId, detail);
+        return new DrillRecord(State.STARVING, identity, timeoutSeconds, millisSinceFeed, bootId, detail, module);
     }
 
     DrillRecord ended(State end, String why) {
-        return new DrillRecord(end, identity, timeoutSeconds, delayMillis, bootId, why);
+        return new DrillRecord(end, identity, timeoutSeconds, delayMillis, bootId, why, module);
     }
 
     /** How long after its timeout the device fired; 0 if it was on time. */
@@ -91,7 +112,8 @@ record DrillRecord(State state, String identity, int timeoutSeconds, long delayM
 
     private String text() {
         return HEADER + "\nstate " + state + "\ndriver " + line(identity) + "\ntimeout-s " + timeoutSeconds
-                + "\ndelay-ms " + delayMillis + "\nboot " + bootId + "\ndetail " + line(detail) + "\n";
+                + "\ndelay-ms " + delayMillis + "\nboot " + bootId + "\ndetail " + line(detail) + "\n"
+                + (module.isEmpty() ? "" : MODULE + module + "\n");
     }
 
     private static String line(String text) {
@@ -128,10 +150,13 @@ record DrillRecord(State state, String identity, int timeoutSeconds, long delayM
         if (!lines[0].equals(HEADER)) {
             throw wrong(file, "its first line is not '" + HEADER + "'");
         }
+        String module = "";
         for (int i = 1; i < lines.length; i++) {
             int blank = lines[i].indexOf(' ');
             if (blank > 0) {
                 values.put(lines[i].substring(0, blank), lines[i].substring(blank + 1));
+            } else if (lines[i].startsWith(MODULE)) {
+                module = lines[i].substring(MODULE.length());
             }
         }
         if (!values.keySet().equals(KEYS)) {
@@ -139,12 +164,13 @@ record DrillRecord(State state, String identity, int timeoutSeconds, long delayM
         }
         try {
             return new DrillRecord(
-                    State.valueOf(values.get("state")),
-                    values.get("driver"),
-                    Integer.parseInt(values.get("timeout-s")),
-                    Long.parseLong(values.get("delay-ms")),
-                    UUID.fromString(values.get("boot")).toString(),
-                    values.get("detail"));
+                            State.valueOf(values.get("state")),
+                            values.get("driver"),
+                            Integer.parseInt(values.get("timeout-s")),
+                            Long.parseLong(values.get("delay-ms")),
+                            UUID.fromString(values.get("boot")).toString(),
+                            values.get("detail"))
+                    .withModule(module);
         } catch (IllegalArgumentException e) {
             throw wrong(file, e.getMessage());
         }

@@ -92,7 +92,8 @@ public final class FireDrill {
         WatchdogDevice device = opener.open();
         refuseOtherKind(device);
         int seconds = set(device, timeoutSeconds);
-        DrillRecord drill = new DrillRecord(State.FEEDING, device.identity(), seconds, 0, bootId, "not ended");
+        DrillRecord drill = new DrillRecord(State.FEEDING, device.identity(), seconds, 0, bootId, "not ended")
+                .withModule(opener.module(device.identity()));
         try {
             drill.store(record);
             says.accept("the device is " + device.identity() + ", set to " + seconds + " s; it is fed past that");
@@ -150,6 +151,21 @@ public final class FireDrill {
         device.disable();
         device.writeMagic();
         device.close();
+    }
+
+    /**
+     * Loads the kernel module that the drill has used, if the device does not exist. {@link HardwareWatchdog} and
+     * {@link WatchdogProof} do this themselves. Blocks for up to 10 s, and only logs a failure.
+     *
+     * @throws LivesetException if the record is damaged
+     */
+    public void loadDriver() {
+        if (!opener.exists()) {
+            DrillRecord.load(record)
+                    .map(DrillRecord::module)
+                    .filter(module -> !module.isEmpty())
+                    .ifPresent(opener::load);
+        }
     }
 
     /**

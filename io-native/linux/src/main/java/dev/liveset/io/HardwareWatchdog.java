@@ -80,8 +80,13 @@ public final class HardwareWatchdog implements Watchdog {
         this.nanoClock = nanoClock;
     }
 
-    /** Returns a watchdog for the configured device. The device is not opened until {@link #arm} is called. */
+    /**
+     * Returns a watchdog for the configured device, and {@linkplain FireDrill#loadDriver loads its driver} if necessary.
+     * The device is not opened until {@link #arm} is called.
+     */
     public static HardwareWatchdog of(HardwareWatchdogConfig config) {
+        config.drillRecord()
+                .ifPresent(record -> FireDrill.of(config.device(), record).loadDriver());
         return new HardwareWatchdog(
                 config,
                 new LinuxWatchdogOpener(config.device(), Path.of("/sys/class/watchdog")),

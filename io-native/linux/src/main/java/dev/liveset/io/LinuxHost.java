@@ -73,7 +73,9 @@ public final class LinuxHost {
      *   <li>the state directory, and the run directory {@code /run/liveset};
      *   <li>a statefile that may be a block device or a file;
      *   <li>real-time priority for its agent. The whole process is locked in RAM, and is among the last to be killed when
-     *       memory runs out; see {@link ProcessCare}.
+     *       memory runs out; see {@link ProcessCare};
+     *   <li>protection against an update of Java and a full disk, which sets two system properties; see
+     *       {@link JavaInstallation}.
      * </ul>
      *
      * <p>If you replace the watchdog with a {@link KeeperWatchdog}, the member starts only if its hypervisor overrides
@@ -82,11 +84,14 @@ public final class LinuxHost {
      * @throws LivesetException if this system is not supported
      */
     public Member.Builder member() {
+        JavaInstallation.outliveUpdates();
+        JavaInstallation.keepNativeLibraryIn(directory);
         BootClock clock = new BootClock();
         Set<String> warned = ConcurrentHashMap.newKeySet();
         return Member.builder()
                 .directory(directory)
                 .runDirectory(RUN_DIRECTORY)
+                .problems(JavaInstallation::problems)
                 .statefiles(place -> openStatefile(Path.of(place)))
                 .watchdog(() -> HardwareWatchdog.of(watchdog.provenBy(drillRecord())))
                 .customize(host -> host.clock(clock).assumeNothing())

@@ -36,6 +36,16 @@ record LinuxWatchdogOpener(Path device, Path classDirectory) implements Watchdog
     }
 
     @Override
+    public String module(String identity) {
+        return WatchdogDriver.module(sysfs(), identity);
+    }
+
+    @Override
+    public void load(String module) {
+        WatchdogDriver.load(module);
+    }
+
+    @Override
     public boolean exists() {
         return Files.exists(device);
     }
@@ -76,13 +86,16 @@ record LinuxWatchdogOpener(Path device, Path classDirectory) implements Watchdog
         return text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
     }
 
+    /** The first watchdog has two names, and sysfs has only the numbered one. */
+    private Path sysfs() {
+        String name = device.getFileName().toString();
+        return classDirectory.resolve(name.equals("watchdog") ? "watchdog0" : name);
+    }
+
     /** Returns an empty string if the kernel does not publish the attribute. */
     private String attribute(String attribute) {
-        // The first watchdog has two names, and sysfs has only the numbered one.
-        String name = device.getFileName().toString();
-        String numbered = name.equals("watchdog") ? "watchdog0" : name;
         try {
-            return Files.readString(classDirectory.resolve(numbered).resolve(attribute), StandardCharsets.ISO_8859_1)
+            return Files.readString(sysfs().resolve(attribute), StandardCharsets.ISO_8859_1)
                     .strip();
         } catch (IOException e) {
             return "";

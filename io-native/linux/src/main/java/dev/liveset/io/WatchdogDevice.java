@@ -81,6 +81,14 @@ interface WatchdogDevice {
             return 0;
         }
 
+        /** The kernel module of the device, which has this identity; empty if unknown. */
+        default String module(String identity) {
+            return "";
+        }
+
+        /** Loads a kernel module. A failure shows in {@link #exists}. */
+        default void load(String module) {}
+
         /** Whether the device exists. */
         boolean exists();
 

@@ -93,7 +93,9 @@ final class WatchdogExamination {
         }
         Path record = config.drillRecord().get();
         facts.add("fire drill's record " + record + (Files.exists(record) ? "" : " (there is none)"));
-        return new FireDrill(opener, record, FireDrill.bootId(), System::nanoTime, nanos -> {}).outcome();
+        FireDrill drill = new FireDrill(opener, record, FireDrill.bootId(), System::nanoTime, nanos -> {});
+        drill.loadDriver();
+        return drill.outcome();
     }
 
     private void find(WatchdogDoubt doubt, String sentence) {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the watchdog drivers that the kernel does not load by itself, because they have no hardware. */
+/** Checks that a watchdog's driver suits the machine, and is there after a reboot. */
 @NullMarked
 public final class WatchdogModules {
     private static final String SOFTWARE_MODULE = "softdog";
@@ -36,33 +36,34 @@ public final class WatchdogModules {
      * Checks that the first watchdog's module suits this host, and is loaded at boot.
      *
      * @param root the root of the file system that holds {@code /sys} and {@code /etc}
-     * @param drill the absolute path of a drill record whose driver your service loads itself, or null
+     * @param drill the absolute path of the drill record that the host uses, whose driver it loads itself, or null
      */
     public static List<Finding> check(Path root, boolean isXen, @Nullable Path drill) throws IOException {
-        Path file = root.resolve("sys/class/watchdog/watchdog0/identity");
+        Path sysfs = root.resolve("sys/class/watchdog/watchdog0");
+        Path file = sysfs.resolve("identity");
         String identity = Files.exists(file) ? Files.readString(file).strip() : "";
-        String module = identity.startsWith("Software Watchdog") ? SOFTWARE_MODULE : identity;
+        String module = WatchdogDriver.module(sysfs, identity);
         List<Finding> findings = new ArrayList<>();
         if (module.equals(SOFTWARE_MODULE) && isXen) {
             findings.add(Finding.warning(
                     "softdog cannot stop the guests if dom0 hangs, but Xen's watchdog can.",
                     "Replace softdog with xen_wdt in /etc/modules, reboot, and repeat the drill."));
         }
-        if (List.of(SOFTWARE_MODULE, XEN_MODULE).contains(module)
-                && Files.exists(root.resolve("sys/module/" + module + "/initstate"))
+        String drilled = DrillRecord.MODULE
+                + module
+                + (WatchdogDriver.byIdentity(identity).equals(module) ? "|driver " + Pattern.quote(identity) : "");
+        if (Files.exists(root.resolve("sys/module/" + module + "/initstate"))
                 && (drill == null
-                        || !hasLine(
-                                "driver " + Pattern.quote(identity),
-                                root,
-                                drill.toString().substring(1)))) {
+                        || !hasLine("(" + drilled + ")", root, drill.toString().substring(1)))) {
             if (hasLine("blacklist\\s+" + module, root, "etc/modprobe.d", "lib/modprobe.d", "usr/lib/modprobe.d")) {
                 findings.add(Finding.problem(
                         "The " + module + " module is blacklisted, so it is not loaded at boot.",
                         drill == null
-                                ? "Let the service run modprobe before it starts."
+                                ? "Run the drill, and give its record to the host, which then loads the module."
                                 : "Liveset loads it if the record of its drill is in " + drill
                                         + ". Copy the record there, or run the drill."));
-            } else if (!hasLine(module, root, "etc/modules-load.d", "etc/modules")) {
+            } else if (List.of(SOFTWARE_MODULE, XEN_MODULE).contains(module)
+                    && !hasLine(module, root, "etc/modules-load.d", "etc/modules")) {
                 findings.add(Finding.problem(
                         "The " + module + " module is not loaded at boot.",
                         "Add it: echo " + module + " >> /etc/modules"));

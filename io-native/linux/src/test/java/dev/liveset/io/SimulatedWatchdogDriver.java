@@ -16,6 +16,7 @@ final class SimulatedWatchdogDriver implements WatchdogDevice.Opener, WatchdogDe
     int options = MAGICCLOSE | KEEPALIVEPING;
     boolean settable = true;
     boolean nowayout;
+    boolean isLoaded = true;
     boolean disableWorks = true;
     /** Timeouts are rounded up to a multiple of this. */
     int stepSeconds = 1;
@@ -107,7 +108,17 @@ final class SimulatedWatchdogDriver implements WatchdogDevice.Opener, WatchdogDe
 
     @Override
     public boolean exists() {
-        return true;
+        return isLoaded;
+    }
+
+    @Override
+    public String module(String identity) {
+        return "simulated_wdt";
+    }
+
+    @Override
+    public void load(String module) {
+        isLoaded |= module.equals("simulated_wdt");
     }
 
     @Override

@@ -82,6 +82,30 @@ class WatchdogProofTest {
     }
 
     @Test
+    void shouldLoadTheModuleOfTheDrillThatTheBootHasLeftOut() {
+        driver.isLoaded = false;
+        drillInBoot(1).loadDriver();
+        assertFalse(driver.exists());
+        passDrill();
+        drillInBoot(3).loadDriver();
+        assertTrue(driver.exists());
+    }
+
+    @Test
+    void shouldKnowTheModuleOfAnEarlierReleasesRecordAndLoadNoOption() throws IOException {
+        String released =
+                "liveset-fire-drill 1\nstate PASSED\ndriver Software Watchdog\ntimeout-s 6\ndelay-ms 5950\nboot "
+                        + new UUID(0, 1) + "\ndetail in time\n";
+        for (String text : List.of(released, released + "module=--remove\n")) {
+            assertEquals(
+                    "softdog",
+                    DrillRecord.load(Files.writeString(record, text))
+                            .orElseThrow()
+                            .module());
+        }
+    }
+
+    @Test
     void shouldArmAfterAFireDrillThatResetTheMachineInTime() {
         passDrill();
         DrillRecord drill = drillInBoot(3).outcome().orElseThrow();

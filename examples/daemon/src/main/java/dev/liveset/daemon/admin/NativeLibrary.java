@@ -4,6 +4,8 @@ import com.sun.jna.Native;
 import com.sun.jna.Platform;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /**
  * The installed copy of JNA's native library. Without it, JNA unpacks the library at every start, so a daemon could
@@ -20,9 +22,11 @@ public final class NativeLibrary {
 
     private NativeLibrary() {}
 
-    /** Makes JNA try the installed copy first. Call this before the first native call. */
+    /** Makes JNA use the installed copy, if there is one. Call this before the first native call. */
     public static void preferInstalled() {
-        System.getProperties().putIfAbsent("jna.boot.library.path", "/" + DIRECTORY);
+        if (Files.exists(Path.of("/", FILE))) {
+            System.getProperties().putIfAbsent("jna.boot.library.path", "/" + DIRECTORY);
+        }
     }
 
     static byte[] content() throws IOException {

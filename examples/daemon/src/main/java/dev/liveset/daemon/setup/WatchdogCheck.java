@@ -33,7 +33,7 @@ final class WatchdogCheck {
         if (!Files.exists(device)) {
             return WatchdogModules.missing(device, XenHost.find(root).isPresent());
         }
-        Path record = settings.path("watchdog-proof").orElse(Path.of(StatePaths.DEFAULT_DRILL));
+        Path record = record(settings);
         FireDrill last = FireDrill.of(device, record);
         if (last.hasPassed()) {
             return Finding.ok("The watchdog " + device + " has passed its drill.");
@@ -49,12 +49,18 @@ final class WatchdogCheck {
                 "The drill RESETS the machine, so run it while no VM runs here: " + drill);
     }
 
+    private static Path record(Settings settings) {
+        return settings.path("watchdog-proof").orElse(Path.of(StatePaths.DEFAULT_DRILL));
+    }
+
     static List<Finding> driver(Path root) throws IOException {
         return WatchdogModules.check(root, XenHost.find(root).isPresent(), Path.of(StatePaths.DEFAULT_DRILL));
     }
 
     /** Returns why a daemon would refuse to arm the watchdog. This opens the device briefly. */
     static Optional<Finding> beforeUse(Settings settings, Timings timings, Path root) {
+        settings.path("watchdog-device")
+                .ifPresent(device -> FireDrill.of(device, record(settings)).loadDriver());
         Finding drill = of(settings, timings, root);
         if (drill.level() == Finding.Level.PROBLEM) {
             return Optional.of(drill);

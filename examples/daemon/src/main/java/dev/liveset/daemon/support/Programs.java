@@ -20,18 +20,6 @@ public final class Programs {
     private Programs() {}
 
     /**
-     * Keeps this process able to start programs after an update of Java. By default, a JVM starts them through a helper
-     * in its installation, which refuses a JVM of another build. Call this before the first program starts.
-     */
-    public static void launchWithoutHelper() {
-        if (System.getProperty("os.name").equals("Linux")) {
-            // VFORK is cheaper, but deprecated since Java 25.
-            String mechanism = Runtime.version().feature() < 25 ? "VFORK" : "FORK";
-            System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", mechanism);
-        }
-    }
-
-    /**
      * Returns a builder for the command. Java passes a character that the locale lacks as a question mark, so a shell
      * then produces the UTF-8 bytes and replaces itself with the program.
      */

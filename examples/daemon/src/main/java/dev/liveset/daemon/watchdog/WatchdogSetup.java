@@ -2,8 +2,10 @@ package dev.liveset.daemon.watchdog;
 
 import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.fencing.Watchdog;
+import dev.liveset.io.BootClock;
 import dev.liveset.io.HardwareWatchdog;
 import dev.liveset.io.HardwareWatchdogConfig;
+import dev.liveset.io.JavaInstallation;
 import dev.liveset.io.KeeperConfig;
 import dev.liveset.io.KeeperWatchdog;
 import dev.liveset.io.LinuxHost;
@@ -59,12 +61,15 @@ public final class WatchdogSetup {
      * @param hardware the machine's watchdog, null for a keeper
      */
     public static Member.Builder member(Path stateDirectory, HardwareWatchdogConfig hardware) {
-        return hardware == null
-                ? Member.builder().directory(stateDirectory)
-                : LinuxHost.in(stateDirectory)
-                        .withWatchdog(hardware)
-                        .withWarnings(System.err::println)
-                        .member();
+        if (hardware != null) {
+            return LinuxHost.in(stateDirectory)
+                    .withWatchdog(hardware)
+                    .withWarnings(System.err::println)
+                    .member();
+        }
+        JavaInstallation.keepNativeLibraryIn(stateDirectory);
+        var unused = new BootClock(); // JNA loads only once, so a process in which that fails must end, and not retry.
+        return Member.builder().directory(stateDirectory).problems(JavaInstallation::problems);
     }
 
     /** Prepares the watchdog for the next agent. */

@@ -116,6 +116,21 @@ class XenSetupTest {
     }
 
     @Test
+    void shouldReportABlacklistedHardwareDriverUnlessTheDrillNamesIt() throws IOException {
+        dom0.write("sys/class/watchdog/watchdog0/identity", "HPE iLO2+ HW Watchdog Timer\n");
+        dom0.write("sys/module/hpwdt/initstate", "live\n");
+        Path driver = Files.createDirectories(root.resolve("sys/class/watchdog/watchdog0/device/driver"));
+        Files.createSymbolicLink(driver.resolve("module"), root.resolve("sys/module/hpwdt"));
+        assertEquals(List.of(), WatchdogCheck.driver(root));
+
+        dom0.write("usr/lib/modprobe.d/kernel.conf", "blacklist hpwdt\n");
+        dom0.write("var/lib/liveset/drill", "driver HPE iLO2+ HW Watchdog Timer\n");
+        assertTrue(WatchdogCheck.driver(root).get(0).what().contains("hpwdt module is blacklisted"));
+        dom0.write("var/lib/liveset/drill", "module=hpwdt\n");
+        assertEquals(List.of(), WatchdogCheck.driver(root));
+    }
+
+    @Test
     void shouldStartAfterXenAndStopBeforeXendomains() throws IOException {
         try (InputStream unit = getClass().getResourceAsStream("/dev/liveset/daemon/admin/liveset.service")) {
             List<String> after = new String(unit.readAllBytes(), StandardCharsets.UTF_8)
