@@ -111,7 +111,7 @@ public final class HostStorage {
                 return Optional.of(new StorageFinding(
                         false,
                         "The statefile is on NVMe over Fabrics, whose path failover is not checked.",
-                        "Cut one path while 'liveset storage check' runs, and use timings that it accepts."));
+                        "Cut one path during a storage check, and use timings that it accepts."));
             }
             return pathFailover(statefile)
                     .flatMap(paths -> paths.against(timings)
