@@ -45,7 +45,8 @@ class ArchitectureTest {
             BASE + ".answers.Refusal",
             BASE + ".answers.Unchanged",
             BASE + ".recovery.settings.Spellings",
-            BASE + ".runtime.files.AtomicFiles");
+            BASE + ".runtime.files.AtomicFiles",
+            BASE + ".runtime.support.DaemonThreads");
 
     /** Released classes that cannot move, and so may use the packages below their own. */
     private static final Set<String> FACADES = Set.of(
@@ -104,7 +105,8 @@ class ArchitectureTest {
             Map.entry("agent.forwarding", AGENT_BASE),
             Map.entry("agent.watchdog", AGENT_BASE),
             Map.entry("agent.checks", AGENT_BASE),
-            Map.entry("replay", Set.of("", "heartbeat", "statefile", "failover", "recovery", "agent")),
+            Map.entry(
+                    "replay", Set.of("", "heartbeat", "statefile", "failover", "recovery", "agent", "runtime.support")),
             Map.entry("codec", Set.of("", "heartbeat", "statefile", "recovery", "recovery.settings")),
             Map.entry("etcd", Set.of("", "statefile", "codec")),
             Map.entry("runtime.metrics", PROTOCOL_AND_CODEC),
@@ -135,7 +137,7 @@ class ArchitectureTest {
                             "runtime.verdicts",
                             "runtime.changes")),
             Map.entry("member.lifecycle", A_HOST),
-            Map.entry("member.support", and(A_HOST, "runtime.files")),
+            Map.entry("member.support", and(A_HOST, "runtime.files", "runtime.support")),
             Map.entry("member.supervisor", and(A_HOST, "runtime.files", "member.lifecycle", "member.support")),
             Map.entry("member.journal", and(A_HOST, "runtime.net", "member.support")),
             Map.entry(
@@ -159,11 +161,12 @@ class ArchitectureTest {
                             "codec",
                             "runtime",
                             "runtime.files",
+                            "runtime.support",
                             "member",
                             "io.storage")),
             Map.entry("micrometer", and(A_HOST, "member")),
             Map.entry("io.storage", Set.of("", "statefile", "codec", "runtime.files", "member")),
-            Map.entry("io.libvirt", Set.of("", "recovery", "io", "io.storage", "runtime.files")),
+            Map.entry("io.libvirt", Set.of("", "recovery", "io", "io.storage", "runtime.files", "runtime.support")),
             Map.entry("sim.xhad", Set.of("")),
             Map.entry("sim.parts", A_HOST),
             Map.entry("sim.world", and(A_HOST, "member", "sim.xhad", "sim.parts")),

@@ -110,7 +110,7 @@ final class PoolCpu {
                 .statefile(FileStatefileVdi.open(statefile))
                 .heartbeat(channel)
                 .watchdog(new IdleWatchdog())
-                .hypervisor(new NoOpHypervisor(), 1)
+                .hypervisor(new NoOpHypervisor(() -> false), 1)
                 .asksForMaster(self == MEASURED)
                 .maxVms(FreshStatefile.MAX_VMS)
                 .stateDirectory(Files.createDirectory(directory.resolve("h" + self)))

@@ -118,7 +118,7 @@ final class RecorderShare {
                     .statefile(FileStatefileVdi.open(statefile))
                     .heartbeat(UdpHeartbeatChannel.open(pool, host))
                     .shadow()
-                    .hypervisor(new NoOpHypervisor(), 1)
+                    .hypervisor(new NoOpHypervisor(() -> false), 1)
                     .maxVms(FreshStatefile.MAX_VMS)
                     .stateDirectory(Files.createDirectory(directory.resolve("h" + host)))
                     .recorder(mode)

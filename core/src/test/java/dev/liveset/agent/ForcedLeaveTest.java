@@ -26,7 +26,7 @@ class ForcedLeaveTest {
     private RecoveryLink link() {
         PoolConfig pool = SimPools.fast(2);
         AgentConfig config = new AgentConfig(pool, 0, 7, true);
-        return new RecoveryLink(config, new StatefileLoop(pool, 0, 7), new Invariants(config, false), effects);
+        return new RecoveryLink(config, new StatefileLoop(pool, 0, 7), new Invariants(config, false), effects, false);
     }
 
     @Test

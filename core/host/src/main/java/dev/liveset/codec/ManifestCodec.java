@@ -52,6 +52,7 @@ final class ManifestCodec {
     private static final int SLOT_KNOWS_ATTRIBUTES = 8;
     private static final int SLOT_UNRESPONSIVE = 16;
     private static final int SLOT_DEGRADED = 32;
+    private static final int SLOT_SUSPENDED = 64;
 
     private static final int CLAIM_MIGRATION = 3;
     private static final int CLAIM_FOREIGN = 4;
@@ -82,7 +83,8 @@ final class ManifestCodec {
                 | (of.followed() ? SLOT_FOLLOWED : 0)
                 | (of.knowsAttributes() ? SLOT_KNOWS_ATTRIBUTES : 0)
                 | (of.fitness().unresponsive() ? SLOT_UNRESPONSIVE : 0)
-                | (of.fitness().degraded() ? SLOT_DEGRADED : 0);
+                | (of.fitness().degraded() ? SLOT_DEGRADED : 0)
+                | (of.isSuspended() ? SLOT_SUSPENDED : 0);
     }
 
     /** Writes the content and returns its length in bytes. */
@@ -166,7 +168,9 @@ final class ManifestCodec {
                 memory.getLong(slot + SlotLayout.SPARE),
                 (flags & SLOT_FOLLOWED) != 0,
                 (flags & SLOT_KNOWS_ATTRIBUTES) != 0,
-                new Manifest.Fitness((flags & SLOT_UNRESPONSIVE) != 0, (flags & SLOT_DEGRADED) != 0, ""));
+                (flags & SLOT_SUSPENDED) != 0
+                        ? Manifest.Fitness.SUSPENDED
+                        : new Manifest.Fitness((flags & SLOT_UNRESPONSIVE) != 0, (flags & SLOT_DEGRADED) != 0, ""));
     }
 
     private static List<Claim> claims(CheckedMemory memory, int begin, int count, int foreignFlag) {

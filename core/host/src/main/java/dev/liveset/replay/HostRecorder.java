@@ -7,6 +7,7 @@ import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.HostAgent;
 import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.runtime.support.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -95,11 +96,8 @@ public final class HostRecorder implements AutoCloseable {
         files = new RecordingFiles(directory, subject.config().incarnation());
         segments = new SegmentWriter(subject, mode, new Desk(), FILE_NANOS, wallClockMillis, trouble);
         int self = subject.config().self();
-        thread = new Thread(
-                this::write,
-                "liveset-recording-" + subject.config().pool().host(self).name());
-        thread.setDaemon(true);
-        thread.start();
+        thread = DaemonThreads.startOnce(
+                "liveset-recording-" + subject.config().pool().host(self).name(), this::run, null);
     }
 
     /**
@@ -136,38 +134,42 @@ public final class HostRecorder implements AutoCloseable {
         }
     }
 
-    private void write() {
-        long forcedNanos = System.nanoTime();
-        long failedNanos = 0;
+    private void run() {
         try {
-            while (true) {
-                Segment rest = last; // Read this first, so that a segment handed over earlier is seen too.
-                Segment segment = waiting;
-                long now = System.nanoTime();
-                if (segment != null) {
-                    if (succeeds(() -> files.write(segment))) {
-                        hasFailed &= !segment.opensFile();
-                    } else {
-                        failedNanos = now;
-                    }
-                    wantsFile = hasFailed ? now - failedNanos >= RETRY_NANOS : files.isFull();
-                    waiting = null;
-                } else if (rest != null) {
-                    succeeds(() -> {
-                        files.write(rest);
-                        files.force();
-                    });
-                    return;
-                } else if (now - forcedNanos >= FORCE_NANOS) {
-                    forcedNanos = now;
-                    failedNanos = succeeds(files::force) ? failedNanos : now;
-                } else {
-                    LockSupport.parkNanos(LOOK_NANOS);
-                }
-            }
+            DaemonThreads.keepRunning(this::write);
         } finally {
             files.close();
             done.countDown();
+        }
+    }
+
+    private void write() {
+        long forcedNanos = System.nanoTime();
+        long failedNanos = 0;
+        while (true) {
+            Segment rest = last; // Read this first, so that a segment handed over earlier is seen too.
+            Segment segment = waiting;
+            long now = System.nanoTime();
+            if (segment != null) {
+                if (succeeds(() -> files.write(segment))) {
+                    hasFailed &= !segment.opensFile();
+                } else {
+                    failedNanos = now;
+                }
+                wantsFile = hasFailed ? now - failedNanos >= RETRY_NANOS : files.isFull();
+                waiting = null;
+            } else if (rest != null) {
+                succeeds(() -> {
+                    files.write(rest);
+                    files.force();
+                });
+                return;
+            } else if (now - forcedNanos >= FORCE_NANOS) {
+                forcedNanos = now;
+                failedNanos = succeeds(files::force) ? failedNanos : now;
+            } else {
+                LockSupport.parkNanos(LOOK_NANOS);
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.runtime.changes.DiskMessages;
 import dev.liveset.runtime.commands.CommandChannel;
 import dev.liveset.runtime.net.DatagramReader;
+import dev.liveset.runtime.support.DaemonThreads;
 import dev.liveset.runtime.support.EventQueue;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
@@ -13,7 +14,7 @@ import java.util.function.LongSupplier;
 /**
  * The agent's event loop. Each call runs one iteration, so an embedder can also drive it from its own thread. An
  * iteration handles the tick if it is due, then queued events and received datagrams, and executes each step's effects
- * in order. Any exception fences the host, because a host with a bug must not keep feeding its watchdog.
+ * in order. Anything thrown ends the agent, because a broken one must not keep feeding its watchdog.
  *
  * <p>Queued events get only a short time slice in each iteration. However many VMs and commands there are, ticks,
  * packets and statefile I/O wait for about one step at most.
@@ -78,7 +79,7 @@ final class AgentDuty {
                 channel.poll(datagrams, Math.max(0, Math.min(waitNanos, untilTick)));
             }
         } catch (RuntimeException | Error e) {
-            effects.fenceAfter(e);
+            onThrown(e);
         }
         return !effects.ended();
     }
@@ -89,7 +90,19 @@ final class AgentDuty {
             effects.resume();
             handleOwnEvents();
         } catch (RuntimeException | Error e) {
-            effects.fenceAfter(e);
+            onThrown(e);
+        }
+    }
+
+    /** The agent takes no further step, however long the heap stays full. */
+    private void onThrown(Throwable trouble) {
+        while (true) {
+            try {
+                effects.onThrown(trouble);
+                return;
+            } catch (OutOfMemoryError e) {
+                DaemonThreads.awaitMemory();
+            }
         }
     }
 

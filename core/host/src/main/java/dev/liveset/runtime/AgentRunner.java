@@ -1,5 +1,7 @@
 package dev.liveset.runtime;
 
+import dev.liveset.runtime.support.DaemonThreads;
+
 /** The agent's own thread. It runs {@link AgentDuty} until the agent ends. */
 final class AgentRunner implements Runnable {
     private static final long NO_LIMIT = Long.MAX_VALUE;
@@ -28,6 +30,13 @@ final class AgentRunner implements Runnable {
         while (more) {
             more = duty.work(NO_LIMIT);
         }
-        afterwards.run();
+        while (true) {
+            try {
+                afterwards.run();
+                return;
+            } catch (OutOfMemoryError e) {
+                DaemonThreads.awaitMemory(); // The successor waits for the ports, and closing one twice does no harm.
+            }
+        }
     }
 }

@@ -57,6 +57,8 @@ final class EffectRunner implements Effect.Taker {
 
     private boolean ended;
     private boolean hasThrown;
+    /** What has broken this agent or one of its threads, or null. */
+    private Throwable failure;
     /** Null in a pool with xhad, whose configuration never changes. */
     private ChangeRunner changes;
 
@@ -122,6 +124,41 @@ final class EffectRunner implements Effect.Taker {
         calls.expire(nowNanos);
         probes.expire(nowNanos);
         news.checkListener(nowNanos);
+        Throwable thrown = hostContext.machine().takeFailure();
+        if (thrown != null) {
+            failure = thrown;
+            log.error("One of this host's threads has failed.", thrown);
+        }
+        if (failure != null && !ended && whyNotReplaceable(Occasion.NEEDED) == null) {
+            makeWay();
+        }
+    }
+
+    /**
+     * Handles what the agent's own thread has thrown. An exception is a bug, and fences the host. An error, such as a
+     * full heap, leaves the agent as a crash of its process would, so a successor resumes from the same records.
+     */
+    void onThrown(Throwable trouble) {
+        if (!ended && trouble instanceof Error) {
+            failure = trouble;
+            makeWay();
+        }
+        if (ended && !futures.over()) {
+            futures.end(new HostEnd.Stopped(
+                    LivesetException.Code.INVALID_LOCALHOST_STATE, "The agent has failed: " + trouble));
+        }
+        fenceAfter(trouble);
+    }
+
+    /** Ends the agent if a successor will follow. */
+    private void makeWay() {
+        if (hostContext.machine().askForSuccessor()) {
+            log.error("The agent is replaced after an error. Its VMs keep running.", failure);
+            futures.end(new HostEnd.Stopped(
+                    LivesetException.Code.INVALID_LOCALHOST_STATE, "The agent has failed: " + failure));
+            ended = true;
+        }
+        failure = null;
     }
 
     void carryOut(List<Effect> effects) {
@@ -160,7 +197,7 @@ final class EffectRunner implements Effect.Taker {
     }
 
     /** Fences the host because of a bug. The watchdog is not fed again. */
-    void fenceAfter(Throwable trouble) {
+    private void fenceAfter(Throwable trouble) {
         if (!ended) {
             hasThrown = true;
             log.error("The agent failed by a programmer error; this host fences itself.", trouble);
@@ -337,11 +374,12 @@ final class EffectRunner implements Effect.Taker {
 
     /** Tells at the next tick why the agent may not be replaced, or null if it may. Any thread may call this. */
     void askToReplace(Occasion occasion, Consumer<String> answer) {
-        wishes.add(() -> {
-            String refusal = hostContext.machine().resumeNotes().refusal(occasion, futures.status());
-            answer.accept(
-                    refusal == null && !calls.isIdle() ? "A call to the hypervisor has not returned yet." : refusal);
-        });
+        wishes.add(() -> answer.accept(whyNotReplaceable(occasion)));
+    }
+
+    private String whyNotReplaceable(Occasion occasion) {
+        String refusal = hostContext.machine().resumeNotes().refusal(occasion, futures.status());
+        return refusal == null && !calls.isIdle() ? "A call to the hypervisor has not returned yet." : refusal;
     }
 
     private CommandResult armNow(Watchdog port) {

@@ -110,6 +110,11 @@ final class HostRequests {
         return give(id -> new ChangeInput.YieldMaster(id, forNanos));
     }
 
+    CompletableFuture<CommandResult> suspend(long patienceNanos) {
+        long untilNanos = clock.getAsLong() + patienceNanos;
+        return give(id -> Input.suspension(id, untilNanos));
+    }
+
     private CompletableFuture<CommandResult> give(LongFunction<Input> event) {
         CompletableFuture<CommandResult> answer = new CompletableFuture<>();
         long id = newCommand(answer, CommandResult.Status.UNKNOWN);

@@ -44,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -171,6 +172,16 @@ public final class LivesetHost implements AutoCloseable {
     @Internal
     public CompletableFuture<CommandResult> handOver(Occasion occasion) {
         return parts.requests().handOver(occasion);
+    }
+
+    /**
+     * Disarms the watchdog and leaves the pool, while the VMs keep running. Refused if that takes longer than given.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<CommandResult> suspend(Duration patience) {
+        return parts.requests().suspend(patience.toNanos());
     }
 
     /**
@@ -755,7 +766,17 @@ public final class LivesetHost implements AutoCloseable {
          * </ul>
          */
         public Builder livesetOnly() {
-            hypervisor = new NoOpHypervisor();
+            return livesetOnly(() -> true);
+        }
+
+        /**
+         * Like {@link #livesetOnly()}. The host also leaves for maintenance, once the function returns false.
+         *
+         * @hidden
+         */
+        @Internal
+        public Builder livesetOnly(BooleanSupplier hasVmsHere) {
+            hypervisor = new NoOpHypervisor(hasVmsHere);
             return recovery(LivesetOnlyRecovery::new);
         }
 
@@ -765,7 +786,7 @@ public final class LivesetHost implements AutoCloseable {
          */
         public Builder scheduler(Scheduler port) {
             scheduler = Objects.requireNonNull(port, "port");
-            return livesetOnly();
+            return livesetOnly(port::hasVmsHere);
         }
 
         /**

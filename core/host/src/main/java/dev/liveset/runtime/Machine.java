@@ -69,6 +69,19 @@ interface Machine {
     /** Lets every thread end as soon as it is idle. Tasks that come later still run. */
     default void release() {}
 
+    /** Returns what one of the host's threads has thrown since the last call, or null. It does not allocate. */
+    default Throwable takeFailure() {
+        return null;
+    }
+
+    /**
+     * Asks the embedder for a new agent that resumes this one's incarnation, as after a change of the pool. Returns
+     * false if it builds none.
+     */
+    default boolean askForSuccessor() {
+        return false;
+    }
+
     /** Runs the task in the background, with a pause after each run, until it returns false. */
     default void repeat(String name, long pauseMillis, BooleanSupplier task) {
         DaemonThreads.repeat(name, pauseMillis, task);

@@ -24,7 +24,7 @@ final class PlannerWarmUp {
 
     static void begin() {
         if (BEGUN.compareAndSet(false, true)) {
-            DaemonThreads.start("liveset-rehearsal", PlannerWarmUp::plan);
+            DaemonThreads.startOnce("liveset-rehearsal", PlannerWarmUp::plan, null);
         }
     }
 

@@ -32,12 +32,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** The machine that this JVM runs on. */
 final class RealMachine implements Machine {
     private final HostSpec spec;
     private final ResumeNotes resumeNotes = new ResumeNotes();
     private final List<ThreadPoolExecutor> pools = new CopyOnWriteArrayList<>();
+    private final AtomicReference<Throwable> failure = new AtomicReference<>();
+    private final Thread.UncaughtExceptionHandler onFailure = (thread, thrown) -> failure.set(thrown);
     private StateDirectory directory;
     private BoundedLog log;
     private HostAgent agent;
@@ -114,7 +117,7 @@ final class RealMachine implements Machine {
 
     @Override
     public ExecutorService threads(String name, int most, int waiting) {
-        return own(DaemonThreads.pool(name, most, waiting));
+        return own(DaemonThreads.pool(name, most, waiting, onFailure));
     }
 
     @Override
@@ -134,7 +137,20 @@ final class RealMachine implements Machine {
 
     @Override
     public void start(String name, StatefileWork work) {
-        DaemonThreads.start(name, work);
+        DaemonThreads.startOnce(name, work, onFailure);
+    }
+
+    @Override
+    public Throwable takeFailure() {
+        return failure.get() == null ? null : failure.getAndSet(null);
+    }
+
+    @Override
+    public boolean askForSuccessor() {
+        if (spec.nextPool() != null) {
+            spec.nextPool().accept(spec.pool());
+        }
+        return spec.nextPool() != null;
     }
 
     @Override

@@ -38,7 +38,9 @@ public final class HostView {
         /** Out of the pool until an operator brings it back. */
         MAINTENANCE,
         /** The observer is offline itself. */
-        UNKNOWN
+        UNKNOWN,
+        /** Out of the pool with its VMs running, until its member starts again; see {@link Member#suspend}. */
+        SUSPENDED
     }
 
     private final PoolPicture picture;
@@ -68,7 +70,9 @@ public final class HostView {
 
     /** Returns the host's state. */
     public State state() {
-        if (isInMaintenance()) {
+        if (picture.isSuspended(index)) {
+            return State.SUSPENDED;
+        } else if (isInMaintenance()) {
             return isLive() ? State.ENTERING_MAINTENANCE : State.MAINTENANCE;
         } else if (isTakenOut()) {
             return isLive() ? State.LEAVING : State.SHUT_DOWN;

@@ -46,9 +46,8 @@ final class JoinService {
             }
         } catch (IOException | UncheckedIOException e) {
             // The next look tries again, and the machine reports a request that stays unanswered.
-        } finally {
-            watch();
         }
+        watch();
     }
 
     private String answer(String text) {

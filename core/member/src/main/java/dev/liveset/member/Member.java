@@ -22,6 +22,7 @@ import dev.liveset.member.lifecycle.Drain;
 import dev.liveset.member.lifecycle.LeaveProcedure;
 import dev.liveset.member.lifecycle.PlannedRestart;
 import dev.liveset.member.lifecycle.Rejoin;
+import dev.liveset.member.lifecycle.Suspension;
 import dev.liveset.member.supervisor.PendingCommands;
 import dev.liveset.member.supervisor.PoolEditor;
 import dev.liveset.member.supervisor.ProcedureRunner;
@@ -277,12 +278,13 @@ public final class Member implements AutoCloseable {
 
     /**
      * Returns this host's incarnation while it is {@code ALIVE} and its watchdog is armed, so that its loss would end in
-     * {@code FENCED}. Your own scheduler records this number before it starts a VM here. It is empty in shadow mode.
+     * {@code FENCED}. Your own scheduler records this number before it starts a VM here. It is empty in shadow mode,
+     * while HA is off, and while the host is being emptied for maintenance.
      */
     public OptionalLong protectedIncarnation() {
         RunningAgent agent = supervisor.agent();
         PoolStatus status = agent == null ? null : agent.online();
-        if (status == null || !status.armed()) {
+        if (status == null || !status.armed() || status.table().intent().isDraining(status.host())) {
             return OptionalLong.empty();
         }
         Fate own = agent.host().fate(id());
@@ -436,6 +438,20 @@ public final class Member implements AutoCloseable {
     }
 
     /**
+     * Ends the member for any length of time, while this host's VMs keep running. The host records that it is not armed,
+     * stops its watchdog and leaves the liveset. The next member takes the VMs over and arms again.
+     *
+     * <p><b>Until then, nothing restarts these VMs.</b> If the machine dies, they wait until it has rebooted, or until an
+     * operator {@linkplain PoolOperations#confirmOff confirms} that it is off.
+     *
+     * <p>The call fails within about 30 s, and the member keeps running, if the statefile cannot record the suspension
+     * or the watchdog cannot be stopped.
+     */
+    public CompletableFuture<Void> suspend() {
+        return commands.run("suspend %s", null, () -> procedures.run(new Suspension(world.nanoTime())));
+    }
+
+    /**
      * Moves this host's VMs to other hosts, and takes it out of the pool until {@link #rejoin}, across reboots too. The
      * member keeps running. The call is refused if the VMs have no room elsewhere, or if your own scheduler has VMs here.
      *
@@ -550,13 +566,16 @@ public final class Member implements AutoCloseable {
      * Ends the member. A host without VMs {@linkplain #leave leaves} the pool. A host with VMs keeps its watchdog
      * armed, and hands both over to the next process. <b>Unless a new member starts here within the
      * {@link #takeoverLimit}, the machine is reset</b>, and its VMs restart on other hosts. For a planned restart, call
-     * {@link #handOver} first, which refuses if that would fail.
+     * {@link #handOver} first, which refuses if that would fail. With {@link Builder#suspendOnClose}, a host with VMs is
+     * {@linkplain #suspend suspended} instead.
      *
      * @throws LivesetException if the host could do neither within 30 s; the member then keeps running
      */
     @Override
     public void close() {
-        CompletableFuture<Void> done = procedures.run(new LeaveProcedure(world.nanoTime(), true));
+        CompletableFuture<Void> done = settings.suspendsOnClose()
+                ? procedures.run(Suspension.unlessEmpty(world.nanoTime())).exceptionallyCompose(this::handOverInstead)
+                : procedures.run(new LeaveProcedure(world.nanoTime(), true));
         world.await(done);
         world.await(keeper.flush());
         try {
@@ -567,6 +586,15 @@ public final class Member implements AutoCloseable {
         if (state() != MemberState.HANDED_OVER) { // The next process has no time to lose.
             world.cleanUp();
         }
+    }
+
+    private CompletableFuture<Void> handOverInstead(Throwable refusal) {
+        world.log()
+                .error(
+                        "The host could not be suspended, so its watchdog keeps running. Unless a new member starts here"
+                                + " within seconds, the machine is reset. {}",
+                        Tasks.cause(refusal).getMessage());
+        return procedures.run(LeaveProcedure.atOnce(world.nanoTime()));
     }
 
     static HostConfig hostConfig(UUID id, String name, InetSocketAddress... addresses) {
@@ -609,6 +637,7 @@ public final class Member implements AutoCloseable {
         private Supplier<Watchdog> watchdog;
         private boolean shadow;
         private boolean knowsVms;
+        private boolean suspendsOnClose;
         private Function<PoolConfig, HeartbeatChannel> heartbeat;
         private BooleanSupplier hasVms = () -> false;
         private Consumer<LivesetHost.Builder> custom = host -> {};
@@ -798,7 +827,16 @@ public final class Member implements AutoCloseable {
             hasVms = Objects.requireNonNull(hasVmsHere, "hasVmsHere");
             knowsVms = true;
             contradictions.note(Setting.OWN_SCHEDULER);
-            return customize(LivesetHost.Builder::livesetOnly);
+            return customize(host -> host.livesetOnly(hasVmsHere));
+        }
+
+        /**
+         * Makes {@link Member#close} {@linkplain Member#suspend suspend} a host that has VMs, so that the application may
+         * stay away for any time. If that is refused, it logs an error and hands over as usual.
+         */
+        public Builder suspendOnClose() {
+            suspendsOnClose = true;
+            return this;
         }
 
         /** Adds a listener to the {@link Member#journal} before the member starts, so that it misses no event. */
@@ -976,6 +1014,7 @@ public final class Member implements AutoCloseable {
                     watchdog,
                     heartbeat,
                     hasVms,
+                    suspendsOnClose,
                     forEachAgent);
         }
 

@@ -21,6 +21,7 @@ import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.VmRecord;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -130,6 +131,15 @@ final class PoolPicture {
     /** Whether an administrator has taken the host out of the pool. It may still be leaving. */
     boolean isOff(int host) {
         return HostSet.contains(status.excluded(), host) || intent().isDraining(host);
+    }
+
+    /** Whether the host has left with its VMs running, and nobody has confirmed that it is off. */
+    boolean isSuspended(int host) {
+        Manifest manifest = manifest(host);
+        return manifest != null
+                && manifest.isSuspended()
+                && !isIn(host)
+                && !StopProof.isConfirmed(table().confirmedDead(), host, manifest.incarnation());
     }
 
     PoolIntent intent() {

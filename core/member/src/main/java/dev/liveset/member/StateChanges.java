@@ -128,7 +128,9 @@ final class StateChanges {
             return;
         }
         boolean isInMaintenance = picture.intent().isInMaintenance(host);
-        if (was == JournalEvent.Type.HOST_JOINED
+        if (was == JournalEvent.Type.HOST_JOINED && picture.isSuspended(host)) {
+            found.add(ofHost(JournalEvent.Type.HOST_LEFT, host, "was suspended. Its VMs keep running."));
+        } else if (was == JournalEvent.Type.HOST_JOINED
                 && !HostSet.contains(picture.status().excluded(), host)) {
             ended(end.map(failure -> ofFailure(host, failure))
                     .orElse(ofHost(JournalEvent.Type.HOST_FAILED, host, "is offline.")));

@@ -43,6 +43,9 @@ final class TestMachine implements Hypervisor {
     volatile boolean hasPlainKeeper;
 
     volatile boolean hasSurvivors;
+    volatile boolean hasNoWayOut;
+    /** Runs in each feed of the watchdog. */
+    volatile Runnable onFeed = () -> {};
 
     volatile boolean killsOnlyItsGroup;
 
@@ -119,7 +122,9 @@ final class TestMachine implements Hypervisor {
         }
 
         @Override
-        public void feed(long deadlineNanos) {}
+        public void feed(long deadlineNanos) {
+            onFeed.run();
+        }
 
         @Override
         public long granularityNanos() {
@@ -128,6 +133,9 @@ final class TestMachine implements Hypervisor {
 
         @Override
         public void disarm() {
+            if (hasNoWayOut) {
+                throw new LivesetException(LivesetException.Code.WATCHDOG_ERROR, "It cannot be stopped.");
+            }
             history.add("disarm");
             armed = false;
         }

@@ -14,6 +14,7 @@ import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.quorum.QuorumRules;
 import dev.liveset.quorum.RendezvousQuorum;
+import dev.liveset.recovery.LivesetOnlyRecovery;
 import dev.liveset.recovery.TableRecovery;
 import dev.liveset.recovery.VmRecovery;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class AgentParts {
         beats = new HeartbeatSchedule(pool, pool.countedHosts(), config.self());
         arming = new Arming(pool.timings());
         invariants = new Invariants(config, recovery instanceof TableRecovery);
-        link = new RecoveryLink(config, statefile, invariants, effects);
+        link = new RecoveryLink(config, statefile, invariants, effects, recovery instanceof LivesetOnlyRecovery);
         proof = new FenceProof(config, recovery, arming, link);
         fates = new FateWatch(config, quorum, recovery, arming, proof, link);
         machineCheck = new MachineIdentityCheck(pool);

@@ -53,7 +53,11 @@ final class CommandIntake implements Command.Taker {
         nowNanos = now;
         id = given.commandId();
         untilNanos = given.untilNanos();
-        given.command().giveTo(this);
+        if (Input.isSuspension(given)) {
+            suspend();
+        } else {
+            given.command().giveTo(this);
+        }
     }
 
     /** Takes the deferred confirmations once it is known whether this host starts or stays in maintenance. */
@@ -133,6 +137,15 @@ final class CommandIntake implements Command.Taker {
     void yieldMaster(long now, ChangeInput.YieldMaster request) {
         take(now, new Event.CommandGiven(request.commandId(), new Command.RequestMaster(false)));
         yieldsUntilNanos = now + request.forNanos();
+    }
+
+    private void suspend() {
+        if (!lifecycle.is(AgentState.DEPARTING) && (!quorum.online() || link.view.statefileUsable)) {
+            lifecycle.answerAtTheEnd(id);
+            lifecycle.suspendBy(untilNanos);
+        } else {
+            link.answer(id, CommandResult.POOL_BUSY);
+        }
     }
 
     /** Call this in every step. */

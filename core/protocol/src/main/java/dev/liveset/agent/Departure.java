@@ -23,9 +23,12 @@ final class Departure {
     private static final String LOST_WITHOUT_HA =
             "This host lost the pool while HA was off, so only its agent stopped; its VMs run on. Start the agent again.";
 
-    private static final String OVERDUE = "The watchdog could not be disarmed in time, so the host stays in the pool."
+    static final String OVERDUE = "The watchdog could not be disarmed in time, so the host stays in the pool."
             + " Check its access to the statefile, and try again.";
-    private static final String VM_ARRIVED =
+    static final String SUSPENDED = "The host is suspended. Its VMs keep running, and the next member takes them over.";
+    static final String UNSTOPPABLE = "The watchdog cannot be stopped, so the host stays in the pool. Check whether its"
+            + " driver was loaded with nowayout.";
+    static final String VM_ARRIVED =
             "A VM was moved to this host before it had left, so it stays; move the VM away and try again.";
 
     private final Timings timings;
@@ -33,6 +36,7 @@ final class Departure {
     private final List<Output> effects;
     private Stage stage = Stage.DISARMING;
     private boolean clean;
+
     private Code code;
     private String sentence = "";
     private long commandId = -1;
@@ -62,6 +66,10 @@ final class Departure {
         sentence = words;
     }
 
+    void endWith(String words) {
+        sentence = words;
+    }
+
     /** Sets the command to answer when the departure is complete. */
     void answers(long id) {
         commandId = id;
@@ -75,11 +83,10 @@ final class Departure {
         return untilNanos != null && nowNanos - untilNanos >= 0;
     }
 
-    /** Cancels the leave, because it is overdue or another tool moved a VM here before the watchdog was disarmed. */
-    void callOff(long nowNanos) {
+    /** Cancels the leave before the watchdog is disarmed. */
+    void callOff(String why) {
         if (commandId >= 0) {
-            effects.add(new Effect.AnswerCommand(
-                    commandId, CommandResult.refused(isOverdue(nowNanos) ? OVERDUE : VM_ARRIVED)));
+            effects.add(new Effect.AnswerCommand(commandId, CommandResult.refused(why)));
             commandId = -1;
         }
         sinceNanos = Long.MIN_VALUE;
@@ -110,7 +117,7 @@ final class Departure {
     /** Continues the departure. Returns whether the agent has ended. */
     boolean advance(long nowNanos, boolean durablyDisarmed) {
         if (stage == Stage.SAYING_GOODBYE) {
-            // The last write is optional, because no VM runs here and the watchdog is off.
+            // The last write is optional, because the watchdog is off and the manifest says so.
             return nowNanos - goodbyeNanos > timings.statefileTimeoutNanos() && end();
         }
         sinceNanos = sinceNanos == Long.MIN_VALUE ? nowNanos : sinceNanos;

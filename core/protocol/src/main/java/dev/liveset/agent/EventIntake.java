@@ -65,6 +65,7 @@ final class EventIntake implements Event.Taker {
             parts.fates.onHandled(handled.fenced());
         } else if (input instanceof ChangeInput.YieldMaster request) {
             commands.yieldMaster(nowNanos, request);
+
         } else {
             parts.changes.take((ChangeInput) input);
         }
@@ -205,6 +206,9 @@ final class EventIntake implements Event.Taker {
     @Override
     public void take(Event.WatchdogDisarmed disarmed) {
         parts.arming.onDisarmed(disarmed.ok());
+        if (!disarmed.ok()) {
+            lifecycle.onUnstoppable();
+        }
     }
 
     @Override

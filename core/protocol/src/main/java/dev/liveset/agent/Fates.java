@@ -90,7 +90,9 @@ public record Fates(List<BootRecord> records, List<Host> hosts, boolean isMaster
         if (host.state == Reason.MEMBER) {
             return of(key, host.incarnation);
         }
-        Finding recorded = of(key, newest);
+        BootRecord last = BootLedger.find(records, key, newest);
+        // A host that has left did not fail, even if it has rebooted. It may be in use outside the pool.
+        Finding recorded = last != null && last.end().hasLeft() ? new Finding(newest, Reason.LEFT) : of(key, newest);
         return host.state == null || recorded.reason == Reason.LEFT && host.state != Reason.NOT_IN_POOL
                 ? recorded
                 : new Finding(newest, host.state);
@@ -111,10 +113,10 @@ public record Fates(List<BootRecord> records, List<Host> hosts, boolean isMaster
         }
         return switch (record.end()) {
             case WATCHDOG -> Reason.WATCHDOG;
-            case REBOOTED -> Reason.REBOOTED;
+            case REBOOTED, LEFT_AND_REBOOTED -> Reason.REBOOTED;
             case POWERED_OFF -> Reason.POWERED_OFF;
             case CONFIRMED -> Reason.CONFIRMED;
-            case LEFT, LEFT_AND_REBOOTED -> Reason.LEFT;
+            case LEFT -> Reason.LEFT;
             case ARMED -> Reason.AWAITING_PROOF;
             case UNARMED -> unarmed(host, key, incarnation);
         };
@@ -182,13 +184,13 @@ public record Fates(List<BootRecord> records, List<Host> hosts, boolean isMaster
     boolean mayOweCall(long key) {
         return of(key).reason == Reason.AWAITING_PROOF
                 || records.stream()
-                        .anyMatch(record -> record.host() == key && record.end().isFenced() && !record.handled());
+                        .anyMatch(record -> record.host() == key && record.end().isFinal() && !record.handled());
     }
 
     /** Returns the fenced incarnations for which this host must call the scheduler, newest first. */
     public List<BootRecord> unhandled() {
         return records.stream()
-                .filter(record -> isMaster && record.end().isFenced() && !record.handled())
+                .filter(record -> isMaster && record.end().isFinal() && !record.handled())
                 .toList();
     }
 }

@@ -7,7 +7,7 @@ import dev.liveset.statefile.BootRecord;
 
 /**
  * A message to the agent. {@link Event} is released and cannot get new subtypes, so newer messages cross
- * {@link HostAgent#step} and are recorded inside an older event. Only the two methods here know which.
+ * {@link HostAgent#step} and are recorded inside an older event. Only the methods here know which.
  *
  * @hidden
  */
@@ -36,6 +36,21 @@ public interface Input {
      */
     @Internal
     record LossHandled(BootRecord fenced) implements Input {}
+
+    /**
+     * Returns the request to leave the pool with the VMs running. It is the only event with both a command and a change.
+     *
+     * @param untilNanos when to give up if the watchdog is still running
+     */
+    static Event suspension(long commandId, long untilNanos) {
+        return new Event.CommandGiven(
+                commandId, new Command.Leave(false), untilNanos, null, new ChangeInput.YieldMaster(commandId, 0));
+    }
+
+    /** Whether the event is a {@link #suspension}. */
+    static boolean isSuspension(Event.CommandGiven given) {
+        return given.command() != null && given.change() != null;
+    }
 
     /** Returns the message that an event carries, which is usually the event itself. */
     static Input of(Event event) {

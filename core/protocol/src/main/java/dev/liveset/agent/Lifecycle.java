@@ -47,12 +47,14 @@ final class Lifecycle {
     /** Fails the start. If the sentence is empty, the code's default sentence is used. */
     void giveUp(Code code, String sentence) {
         departure.giveUp(code, sentence);
+        parts.link.view.suspends = false;
         state = AgentState.DEPARTING;
     }
 
     /** Starts a clean leave. The code is null if the operator asked for it. */
     void leave(Code code, String sentence) {
         departure.leave(code, sentence);
+        parts.link.view.suspends = false;
         state = AgentState.DEPARTING;
     }
 
@@ -63,6 +65,27 @@ final class Lifecycle {
         departure.limit(canStay ? untilNanos : null);
     }
 
+    /** Starts a leave after which the VMs keep running. The host stays if it is still armed at the deadline. */
+    void suspendBy(long untilNanos) {
+        leaveBy(untilNanos);
+        departure.endWith(Departure.SUSPENDED);
+        parts.link.view.suspends = true;
+    }
+
+    /** Called when the watchdog could not be stopped. */
+    void onUnstoppable() {
+        if (parts.link.view.suspends && parts.quorum.online()) {
+            stay(Departure.UNSTOPPABLE);
+        }
+    }
+
+    private void stay(String why) {
+        departure.callOff(why);
+        parts.link.view.suspends = false;
+        parts.publisher.setExcluded(false);
+        state = AgentState.RUNNING;
+    }
+
     /** Sets the command to answer once the host has left. */
     void answerAtTheEnd(long commandId) {
         departure.answers(commandId);
@@ -70,10 +93,9 @@ final class Lifecycle {
 
     /** Continues a departure. */
     RuleBranch depart(long nowNanos) {
-        if (departure.isClean() && arming.armed() && (parts.recovery.hostsPoolVms() || departure.isOverdue(nowNanos))) {
-            departure.callOff(nowNanos);
-            parts.publisher.setExcluded(false);
-            state = AgentState.RUNNING;
+        boolean hasVms = parts.recovery.hostsPoolVms() && !parts.link.view.suspends;
+        if (departure.isClean() && arming.armed() && (hasVms || departure.isOverdue(nowNanos))) {
+            stay(departure.isOverdue(nowNanos) ? Departure.OVERDUE : Departure.VM_ARRIVED);
             return RuleBranch.LEAVE_CALLED_OFF;
         }
         endIf(departure.advance(nowNanos, parts.recovery.durablyDisarmed() && parts.proof.mayDisarm()));

@@ -39,8 +39,16 @@ final class RecoveryLink implements RecoveryActions, FateActions {
     private long readsSeen = -1;
     private long oldestWriteNanos;
     private boolean usesRegions;
+    /** Whether recovery leaves the manifest to the agent, although it reads regions. */
+    private final boolean leavesManifest;
 
-    RecoveryLink(AgentConfig config, StatefileLoop statefile, Invariants invariants, List<Output> effects) {
+    RecoveryLink(
+            AgentConfig config,
+            StatefileLoop statefile,
+            Invariants invariants,
+            List<Output> effects,
+            boolean leavesManifest) {
+        this.leavesManifest = leavesManifest;
         this.invariants = invariants;
         this.statefile = statefile;
         this.effects = effects;
@@ -118,8 +126,13 @@ final class RecoveryLink implements RecoveryActions, FateActions {
     }
 
     @Override
+    public boolean suspends() {
+        return view.suspends;
+    }
+
+    @Override
     public boolean usesRegions() {
-        return usesRegions;
+        return usesRegions && !leavesManifest;
     }
 
     @Override

@@ -103,13 +103,13 @@ class FateWatchTest {
     }
 
     @Test
-    void shouldKeepSayingThatAHostLeftAfterItHasRebooted() {
+    void shouldCountARebootAfterACleanLeaveAsAProof() {
         give(new Command.Leave(false));
         assertFate(Reason.LEFT, 1);
         comeBack(2, true);
         switchOff();
         coldStart(3);
-        assertFate(Reason.LEFT, 1);
+        assertFate(Reason.REBOOTED, 1);
         assertFate(Reason.WATCHDOG, 2);
     }
 

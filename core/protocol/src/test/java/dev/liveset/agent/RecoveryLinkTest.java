@@ -24,7 +24,8 @@ class RecoveryLinkTest {
                 config,
                 new StatefileLoop(fixture.pool, 0, 100),
                 new Invariants(new AgentConfig(fixture.pool, 0, 100, true), false),
-                new ArrayList<>());
+                new ArrayList<>(),
+                false);
     }
 
     private long refresh() {

@@ -6,15 +6,22 @@ import dev.liveset.VmId;
 import java.util.Set;
 
 /**
- * A {@link VmRecovery} that manages no VMs, so the host provides only the liveset, the master lock and events. It never
- * reads or writes VM state in the statefile. It is used in pools that may include xhad, and by applications that manage
- * their VMs themselves.
+ * A {@link VmRecovery} that manages no VMs, so the host provides only the liveset, the master lock and events. It is
+ * used by applications that manage their VMs themselves, whose pool table has only the HA switch and maintenance, and
+ * without any table in pools that may include xhad.
  *
  * @hidden
  */
 @Internal
 public final class LivesetOnlyRecovery implements VmRecovery {
+    /** A host that an operator has called back joins first, and then tells the master. */
+    private static final long GRACE_NANOS = 15_000_000_000L;
+
+    private static final long ASK_NANOS = 1_000_000_000L;
+
     private final Manifest manifest;
+    /** Null in a pool that may include xhad. */
+    private final HostTable table;
 
     /** Null if this instance reports no news. */
     private final RecoverySettings settings;
@@ -24,6 +31,14 @@ public final class LivesetOnlyRecovery implements VmRecovery {
     private long notedReads;
     private long joinedNanos = RecoveryView.NEVER;
 
+    /** When this agent first knew a master, and last asked whether the application has VMs here. */
+    private long ledNanos = RecoveryView.NEVER;
+
+    private long askedNanos = RecoveryView.NEVER;
+    private boolean isAsking;
+    private boolean isDraining;
+    private boolean isEmpty;
+
     /**
      * Creates an instance that reports no news, for a pool that includes xhad.
      *
@@ -32,6 +47,7 @@ public final class LivesetOnlyRecovery implements VmRecovery {
     public LivesetOnlyRecovery(int self) {
         manifest = Manifest.initial(self);
         settings = null;
+        table = null;
     }
 
     /**
@@ -40,6 +56,7 @@ public final class LivesetOnlyRecovery implements VmRecovery {
     public LivesetOnlyRecovery(RecoverySettings settings) {
         manifest = Manifest.initial(settings.self());
         this.settings = settings;
+        table = new HostTable(settings);
     }
 
     /** Returns whether this host replaces an xhad, and therefore reports every removal as xhad would. */
@@ -53,6 +70,10 @@ public final class LivesetOnlyRecovery implements VmRecovery {
         if (settings != null && notedReads != view.reads) {
             notedReads = view.reads;
             raiseMark(view);
+        }
+        if (table != null) {
+            table.advance(view, actions);
+            followDrain(view, actions);
         }
         if (settings == null || !view.online || !view.statefileUsable) {
             return;
@@ -69,6 +90,37 @@ public final class LivesetOnlyRecovery implements VmRecovery {
                     "Host " + settings.name(host) + " was not in the pool when this host joined, and has shown no life"
                             + " for longer than its watchdog waits."));
         }
+    }
+
+    /** A host that the table takes out of the pool leaves once the application says that no VM runs here. */
+    private void followDrain(RecoveryView view, RecoveryActions actions) {
+        if (view.online && view.lockHolder >= 0 && ledNanos == RecoveryView.NEVER) {
+            ledNanos = view.nowNanos;
+        }
+        PoolIntent intent = table.table().intent();
+        boolean reboots = intent.isRebooting(view.self)
+                && intent.rebootStamp() == PoolIntent.stamp(intent.rebooting(), view.incarnation);
+        isDraining = (reboots || intent.isInMaintenance(view.self))
+                && view.online
+                && view.statefileUsable
+                && ledNanos != RecoveryView.NEVER
+                && view.nowNanos - ledNanos >= GRACE_NANOS;
+        isEmpty &= isDraining;
+        if (isDraining && !isAsking && view.nowNanos - askedNanos >= ASK_NANOS) {
+            isAsking = true;
+            askedNanos = view.nowNanos;
+            actions.listVms();
+        }
+    }
+
+    @Override
+    public boolean isDrained() {
+        return isDraining && isEmpty;
+    }
+
+    @Override
+    public boolean watchdogsRest() {
+        return table().haOff();
     }
 
     /** A restore could otherwise bring back <i>armed</i> for a host that has stopped its watchdog. */
@@ -90,19 +142,28 @@ public final class LivesetOnlyRecovery implements VmRecovery {
     }
 
     @Override
-    public void onManifest(int host, long beganNanos, RegionStatus status, Manifest content) {}
+    public void onManifest(int host, long beganNanos, RegionStatus status, Manifest content) {
+        table.onManifest(host, content);
+    }
 
     @Override
-    public void onTable(int host, long beganNanos, RegionStatus status, PoolTable table) {}
+    public void onTable(int host, long beganNanos, RegionStatus status, PoolTable content) {
+        table.onTable(host, status, content);
+    }
 
     @Override
     public void onManifestWritten(long sequence, boolean ok) {}
 
     @Override
-    public void onTableWritten(long sequence, boolean ok) {}
+    public void onTableWritten(long sequence, boolean ok) {
+        table.onWritten(ok);
+    }
 
     @Override
-    public void onVmsListed(Set<VmId> running) {}
+    public void onVmsListed(Set<VmId> running) {
+        isAsking = false;
+        isEmpty = running != null && running.isEmpty();
+    }
 
     @Override
     public void onVmStarted(VmId vm, long callId, CallOutcome outcome, String why) {}
@@ -112,14 +173,21 @@ public final class LivesetOnlyRecovery implements VmRecovery {
 
     @Override
     public void onCommand(long commandId, PoolCommand command, RecoveryView view, RecoveryActions actions) {
-        actions.answer(
-                commandId,
-                CommandResult.refused(
-                        "This pool is run without VM recovery, so it keeps no VMs; ask the software that" + " does."));
+        if (table == null || !table.take(commandId, Operation.of(command), view, actions)) {
+            actions.answer(
+                    commandId,
+                    CommandResult.refused(
+                            "This pool is run without VM recovery, so it keeps no VMs; ask the software that does."));
+        }
     }
 
     @Override
     public boolean readyToJoin() {
+        return table == null || table.isKnown();
+    }
+
+    @Override
+    public boolean mayLiveOn() {
         return true;
     }
 
@@ -136,7 +204,7 @@ public final class LivesetOnlyRecovery implements VmRecovery {
 
     @Override
     public PoolTable table() {
-        return PoolTable.EMPTY;
+        return table == null ? PoolTable.EMPTY : table.table();
     }
 
     @Override

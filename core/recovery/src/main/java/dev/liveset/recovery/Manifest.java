@@ -68,6 +68,8 @@ public record Manifest(
      */
     public record Fitness(boolean unresponsive, boolean degraded, String reason) {
         public static final Fitness FIT = new Fitness(false, false, "");
+        /** The host has left the pool with its VMs running. */
+        public static final Fitness SUSPENDED = new Fitness(false, false, "suspended");
     }
 
     public Manifest {
@@ -201,9 +203,14 @@ public record Manifest(
         return with(others, fitness);
     }
 
-    /** Returns a copy with the given message from the host's health check. */
+    /** Returns whether the host has left the pool with its VMs running, and means to return. */
+    public boolean isSuspended() {
+        return fitness.equals(Fitness.SUSPENDED);
+    }
+
+    /** Returns a copy with the given message from the host's health check, unless the host is suspended. */
     public Manifest withFitnessReason(String reason) {
-        return with(answers, new Fitness(fitness.unresponsive(), fitness.degraded(), reason));
+        return isSuspended() ? this : with(answers, new Fitness(fitness.unresponsive(), fitness.degraded(), reason));
     }
 
     /**

@@ -44,6 +44,8 @@ public final class RecoveryView {
 
     /** Whether this host is leaving the pool. */
     public boolean leaves;
+    /** Whether this host {@link #leaves} with its VMs running. */
+    public boolean suspends;
 
     /** The hosts in the current liveset. */
     public long liveset;

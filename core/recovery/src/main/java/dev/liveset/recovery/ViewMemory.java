@@ -9,6 +9,7 @@ final class ViewMemory {
     private boolean statefileUsable;
     private int watchdogTimeoutMillis;
     private boolean leaves;
+    private boolean suspends;
     private long liveset;
     private long withoutStatefile;
     private long silentHosts;
@@ -24,6 +25,7 @@ final class ViewMemory {
                 || statefileUsable != view.statefileUsable
                 || watchdogTimeoutMillis != view.watchdogTimeoutMillis
                 || leaves != view.leaves
+                || suspends != view.suspends
                 || liveset != view.liveset
                 || withoutStatefile != view.withoutStatefile
                 || silentHosts != view.silentHosts
@@ -50,6 +52,7 @@ final class ViewMemory {
         statefileUsable = view.statefileUsable;
         watchdogTimeoutMillis = view.watchdogTimeoutMillis;
         leaves = view.leaves;
+        suspends = view.suspends;
         liveset = view.liveset;
         withoutStatefile = view.withoutStatefile;
         silentHosts = view.silentHosts;

@@ -32,7 +32,7 @@ public record BootRecord(long host, long first, long last, End end, boolean hand
         WATCHDOG,
         POWERED_OFF;
 
-        /** Returns whether the host counts as fenced. */
+        /** Returns whether the host was lost, and is proven to have stopped. */
         public boolean isFenced() {
             return compareTo(CONFIRMED) >= 0;
         }

@@ -1,6 +1,7 @@
 package dev.liveset.io;
 
 import dev.liveset.LivesetException;
+import dev.liveset.runtime.support.DaemonThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -38,9 +39,7 @@ final class HolderWatch {
     static HolderWatch start(String device, Supplier<Holder> starter) {
         HolderWatch watch = new HolderWatch(device, starter);
         watch.replace();
-        Thread thread = new Thread(watch::run, "liveset-holder-watch");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("liveset-holder-watch", watch::run);
         return watch;
     }
 

@@ -5,12 +5,22 @@ import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
-/** A placeholder hypervisor for embedders that manage the VMs themselves, in processes unknown to this library. */
+/**
+ * A placeholder hypervisor for embedders that manage the VMs themselves, in processes unknown to this library. One
+ * nameless VM stands for any that they may have here.
+ */
 public final class NoOpHypervisor implements Hypervisor {
+    private final BooleanSupplier hasVms;
+
+    public NoOpHypervisor(BooleanSupplier hasVms) {
+        this.hasVms = hasVms;
+    }
+
     @Override
     public Set<VmId> running() {
-        return Set.of();
+        return hasVms.getAsBoolean() ? Set.of(new VmId(0, 0)) : Set.of();
     }
 
     @Override

@@ -182,9 +182,9 @@ public final class StatefileWork implements Runnable, AutoCloseable {
                 end();
             }
         } catch (RuntimeException | Error e) {
-            // No more writes will complete, so the watchdog will no longer be fed. Nothing else is needed.
-            log.error("The statefile thread failed by a programmer error; this host will fence itself.", e);
-            report("This host cannot use the statefile any more, because of an internal error: " + e + ".");
+            // No more writes will complete. Unless the agent is replaced in time, its watchdog fires.
+            report("This host cannot use the statefile, because of an internal error: " + e + ".");
+            throw e;
         } finally {
             release.run();
         }

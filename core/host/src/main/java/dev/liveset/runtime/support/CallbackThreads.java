@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
  */
 public final class CallbackThreads implements Executor {
     private final Executor threads;
+    private final Runnable runFirst = this::runFirst;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
     /** @param threads must start a thread whenever none is idle */
@@ -24,7 +25,7 @@ public final class CallbackThreads implements Executor {
             waiting.addLast(task);
         }
         if (isFirst) {
-            threads.execute(this::runFirst);
+            DaemonThreads.execute(threads, runFirst);
         }
     }
 
@@ -36,7 +37,7 @@ public final class CallbackThreads implements Executor {
             hasMore = !waiting.isEmpty();
         }
         if (hasMore) {
-            threads.execute(this::runFirst);
+            DaemonThreads.execute(threads, runFirst);
         }
         task.run();
     }

@@ -22,6 +22,7 @@ public final class Drain implements Procedure {
     private static final long ROUND_NANOS = 120 * SECOND;
 
     private static final long PATIENCE_NANOS = 30 * SECOND;
+    private static final long ELECTION_NANOS = 5 * SECOND;
 
     private enum Progress {
         /** This host has not been in the pool since the call. */
@@ -95,7 +96,8 @@ public final class Drain implements Procedure {
         if (last == Step.Plain.LEAVE_WITH_VMS) {
             return fail(answer.sentence());
         }
-        return progress == Progress.ORDERED ? await(now) : ask(now, last, answer);
+        boolean leavesItself = target == SELF && !now.managesVms();
+        return progress == Progress.ORDERED && !leavesItself ? await(now) : ask(now, last, answer);
     }
 
     private Step outsideThePool(Situation now) {
@@ -107,7 +109,9 @@ public final class Drain implements Procedure {
             return new Step.Leave(PATIENCE_NANOS);
         } else if (progress != Progress.OUTSIDE && now.stage() != Situation.Stage.LEFT) {
             return fail("This host has gone offline. Check the pool from another host.");
-        } else if (progress != Progress.OUTSIDE && now.intent().isInMaintenance(now.self())) {
+        } else if (progress != Progress.OUTSIDE
+                && now.managesVms()
+                && now.intent().isInMaintenance(now.self())) {
             return Step.done();
         }
         return new Step.StayOut(
@@ -123,7 +127,10 @@ public final class Drain implements Procedure {
         } else if (couldNotLeave) {
             return fail(answer.sentence());
         } else if (target == SELF && !now.managesVms()) {
-            return new Step.Leave(PATIENCE_NANOS);
+            // The command lets the other hosts show the maintenance, but this host can do without it.
+            return last == Step.Plain.WAIT && now.status().statefileAccess()
+                    ? new Step.Order(PoolCommand.maintenance(now.self()), ELECTION_NANOS)
+                    : new Step.Leave(PATIENCE_NANOS);
         } else if (!(last instanceof Step.Order) || isWorthRepeating(now, answer)) {
             return order(now);
         } else if (target == SELF && now.intent().isInMaintenance(now.self())) {

@@ -100,6 +100,8 @@ final class DrainProgress {
         }
         if (now.nowNanos() - busyNanos <= IDLE_NANOS) {
             return Step.Plain.WAIT;
+        } else if (!now.managesVms()) {
+            return Step.unknown(name + " is still in the pool. It leaves when its VMs have been moved or stopped.");
         }
         return Step.unknown(
                 isEmpty()

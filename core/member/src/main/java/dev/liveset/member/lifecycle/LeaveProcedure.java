@@ -13,9 +13,20 @@ public final class LeaveProcedure implements Procedure {
 
     private final long begunNanos;
     private final boolean mayHandOver;
+    private final long quietNanos;
 
     /** @param mayHandOver whether a host with VMs leaves them to the next process, instead of refusing */
     public LeaveProcedure(long nowNanos, boolean mayHandOver) {
+        this(nowNanos, mayHandOver, QUIET_NANOS);
+    }
+
+    /** Hands over without waiting for a quiet moment, because an attempt to suspend has waited already. */
+    public static LeaveProcedure atOnce(long nowNanos) {
+        return new LeaveProcedure(nowNanos, true, 0);
+    }
+
+    private LeaveProcedure(long nowNanos, boolean mayHandOver, long quietNanos) {
+        this.quietNanos = quietNanos;
         begunNanos = nowNanos;
         this.mayHandOver = mayHandOver;
     }
@@ -46,7 +57,7 @@ public final class LeaveProcedure implements Procedure {
         // Only the agent can tell whether VMs may run here that it has not read yet.
         boolean mustStay = last instanceof Step.Leave && answer.status() == Status.REFUSED;
         if (mayHaveVms(now) || mustStay && stage == Situation.Stage.LEARNING) {
-            boolean canWait = stage == Situation.Stage.ONLINE && spentNanos < QUIET_NANOS;
+            boolean canWait = stage == Situation.Stage.ONLINE && spentNanos < quietNanos;
             // A VM that is stopping may be gone by the agent's next tick, and the host must then leave instead.
             boolean isBusy =
                     canWait && now.status().claims().stream().anyMatch(claim -> claim.state() != ClaimState.RUNNING);
@@ -58,7 +69,7 @@ public final class LeaveProcedure implements Procedure {
         return new Step.Leave(LIMIT_NANOS - spentNanos);
     }
 
-    private static boolean mayHaveVms(Situation now) {
+    static boolean mayHaveVms(Situation now) {
         return now.stage().isInPool()
                 ? !now.status().claims().isEmpty() || now.schedulerHasVms()
                 : now.stage() == Situation.Stage.SWITCHING;

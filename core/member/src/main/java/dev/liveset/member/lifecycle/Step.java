@@ -30,6 +30,9 @@ public sealed interface Step {
     /** Leave the pool, unless VMs run here or the watchdog cannot be disarmed in time. */
     record Leave(long patienceNanos) implements Step {}
 
+    /** Leave the pool and keep the VMs running, unless the watchdog cannot be disarmed in time. */
+    record Suspend(long patienceNanos) implements Step {}
+
     record YieldMaster(long forNanos) implements Step {}
 
     /** End the agent and the member, and leave the VMs and the watchdog running. */

@@ -76,7 +76,7 @@ final class AgentFactory {
                 builder.watchdog(watchdog);
             }
             return world.build(builder.heartbeat(share.apply(channel, pool)), pool);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             channel.close();
             if (watchdog != null) {
                 watchdog.close();

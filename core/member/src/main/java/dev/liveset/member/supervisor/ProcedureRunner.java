@@ -148,6 +148,8 @@ public final class ProcedureRunner {
             return ending(
                     host.submit(new Command.Leave(false), Duration.ofNanos(leave.patienceNanos())),
                     leave.patienceNanos());
+        } else if (step instanceof Step.Suspend suspend) {
+            return ending(host.suspend(Duration.ofNanos(suspend.patienceNanos())), suspend.patienceNanos());
         } else if (step instanceof Step.HandOver handOver) {
             return ending(host.handOver(handOver.occasion()), ASK_NANOS);
         } else if (step instanceof Step.YieldMaster request) {

@@ -18,6 +18,7 @@ import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolIntent;
+import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.StartResult;
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
  */
 public final class Supervisor {
     private static final long RETRY_NANOS = 1_000_000_000L;
+    private static final int MAX_REPLACEMENTS = 10;
     private static final long FATE_NANOS = 5_000_000_000L;
     private static final long REPORT_NANOS = 60_000_000_000L;
     private static final HostEnd STOPPED_WHILE_OUT =
@@ -74,6 +76,10 @@ public final class Supervisor {
     private record Reported(String sentence, long untilNanos) {}
 
     private volatile Reported reported;
+    /** How many agents have failed in a row, each within a minute of the one before. */
+    private int replacements;
+
+    private long replacedNanos;
     private volatile LivesetException failure;
     private volatile String whyNotSwitched = "";
 
@@ -93,10 +99,17 @@ public final class Supervisor {
         factory = new AgentFactory(
                 settings,
                 world,
-                hooks.resumes() ? changed -> next = changed : null,
+                hooks.resumes() ? this::onChange : null,
                 () -> lifecycle.isLetIn() || locator.findsNoLiveset(pool),
                 observe,
                 share);
+    }
+
+    /** An agent that has failed asks for its own configuration, which must not undo a change. */
+    private void onChange(PoolConfig changed) {
+        if (next == null || !changed.equals(pool)) {
+            next = changed;
+        }
     }
 
     public void start() {
@@ -165,13 +178,21 @@ public final class Supervisor {
     private CompletableFuture<Void> followTable(PoolConfig config) {
         int version = absence.version();
         int index = indexIn(config);
-        return reader.intent(config, index).thenAccept(intent -> {
+        return reader.table(config, index).thenAccept(table -> {
+            PoolIntent intent = table == null ? null : followed(table);
             CommandResult followed =
                     intent == null ? CommandResult.OK : absence.follow(version, world.nanoTime(), intent, index);
             if (followed.status() != CommandResult.Status.DONE) {
                 world.log().warn("{} The host will stay out of the pool after its next start.", followed.sentence());
             }
         });
+    }
+
+    /** Only an agent that manages the VMs waits out its maintenance. Any other host stays out until it is recalled. */
+    private static PoolIntent followed(PoolTable table) {
+        return table.epoch() > 0
+                ? table.intent()
+                : new PoolIntent(0, 0, 0, table.intent().recalled(), false);
     }
 
     /** Runs work that is tried again if it fails, and then {@code then}, whose failure ends the member. */
@@ -192,7 +213,9 @@ public final class Supervisor {
     private void onFailed(Throwable thrown) {
         if (thrown instanceof LivesetException e) {
             onStopped(e, new HostEnd.Stopped(e.code(), e.getMessage()), null);
-        } else if (thrown instanceof UncheckedIOException || thrown instanceof RuntimeException && joined.isDone()) {
+        } else if (thrown instanceof UncheckedIOException
+                || thrown instanceof OutOfMemoryError
+                || thrown instanceof RuntimeException && joined.isDone()) {
             onFailed(new LivesetException(Code.INVALID_LOCALHOST_STATE, "The host cannot start: " + thrown, thrown));
         } else {
             fail(thrown);
@@ -264,7 +287,15 @@ public final class Supervisor {
         } else if (end instanceof HostEnd.WouldHaveFenced would) {
             onStopped(new LivesetException(Code.INVALID_LOCALHOST_STATE, would.sentence()), end, last);
         } else if (end instanceof HostEnd.Stopped stopped && stopped.code() == null) {
+            if (!agent.host().managesVms()
+                    && last != null
+                    && last.table().intent().isInMaintenance(last.host())) {
+                // If this cannot be stored, the next agent joins and leaves again.
+                var unused = absence.stayOut(MemberLifecycle.Absence.UNTIL_RECALLED, false);
+            }
             onStopped(null, end, last);
+        } else if (changed != null && changed.equals(agent.pool()) && failsAgainAndAgain(end)) {
+            finish(end);
         } else if (changed != null) {
             switchTo(changed);
         } else if (end instanceof HostEnd.Stopped stopped) {
@@ -273,13 +304,25 @@ public final class Supervisor {
         return null;
     }
 
+    /** A member whose agents keep failing ends. Its watchdog then lets the other hosts restart its VMs. */
+    private boolean failsAgainAndAgain(HostEnd end) {
+        long nowNanos = world.nanoTime();
+        replacements = nowNanos - replacedNanos < REPORT_NANOS ? replacements + 1 : 1;
+        replacedNanos = nowNanos;
+        if (end instanceof HostEnd.Stopped stopped && stopped.code() == Code.INVALID_LOCALHOST_STATE) {
+            reported = new Reported(stopped.sentence() + ".", nowNanos + REPORT_NANOS);
+            return replacements > MAX_REPLACEMENTS;
+        }
+        return false;
+    }
+
     /** Nothing feeds the watchdog until the next agent runs, so this does not read the statefile first. */
     private void switchTo(PoolConfig changed) {
         lastView = new LastView(view(), world.nanoTime() + 2 * changed.timings().bootJoinTimeoutNanos());
         LivesetHost host;
         try {
             host = Successor.build(changed, agent.pool(), this::buildSuccessor, world.log()::error);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
             lifecycle.onStopped(world.nanoTime(), false, null);
             pool = changed;
             startAgent(); // It reports the failure, and tries again.

@@ -17,6 +17,7 @@ public final class Chore {
     private final Tasks tasks;
     private final LongSupplier pauseNanos;
     private final Supplier<CompletableFuture<Void>> work;
+    private final Runnable rested = this::onRested;
     private State state = State.IDLE;
 
     public Chore(MemberWorld world, LongSupplier pauseNanos, Supplier<CompletableFuture<Void>> work) {
@@ -37,13 +38,13 @@ public final class Chore {
             state = State.REQUESTED_AGAIN;
             return;
         }
-        state = State.BUSY;
         var unused = tasks.begin(work).whenComplete((any, failure) -> {
-            world.schedule(pauseNanos.getAsLong(), this::onRested);
+            world.schedule(pauseNanos.getAsLong(), rested);
             if (failure != null) {
                 world.onFailure("A task of the journal has failed", Tasks.cause(failure));
             }
         });
+        state = State.BUSY; // Last, so that an error above does not block the chore for good.
     }
 
     private synchronized void onRested() {

@@ -1,5 +1,6 @@
 package dev.liveset.member.support;
 
+import dev.liveset.runtime.support.DaemonThreads;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -28,7 +29,7 @@ final class MemberThreads {
 
     MemberThreads() {
         // Keeps the JVM alive between two agents. If it exited then, the watchdog would reset the machine.
-        Thread keepAlive = thread("member", closed::join);
+        Thread keepAlive = thread("member", () -> DaemonThreads.keepRunning(closed::join));
         keepAlive.setDaemon(false);
         keepAlive.start();
     }
@@ -39,8 +40,18 @@ final class MemberThreads {
         return thread;
     }
 
+    /** A lost task would end one of the member's activities for good, so one that an error interrupts runs again. */
     void schedule(long delayNanos, Runnable task) {
-        var unused = timer.schedule(() -> workers.execute(task), delayNanos, TimeUnit.NANOSECONDS);
+        while (true) {
+            try {
+                Runnable work = () -> DaemonThreads.keepRunning(task);
+                var unused =
+                        timer.schedule(() -> DaemonThreads.execute(workers, work), delayNanos, TimeUnit.NANOSECONDS);
+                return;
+            } catch (OutOfMemoryError e) {
+                DaemonThreads.awaitMemory();
+            }
+        }
     }
 
     boolean isClosed() {

@@ -27,6 +27,7 @@ public final class ArmingRecord {
     private long durableSequence;
     private boolean isWriting;
     private boolean saidArmed;
+    private boolean saidSuspended;
     private boolean isDurable;
     private boolean hasBeenDurable;
     /** After a failure, the next attempt waits for a successful section write, so that few writes are left in flight. */
@@ -54,13 +55,16 @@ public final class ArmingRecord {
 
     /** Called in each step of a member. The timeout is 0 if the manifest must say <i>not armed</i>. */
     public void advance(int watchdogMillis, boolean hasStatefile) {
+        boolean suspends = link.suspends();
         boolean armed = watchdogMillis > 0;
-        if (!isInUse() || !hasStatefile || !mayWrite || isWriting || isDurable && saidArmed == armed) {
+        boolean isCurrent = isDurable && saidArmed == armed && saidSuspended == suspends;
+        if (!isInUse() || !hasStatefile || !mayWrite || isWriting || isCurrent) {
             return;
         }
         isWriting = true;
         isDurable = false;
         saidArmed = armed;
+        saidSuspended = suspends;
         sequence += (sequence % 2 == 1) == armed ? 2 : 1;
         FateLink boot = config.fates();
         link.writeArming(new Manifest(
@@ -77,7 +81,12 @@ public final class ArmingRecord {
                 List.of(),
                 config.machine(),
                 false,
-                false));
+                false,
+                List.of(),
+                0,
+                false,
+                true,
+                suspends ? Manifest.Fitness.SUSPENDED : Manifest.Fitness.FIT));
     }
 
     /** Called when a manifest write has ended. Returns false if this class did not request it. */

@@ -12,6 +12,9 @@ public interface FateActions {
     /** Whether recovery has ever read a region or written a manifest. */
     boolean usesRegions();
 
+    /** Whether this host is leaving with its VMs running. */
+    boolean suspends();
+
     /** Writes a manifest on behalf of a recovery that writes none. */
     void writeArming(Manifest manifest);
 

@@ -33,6 +33,7 @@ public final class FateWatch {
     private final LivesetQuorum quorum;
     private final Arming arming;
     private final FenceProof proof;
+    private final FateActions link;
     private final BootLedger ledger = new BootLedger();
     private final LastIncarnation[] hosts;
     private final BootHistory[] merged;
@@ -45,6 +46,7 @@ public final class FateWatch {
 
     private boolean hasJoined;
     private boolean isLeaving;
+
     private boolean isFencing;
     /** The members at the last step, or all hosts if this host was not one. */
     private long present;
@@ -77,6 +79,7 @@ public final class FateWatch {
         this.quorum = quorum;
         this.arming = arming;
         this.proof = proof;
+        this.link = link;
         pool = config.pool();
         self = config.self();
         hosts = new LastIncarnation[pool.hostCount()];
@@ -153,7 +156,8 @@ public final class FateWatch {
         long first = own.settle(former, isOfMember(former), proof.manifest.isInUse());
         hasJoined |= quorum.online() && proof.manifest.isShown();
         Status status = Status.STARTING;
-        if (hasJoined && section.excluded && arming.off()) {
+        // The fate of a suspended host must stay open, because its VMs are running.
+        if (hasJoined && section.excluded && arming.off() && !link.suspends()) {
             status = Status.LEFT;
         } else if (hasJoined) {
             boolean isArmed = proof.armedMillis() > 0 && (isFencing || proof.manifest.saysArmed());
@@ -274,8 +278,8 @@ public final class FateWatch {
 
     @SuppressWarnings("ReferenceEquality")
     private void publish(long nowNanos) {
-        FateLink link = config.fates();
-        link.renew(
+        FateLink out = config.fates();
+        out.renew(
                 arming.runs()
                         ? arming.deadMan().deadlineNanos()
                         : Math.min(nowNanos, quorum.movedNanos(self))
@@ -303,7 +307,7 @@ public final class FateWatch {
         for (long rest = quorum.online() ? pool.allHosts() : 0; rest != 0; rest &= rest - 1) {
             seen.add(describe(HostSet.lowest(rest), live, gone));
         }
-        link.publish(new Fates(published, List.copyOf(seen), isMaster));
+        out.publish(new Fates(published, List.copyOf(seen), isMaster));
     }
 
     private Fates.Host describe(int host, long live, long gone) {

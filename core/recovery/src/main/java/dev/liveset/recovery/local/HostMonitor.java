@@ -44,6 +44,7 @@ public final class HostMonitor {
     }
 
     public void advance(RecoveryView view, RecoveryActions actions) {
+        own.suspend(view.suspends);
         if (settings.monitoring().checksHost()) {
             Probe.Result result = slot.take();
             if (result != null) {

@@ -44,6 +44,7 @@ public final class OwnManifest {
     private long armStamp;
     private boolean evacuates;
     private boolean leaves;
+    private boolean suspends;
     private boolean haOff;
     private boolean followed;
     /** The sequence number of the first durable manifest that reflects the watchdog's current state. */
@@ -253,6 +254,14 @@ public final class OwnManifest {
         }
     }
 
+    /** Records whether this host is leaving with its VMs running. */
+    public void suspend(boolean wanted) {
+        if (suspends != wanted) {
+            suspends = wanted;
+            armStamp = touch();
+        }
+    }
+
     /** Whether this host has announced a leave. That stays true if the leave is called off. */
     boolean hasAnnouncedLeave() {
         return leaves;
@@ -404,6 +413,6 @@ public final class OwnManifest {
                 rolledBack,
                 followed,
                 true,
-                fitness);
+                suspends ? Manifest.Fitness.SUSPENDED : fitness);
     }
 }

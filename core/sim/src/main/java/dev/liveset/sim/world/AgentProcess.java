@@ -366,6 +366,8 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
                                 host.name() + ": " + self.verdict().words());
             }
             wanted.subList(wanted.indexOf(effect) + 1, wanted.size()).forEach(this::show);
+        } else if (effect instanceof Effect.AnswerCommand answer) {
+            host.disarmState().onAnswer(answer);
         } else if (effect instanceof Effect.Stopped end) {
             ended(end);
         }
@@ -467,6 +469,8 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
     private List<Effect> step(long nowNanos, Event event) {
         if (event instanceof Event.PacketReceived packet) {
             host.heard(packet.message().hostIndex);
+        } else if (event instanceof Event.CommandGiven given) {
+            host.disarmState().onCommand(given);
         }
         if (ofLastRelease) {
             LastRelease.forget(event);

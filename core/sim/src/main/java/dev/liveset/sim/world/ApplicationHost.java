@@ -47,6 +47,7 @@ public final class ApplicationHost {
     private Running running;
 
     private boolean keepsJournal;
+    private Runnable evacuation = () -> {};
 
     /**
      * @param setUp the application's code that configures a member
@@ -82,7 +83,18 @@ public final class ApplicationHost {
         }
     }
 
-    private boolean isOwn() {
+    /** Sets what the application does when its machine begins to shut down. */
+    public void onShutdown(Runnable evacuate) {
+        evacuation = evacuate;
+    }
+
+    void beforeShutdown() {
+        if (running != null) {
+            evacuation.run();
+        }
+    }
+
+    boolean isOwn() {
         return hypervisor == null;
     }
 

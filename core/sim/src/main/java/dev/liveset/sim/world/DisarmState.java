@@ -1,6 +1,10 @@
 package dev.liveset.sim.world;
 
 import dev.liveset.agent.Command;
+import dev.liveset.agent.Effect;
+import dev.liveset.agent.Event;
+import dev.liveset.agent.Input;
+import dev.liveset.recovery.CommandResult;
 import dev.liveset.sim.parts.SimWatchdog;
 
 /** Tracks why a machine's watchdog is disarmed, which determines what the checkers may assume about the machine. */
@@ -12,6 +16,8 @@ public final class DisarmState {
     private boolean isLeaving;
     /** Whether the watchdog is disarmed because HA is off, while the agent keeps running. */
     private boolean rests;
+    /** The command with which the application has asked to suspend the host, or null. */
+    private Long suspension;
 
     DisarmState(SimWatchdog watchdog, SimHypervisor hypervisor) {
         this.watchdog = watchdog;
@@ -21,11 +27,13 @@ public final class DisarmState {
     /** Records a boot of the machine. */
     public void boot() {
         doesWithoutWatchdog = false;
+        suspension = null;
         rests = false;
     }
 
     /** Records that the watchdog is armed. */
     public void arm() {
+        suspension = null;
         closedItsWatchdog = false;
         rests = false;
     }
@@ -40,6 +48,24 @@ public final class DisarmState {
     public void command(Command command) {
         doesWithoutWatchdog |= command instanceof Command.Disarm;
         isLeaving |= command instanceof Command.Leave || command instanceof Command.SetExcluded set && set.excluded();
+    }
+
+    /** Records a command that the agent takes. The application's requests are seen only here. */
+    void onCommand(Event.CommandGiven given) {
+        if (Input.isSuspension(given)) {
+            suspension = given.commandId();
+        } else if (given.command() instanceof Command.Disarm disarm) {
+            command(disarm);
+        }
+    }
+
+    /** A refused suspension excuses nothing. */
+    void onAnswer(Effect.AnswerCommand answer) {
+        if (suspension != null
+                && suspension == answer.commandId()
+                && answer.result().status() != CommandResult.Status.DONE) {
+            suspension = null;
+        }
     }
 
     /** Returns whether the agent was asked to leave. */
@@ -68,11 +94,11 @@ public final class DisarmState {
     }
 
     /**
-     * Returns whether an operator has disarmed the watchdog since the machine booted, or has turned HA off. Silence
-     * then does not imply that the host is dead.
+     * Returns whether an operator has disarmed the watchdog since the machine booted, has suspended the host, or has
+     * turned HA off. Silence then does not imply that the host is dead.
      */
     public boolean doesWithoutWatchdog() {
-        return doesWithoutWatchdog || rests;
+        return doesWithoutWatchdog || rests || suspension != null;
     }
 
     /** Returns whether the machine is now without a watchdog because of such an operator action. */

@@ -28,6 +28,7 @@ public final class Shutdown {
     public static void begin(SimHost host, boolean bootsAgain) {
         if (host.isUp()) {
             host.pool().changes().shutdownBegins();
+            host.application().beforeShutdown();
             new Shutdown(host, bootsAgain).look();
         }
     }
@@ -44,14 +45,16 @@ public final class Shutdown {
             asked = member;
             answer = member.leaveForReboot().thenRun(this::onLeft);
         }
-        if (answer.isCompletedExceptionally() && host.pool().births().hasOwnScheduler()) {
+        if (answer.isCompletedExceptionally()
+                && host.pool().births().hasOwnScheduler()
+                && host.application().isOwn()) {
             stopVmsAndLeave();
             return host.agentRuns();
         }
         return !answer.isDone();
     }
 
-    /** What an application does that has no member, or whose own VMs keep the member from leaving. */
+    /** What the simulator's own application does if it has no member, or its VMs keep the member from leaving. */
     private void stopVmsAndLeave() {
         host.pool().operator().giveTo(host.index(), new Command.Leave(false, true));
     }

@@ -202,6 +202,10 @@ public final class SimHost {
         return application.member();
     }
 
+    ApplicationHost application() {
+        return application;
+    }
+
     /** Returns the agent, or null if none is running. */
     public HostProcess process() {
         return process;

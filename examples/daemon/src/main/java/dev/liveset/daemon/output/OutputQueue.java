@@ -1,5 +1,6 @@
 package dev.liveset.daemon.output;
 
+import dev.liveset.runtime.support.DaemonThreads;
 import java.io.PrintStream;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -17,9 +18,7 @@ public final class OutputQueue {
     /** Writes to this stream from a thread of its own. */
     public OutputQueue(PrintStream out) {
         this.out = out;
-        Thread thread = new Thread(this::write, "outbox");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("outbox", this::write);
     }
 
     /** Queues the line, or drops it when too many wait. */

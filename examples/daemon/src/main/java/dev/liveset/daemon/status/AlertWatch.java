@@ -6,6 +6,7 @@ import dev.liveset.member.Member;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.runtime.files.AtomicFiles;
+import dev.liveset.runtime.support.DaemonThreads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,17 +43,16 @@ public final class AlertWatch {
 
     /** Runs for the life of the process. */
     public void start(Consumer<String> commands) {
-        Thread thread = new Thread(() -> run(commands), "alerts");
-        thread.setDaemon(true);
-        thread.start();
-    }
 
-    private void run(Consumer<String> commands) {
         member.journal().addListener(event -> {
             if (event instanceof JournalEvent.CommandEvent && isOwn(event)) {
                 commands.accept(event.message());
             }
         });
+        DaemonThreads.start("alerts", this::run);
+    }
+
+    private void run() {
         try {
             while (true) {
                 TimeUnit.SECONDS.sleep(1);

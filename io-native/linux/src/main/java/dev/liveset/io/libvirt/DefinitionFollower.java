@@ -2,6 +2,7 @@ package dev.liveset.io.libvirt;
 
 import dev.liveset.IoReason;
 import dev.liveset.VmId;
+import dev.liveset.runtime.support.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -158,10 +159,7 @@ final class DefinitionFollower implements AutoCloseable {
     }
 
     private static Thread daemon(Runnable task) {
-        Thread started = new Thread(task, "libvirt-definitions");
-        started.setDaemon(true);
-        started.start();
-        return started;
+        return DaemonThreads.start("libvirt-definitions", task);
     }
 
     private void run() {

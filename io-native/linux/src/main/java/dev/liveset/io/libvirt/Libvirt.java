@@ -7,6 +7,7 @@ import com.sun.jna.NativeLibrary;
 import com.sun.jna.Pointer;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
+import dev.liveset.runtime.support.DaemonThreads;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
@@ -112,9 +113,7 @@ final class Libvirt {
         if (virInitialize() != 0 || virEventRegisterDefaultImpl() != 0) {
             return virGetLastErrorMessage();
         }
-        Thread loop = new Thread(Libvirt::runEvents, "libvirt-events");
-        loop.setDaemon(true);
-        loop.start();
+        DaemonThreads.start("libvirt-events", Libvirt::runEvents);
         return null;
     }
 
