@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import dev.liveset.sim.pairs.Harm;
 import dev.liveset.sim.pairs.Limit;
 import dev.liveset.sim.pairs.Outcome;
 import dev.liveset.sim.pairs.Pair;
@@ -48,14 +49,19 @@ public final class PairReport {
         List<String> harms = new ArrayList<>();
         outcome.harms()
                 .forEach((harm, sentence) -> excused.keySet().stream()
-                        .filter(limit -> limit.excuses(outcome.pair(), harm))
+                        .filter(limit -> limit.excuses(outcome, harm))
                         .findFirst()
                         .ifPresentOrElse(
                                 limit -> excused.get(limit).add(outcome.pair()),
-                                () -> harms.add(harm.word() + ": " + sentence)));
+                                () -> harms.add(harm.word() + ": " + sentence + count(outcome, harm))));
         if (!harms.isEmpty()) {
             failures.add(outcome.pair() + " " + String.join("; ", harms));
         }
+    }
+
+    private static String count(Outcome outcome, Harm harm) {
+        int resets = outcome.resets().size();
+        return harm == Harm.RESET && resets > 1 ? ", the first of " + resets + " resets" : "";
     }
 
     /** Returns a line for each pair that failed. It begins with the name that {@link PairMatrix#play} takes. */

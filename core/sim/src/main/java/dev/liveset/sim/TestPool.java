@@ -1,6 +1,5 @@
 package dev.liveset.sim;
 
-import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
@@ -8,7 +7,6 @@ import dev.liveset.member.Journal;
 import dev.liveset.member.Member;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.VmSpec;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.world.ApplicationHost;
@@ -18,8 +16,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -62,6 +62,8 @@ public final class TestPool implements AutoCloseable {
     private final List<ApplicationHost> applications = new ArrayList<>();
     /** The VMs that were started on a machine and not stopped since. */
     private final Set<UUID> expected = new LinkedHashSet<>();
+
+    private final Set<String> vmNames = new HashSet<>();
 
     private BiConsumer<TestHost, Member.Builder> setUp = (host, member) -> {};
     private Consumer<TestHost> evacuation = host -> {};
@@ -230,14 +232,13 @@ public final class TestPool implements AutoCloseable {
      * Boots all hosts and runs until they have a master and know each other to be alive. If Liveset manages the VMs, this also turns HA on. Every method
      * that needs a running pool does this first.
      */
-    @SuppressWarnings("deprecation") // Waiting for a read as well would change the runs of existing seeds.
     public TestPool start() {
         if (!started) {
             started = true;
             run.pool().hosts().forEach(SimHost::powerOn);
             run.awaitRest(this::problem);
             if (managesVms()) {
-                require(await(anyMember().orders().enableHa(true)), "HA could not be turned on");
+                require(await(anyMember().operations().setPool("ha", "yes")), "HA could not be turned on");
             }
             run.awaitRest(this::problem);
             run.until(this::knowsAllAlive, USUAL_LIMIT, "not every host is known to be alive");
@@ -315,16 +316,18 @@ public final class TestPool implements AutoCloseable {
      *
      * @return the VM's ID. Timelines refer to the VMs by number, in the order of these calls, starting from 1.
      */
-    @SuppressWarnings("deprecation") // Waiting for a read as well would change the runs of existing seeds.
     public UUID startVm(String name, String host) {
         TestHost target = start().host(host);
         VmId vm = SimAction.vm(++vms);
         run.pool().log().nameVm(vm, name);
         if (managesVms()) {
-            VmSpec spec = VmSpec.builder(vm, name).memoryMib(VM_MEMORY_MIB).build();
-            require(await(anyMember().orders().define(spec)), name + " could not be defined");
+            // A test may give two VMs one name, but the pool refuses that.
+            String unique = vmNames.add(name) ? name : vm.uuid().toString();
             require(
-                    await(anyMember().orders().start(vm, HostId.of(target.id())).done()),
+                    await(anyMember().operations().add(vm.uuid(), unique, VM_MEMORY_MIB, Map.of())),
+                    name + " could not be defined");
+            require(
+                    await(anyMember().operations().start(vm.uuid(), target.id()).done()),
                     name + " could not be started");
             run.until(() -> hostOf(vm.uuid()).isPresent(), USUAL_LIMIT, name + " has not started");
         } else {

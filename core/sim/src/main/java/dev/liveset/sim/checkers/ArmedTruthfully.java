@@ -126,7 +126,8 @@ final class ArmedTruthfully extends Checker {
                 .running()
                 .forEach(instance -> startedHere.get(host.index()).add(instance.vm()));
         boolean runsVms = host.hypervisor().running().stream()
-                .anyMatch(instance -> !host.hypervisor().startedByItself(instance.vm()));
+                .anyMatch(instance -> !host.hypervisor().startedByItself(instance.vm())
+                        && !pool.changes().isReleased(instance.vm()));
         boolean isAllowed =
                 host.disarmState().doesWithoutWatchdog() || pool.queue().now() <= restsUntilNanos;
         if (runsVms && toldArmed[host.index()] && !isAllowed) {

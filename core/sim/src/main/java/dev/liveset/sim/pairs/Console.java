@@ -24,15 +24,18 @@ final class Console {
         this.wishes = wishes;
     }
 
-    /** Asks the last host that is in the pool, so that the command is usually forwarded to the master. */
     CompletableFuture<Status> ask(Function<Member, CompletableFuture<?>> command) {
-        SimHost last = pool.hosts().stream()
+        return ask(usualHost(), command);
+    }
+
+    /** Returns the last host that is in the pool, so that a command is usually forwarded to the master. */
+    SimHost usualHost() {
+        return pool.hosts().stream()
                 .filter(this::responds)
                 .max(Comparator.comparing(SimHost::isOnline)
                         .thenComparing(host -> wishes.wants(host))
                         .thenComparing(SimHost::index))
                 .orElse(pool.host(0));
-        return ask(last, command);
     }
 
     /** The answer is {@code UNKNOWN} if the process ends first. */

@@ -19,6 +19,10 @@ enum Fault implements Happening {
     CRASH(Target.EACH_HOST, Cost.HOST, 0),
     CABLE(Target.EACH_HOST, Cost.HOST, Fault.UNTIL_RECOVERED),
     STORAGE_PATH(Target.EACH_HOST, Cost.HOST, Fault.UNTIL_RECOVERED),
+    /** Each I/O of the host takes a third of the statefile's timeout. */
+    SLOW_PATH(Target.EACH_HOST, Cost.HOST, 120),
+    /** The host's card loses nine packets in ten. */
+    LOSSY_CARD(Target.EACH_HOST, Cost.HOST, 120),
     /** The process is killed, and the service manager starts another. */
     DAEMON_CRASH(Target.EACH_HOST, Cost.HOST, 0),
     DAEMON_HANG(Target.ONE_HOST, Cost.HOST, 0),
@@ -31,6 +35,10 @@ enum Fault implements Happening {
     PACKET_LOSS(Target.POOL, Cost.NOTHING, 30),
     STORAGE_STALL(Target.POOL, Cost.DELAY, 20),
     STORAGE_OUTAGE(Target.POOL, Cost.DELAY, 120),
+    /** A storage outage when every host has been up for longer than an abandoned write can be on its way. */
+    LATE_OUTAGE(Target.POOL, Cost.DELAY, 120),
+    /** Each I/O takes a third of the statefile's timeout. */
+    SLOW_STORAGE(Target.POOL, Cost.DELAY, 120),
     /** Every link loses its carrier. */
     SWITCH_DOWN(Target.POOL, Cost.DELAY, 120),
     /** Every packet is lost, but the links keep their carrier. */
@@ -51,10 +59,11 @@ enum Fault implements Happening {
         HOST
     }
 
-    /** The fault is repaired only when the pool has recovered without that repair, or has no host to do so on. */
+    /** The fault lasts no longer than the pool needs to recover from it. */
     static final int UNTIL_RECOVERED = -1;
 
     private static final int LOSS_PERCENT = 30;
+    private static final int CARD_LOSS_PERCENT = 90;
 
     private final Target target;
     private final Cost cost;
@@ -85,8 +94,14 @@ enum Fault implements Happening {
         return cost;
     }
 
+    /** Returns how long an outage lasts, and how long any other fault lasts at least. */
     int seconds() {
         return seconds;
+    }
+
+    /** Whether the pool must recover before the repair. It need not during an outage of the whole pool. */
+    boolean awaitsRecovery() {
+        return seconds != 0 && !(target == Target.POOL && cost == Cost.DELAY);
     }
 
     /** Begins the fault, and returns its repair. The host is null for a fault of the whole pool. */
@@ -97,6 +112,15 @@ enum Fault implements Happening {
             case CRASH -> once(() -> host.die("reset"));
             case CABLE -> lasting(pool, host, Verb.CUT_NETWORK);
             case STORAGE_PATH -> lasting(pool, host, Verb.HANG_STORAGE);
+            case SLOW_PATH -> slow(List.of(host), timings);
+            case SLOW_STORAGE -> slow(pool.hosts(), timings);
+            case LOSSY_CARD ->
+                lasting(change -> new TransientFaults(pool)
+                        .change(
+                                SimAction.of(0, Verb.LOSE_ON_CARD)
+                                        .on(host.index())
+                                        .number(CARD_LOSS_PERCENT),
+                                change));
             case DAEMON_CRASH -> once(() -> host.restartAgent(Pace.processStartNanos(timings)));
             case DAEMON_HANG -> once(() -> host.freeze(2 * timings.watchdogTimeoutNanos(), false));
             case PAUSE -> once(() -> host.freeze(timings.pauseBudgetNanos() * 9 / 10, false));
@@ -112,13 +136,18 @@ enum Fault implements Happening {
             }
             case PACKET_LOSS -> lasting(change -> pool.network().loseMore(change * LOSS_PERCENT / 100.0));
             case STORAGE_STALL -> lasting(pool, host, Verb.HANG_ALL_STORAGE);
-            case STORAGE_OUTAGE -> lasting(pool, host, Verb.FAIL_ALL_STORAGE);
+            case STORAGE_OUTAGE, LATE_OUTAGE -> lasting(pool, host, Verb.FAIL_ALL_STORAGE);
             case SWITCH_DOWN -> lasting(pool, host, Verb.CUT_ALL_LINKS);
             case SWITCH_HANG -> lasting(pool, host, Verb.MUTE_SWITCH);
             case SHARED_SWITCH_DOWN -> lasting(pool, host, Verb.CUT_ALL_LINKS, Verb.HANG_ALL_STORAGE);
             case BLACKOUT -> once(() -> pool.hosts().forEach(each -> each.die("power")));
             case NOTHING -> () -> {};
         };
+    }
+
+    private static Runnable slow(List<SimHost> hosts, Timings timings) {
+        long nanos = timings.statefileTimeoutNanos() / 3;
+        return lasting(change -> hosts.forEach(host -> host.storage().addLatency(change * nanos)));
     }
 
     private static Runnable once(Runnable fault) {

@@ -9,8 +9,10 @@ import dev.liveset.sim.world.PublishedState;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import dev.liveset.sim.world.VmInstance;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Watches the machines and VMs of one pair, and records the harm that the fault does not explain. */
@@ -18,16 +20,23 @@ final class Judge extends Checker {
     /** Each half of a pair may restart a VM, and so may the state before it. */
     private static final int MAX_STARTS = 3;
 
+    /** A host that keeps resetting itself is kept out for a day. */
+    private static final int QUARANTINE_RESETS = 5;
+
     private final Wishes wishes;
     private final long limitNanos;
     private final Map<Harm, String> harms = new EnumMap<>(Harm.class);
     private final Map<VmId, SimHost> homes = new HashMap<>();
     private final Map<VmId, Long> downNanos = new HashMap<>();
     private final Map<VmId, Integer> starts = new HashMap<>();
+    private final List<Integer> resets = new ArrayList<>();
 
     private Half fault = new Half(Fault.NOTHING, Half.POOL);
     private Fault.Cost cost = Fault.Cost.NOTHING;
     private boolean faultLasts;
+    /** How often the host with the fault has been reset. */
+    private int ownResets;
+
     private long longestDownNanos;
 
     Judge(SimPool pool, Wishes wishes, long limitNanos) {
@@ -52,7 +61,8 @@ final class Judge extends Checker {
 
     /** Whether the host should be in the pool now. */
     private boolean isExpected(SimHost host) {
-        return wishes.wants(host) && !(faultLasts && suffers(host, Fault.Cost.HOST));
+        boolean isHit = suffers(host, Fault.Cost.HOST) || cost == Fault.Cost.DELAY && fault.host() == host.index();
+        return wishes.wants(host) && !(isHit && (faultLasts || ownResets >= QUARANTINE_RESETS));
     }
 
     private boolean isFitForVms(SimHost host) {
@@ -63,12 +73,38 @@ final class Judge extends Checker {
         return pool.hosts().stream().anyMatch(this::isFitForVms);
     }
 
+    /** Returns the last host that should be in the pool now. There must be one. */
+    SimHost healthyHost() {
+        return pool.hosts().stream()
+                .filter(this::isExpected)
+                .reduce((one, next) -> next)
+                .orElseThrow();
+    }
+
+    private boolean mayDelayStarts() {
+        return faultLasts && cost == Fault.Cost.DELAY;
+    }
+
     @Override
     public void onHostDied(SimHost host, String cause) {
         homes.values().removeIf(host::equals);
-        if (wishes.hasPower(host) && !suffers(host, Fault.Cost.HOST)) {
+        if (suffers(host, Fault.Cost.HOST)) {
+            ownResets++;
+        } else if (wishes.hasPower(host)) {
+            resets.add(host.index());
             report(Harm.RESET, host.name() + " was reset (" + cause + ")");
+            if (fault.what().equals(Fault.LOSSY_CARD) && faultLasts) {
+                blame(host);
+            }
         }
+    }
+
+    /** A pool that takes the wrong card for the bad one must go on with the other host, and may not lose both. */
+    private void blame(SimHost host) {
+        if (ownResets > 0 && !resets.contains(fault.host())) {
+            resets.add(fault.host());
+        }
+        fault = new Half(fault.what(), host.index());
     }
 
     @Override
@@ -87,7 +123,8 @@ final class Judge extends Checker {
     private void onVmEnded(VmId vm) {
         SimHost home = homes.remove(vm);
         if (home != null
-                && wishes.wants(vm)
+                && !wishes.takeAllowedStop(vm)
+                && wishes.keeps(vm)
                 && pool.otherHands().movesLive()
                 && !wishes.is(home, Absence.SHUTTING_DOWN)
                 && !suffers(home, Fault.Cost.VM)
@@ -98,8 +135,8 @@ final class Judge extends Checker {
 
     /** Accounts for the time that has passed. A VM's time runs while a healthy machine is up and could start it. */
     void look(long passedNanos) {
-        boolean canStart = !(faultLasts && cost == Fault.Cost.DELAY)
-                && pool.hosts().stream().anyMatch(host -> host.isUp() && isFitForVms(host));
+        boolean canStart =
+                !mayDelayStarts() && pool.hosts().stream().anyMatch(host -> host.isUp() && isFitForVms(host));
         for (VmId vm : wishes.allVms()) {
             SimHost host = hostOf(vm);
             if (host == null) {
@@ -127,7 +164,9 @@ final class Judge extends Checker {
     }
 
     boolean isAnyVmDown() {
-        return hasHostForVms() && wishes.allVms().stream().anyMatch(vm -> wishes.wants(vm) && hostOf(vm) == null);
+        return hasHostForVms()
+                && !mayDelayStarts()
+                && wishes.allVms().stream().anyMatch(vm -> wishes.wants(vm) && hostOf(vm) == null);
     }
 
     /** Returns a host that should be in one calm liveset with all online hosts and a master but is not, or null. */
@@ -163,6 +202,10 @@ final class Judge extends Checker {
 
     Map<Harm, String> harms() {
         return harms;
+    }
+
+    List<Integer> resets() {
+        return List.copyOf(resets);
     }
 
     long longestDownNanos() {

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -16,8 +17,10 @@ import java.util.stream.Collectors;
  * @param result what then happens, and why
  * @param remedy what the operator can do
  * @param example the name of a pair that needs this row
+ * @param mostHostsReset how many healthy hosts it may reset, each of them once
  */
-public record Limit(String situation, String result, String remedy, String example, List<Excuse> excuses) {
+public record Limit(
+        String situation, String result, String remedy, String example, int mostHostsReset, List<Excuse> excuses) {
     /** Allows these pairs one kind of harm. */
     public record Excuse(Harm harm, NamePattern pairs) {}
 
@@ -45,11 +48,20 @@ public record Limit(String situation, String result, String remedy, String examp
                 .flatMap(harm -> Arrays.stream(fields.get(harm.word()).split(" "))
                         .map(pattern -> new Excuse(harm, new NamePattern(pattern))))
                 .toList();
+        String hosts = fields.getOrDefault("hosts-reset", "0");
         return new Limit(
-                fields.get("situation"), fields.get("result"), fields.get("remedy"), fields.get("example"), excuses);
+                fields.get("situation"),
+                fields.get("result"),
+                fields.get("remedy"),
+                fields.get("example"),
+                hosts.equals("all") ? Integer.MAX_VALUE : Integer.parseInt(hosts),
+                excuses);
     }
 
-    public boolean excuses(Pair pair, Harm harm) {
-        return excuses.stream().anyMatch(excuse -> excuse.harm == harm && excuse.pairs.test(pair));
+    public boolean excuses(Outcome outcome, Harm harm) {
+        List<Integer> resets = outcome.resets();
+        boolean isWithin = resets.size() <= mostHostsReset && Set.copyOf(resets).size() == resets.size();
+        return (harm != Harm.RESET || isWithin)
+                && excuses.stream().anyMatch(excuse -> excuse.harm == harm && excuse.pairs.test(outcome.pair()));
     }
 }

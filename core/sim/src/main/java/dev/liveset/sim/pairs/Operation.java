@@ -9,8 +9,13 @@ import java.util.concurrent.CompletableFuture;
 enum Operation implements Happening {
     START_VM(Target.ONE_HOST, State.IDLE, 0.3, 3),
     STOP_VM(Target.ONE_HOST, State.IDLE, 0.3, 3),
+    RESTART_VM(Target.ONE_HOST, State.IDLE, 0.3, 1, 4),
+    RELEASE_VM(Target.ONE_HOST, State.IDLE, 0.3, 1, 4),
     /** Migrates a VM away from the host. */
     MIGRATE(Target.EACH_HOST, State.IDLE, 10, 20.5, 24),
+    /** Another tool migrates a VM to the host. */
+    MIGRATE_BY_HAND(Target.ONE_HOST, State.IDLE, 1, 2.1, 6),
+    EVACUATE(Target.ONE_HOST, State.IDLE, 10, 20.5, 24),
     MAINTENANCE(Target.EACH_HOST, State.IDLE, 10, 21, 24),
     HOST_ON(Target.ONE_HOST, State.IN_MAINTENANCE, 2, 8),
     HA_OFF(Target.POOL, State.IDLE, 0.3, 3),
@@ -68,6 +73,10 @@ enum Operation implements Happening {
         return switch (this) {
             case START_VM -> pool.startVm(host);
             case STOP_VM -> pool.stopVm(host);
+            case RESTART_VM -> pool.restartVm(host);
+            case RELEASE_VM -> pool.releaseVm(host);
+            case MIGRATE_BY_HAND -> pool.migrateByHandTo(host);
+            case EVACUATE -> pool.evacuate(host);
             case MIGRATE -> pool.migrateFrom(host);
             case MAINTENANCE -> pool.maintenance(host);
             case HOST_ON -> pool.hostOn(host);

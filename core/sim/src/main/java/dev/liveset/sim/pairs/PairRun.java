@@ -14,10 +14,11 @@ import java.util.stream.Stream;
 /** Plays one pair on a pool whose hosts and VMs are running, and ends as soon as the verdict is certain. */
 public final class PairRun {
     private static final long REST_NANOS = 3 * Pace.SECOND;
+    private static final long RETRY_NANOS = 20 * Pace.SECOND;
     private static final long ANSWER_NANOS = 20 * 60 * Pace.SECOND;
     /** Long enough for a failback that loops to show. */
     private static final long LOOP_NANOS = 10 * 60 * Pace.SECOND;
-    /** A pool in ordinary life is older than any write that its hosts abandoned before they last booted. */
+    /** No write that a host abandoned before it last booted can land later than this. */
     private static final long AGE_NANOS = 10 * 60 * Pace.SECOND;
 
     private final Pair pair;
@@ -29,6 +30,7 @@ public final class PairRun {
     private final long limitNanos;
     private final List<CompletableFuture<Boolean>> operations = new ArrayList<>();
     private Runnable repair;
+    private long faultBeganNanos;
 
     private PairRun(Pair pair, SimPool pool, Stack stack) {
         this.pair = pair;
@@ -55,7 +57,7 @@ public final class PairRun {
     private Outcome play() {
         pool.showTo(Stream.concat(pool.checkers().stream(), Stream.of(judge)).toList());
         try {
-            pass(pair.has(Fault.STORAGE_OUTAGE) ? AGE_NANOS : 0); // No other fault lasts long enough for it to matter.
+            pass(pair.has(Fault.LATE_OUTAGE) ? AGE_NANOS : 0);
             if (enterStates()) {
                 meet();
                 recover();
@@ -66,7 +68,7 @@ public final class PairRun {
         if (pool.claims().violation() != null) {
             judge.report(Harm.UNSAFE, pool.claims().violation().toString());
         }
-        return new Outcome(pair, judge.harms(), isCarriedOut(), judge.longestDownNanos());
+        return new Outcome(pair, judge.harms(), judge.resets(), isCarriedOut(), judge.longestDownNanos());
     }
 
     /** If both halves need the same host in some state, the first has its way. Returns whether all went well. */
@@ -110,8 +112,9 @@ public final class PairRun {
             operations.add(operation.begin(procedures, half.on(pool)));
         } else if (half.what() instanceof Fault fault) {
             judge.onFault(half, fault.cost());
+            faultBeganNanos = pool.queue().now();
             repair = fault.begin(pool, half.on(pool), wishes);
-            if (fault.seconds() != Fault.UNTIL_RECOVERED) {
+            if (!fault.awaitsRecovery()) {
                 pool.queue().after(fault.seconds() * Pace.SECOND, this::repair);
             }
         }
@@ -125,10 +128,12 @@ public final class PairRun {
     }
 
     private void recover() {
-        if (pair.second().what() instanceof Fault fault && fault.seconds() == Fault.UNTIL_RECOVERED) {
+        if (pair.second().what() instanceof Fault fault && fault.awaitsRecovery()) {
             pass(pair.has(State.PREFERRED) ? LOOP_NANOS : 0);
+            pass(faultBeganNanos + fault.seconds() * Pace.SECOND - pool.queue().now());
             await(this::isAnswered, Pace.BOOT_NANOS);
-            awaitRest();
+            // A part that works now and then may swallow any one command.
+            requireService(" while the fault lasts", Pace.recoveryNanos(timings));
             repair();
         }
         if (!await(() -> repair == null && isAnswered(), ANSWER_NANOS)) {
@@ -136,16 +141,34 @@ public final class PairRun {
             return;
         }
         operations.forEach(CompletableFuture::join); // Throws what a member should not have thrown.
+        requireService("", 0);
+        if (pair.has(State.IDLE) && !isCarriedOut()) {
+            stuck("a healthy pool did not carry out the operation");
+        }
+    }
+
+    /** Requires that the healthy hosts are members, the VMs run and a command works, if tried for this long. */
+    private void requireService(String when, long patienceNanos) {
         if (!awaitRest()) {
             SimHost host = judge.unsettledHost();
             if (host != null || !judge.harms().containsKey(Harm.VM_DOWN)) {
-                stuck(host == null ? "the pool does not come to rest" : host.name() + " is not at rest in the pool");
+                stuck((host == null ? "the pool does not come to rest" : host.name() + " is not at rest in the pool")
+                        + when);
             }
-        } else if (pair.shape().managesVms() && judge.hasHostForVms() && !succeeds(procedures.defineVm())) {
-            stuck("the pool takes no commands");
-        } else if (pair.has(State.IDLE) && !isCarriedOut()) {
-            stuck("a healthy pool did not carry out the operation");
+        } else if (pair.shape().managesVms() && !takesCommand(patienceNanos)) {
+            stuck("the pool takes no commands" + when);
         }
+    }
+
+    private boolean takesCommand(long patienceNanos) {
+        long end = pool.queue().now() + patienceNanos;
+        while (judge.hasHostForVms() && !succeeds(procedures.probe(judge.healthyHost()))) {
+            if (pool.queue().now() >= end || pool.claims().violation() != null) {
+                return false;
+            }
+            pass(RETRY_NANOS);
+        }
+        return true;
     }
 
     private void stuck(String sentence) {

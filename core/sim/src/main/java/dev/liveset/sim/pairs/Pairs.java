@@ -62,6 +62,11 @@ public final class Pairs {
         if (second.what().equals(Fault.NOTHING)) {
             return false; // Each operation runs alone as the second half of IDLE.
         }
+        if (first.what() instanceof Operation
+                && second.what() instanceof Operation
+                && List.of(first.what(), second.what()).contains(Operation.MIGRATE_BY_HAND)) {
+            return false; // The fault model does not cover another tool that races with an operation.
+        }
         if (first.what().equals(State.IDLE)) {
             return isTypical(second);
         }

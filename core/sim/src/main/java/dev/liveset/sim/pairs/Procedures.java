@@ -1,16 +1,13 @@
 package dev.liveset.sim.pairs;
 
-import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
 import dev.liveset.VmId;
 import dev.liveset.member.Member;
+import dev.liveset.member.PoolOperations;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
-import dev.liveset.recovery.VmSetting;
-import dev.liveset.recovery.VmSpec;
-import dev.liveset.runtime.PoolOrders;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.pairs.Wishes.Absence;
 import dev.liveset.sim.world.SimHost;
@@ -18,7 +15,8 @@ import dev.liveset.sim.world.SimPool;
 import dev.liveset.sim.world.VmInstance;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -29,9 +27,8 @@ import java.util.function.UnaryOperator;
  * The steps of each operation, as the manual gives them. An operation ends at its first refusal, and nobody helps the
  * pool afterwards. Each result says whether the operation was carried out.
  */
-@SuppressWarnings("deprecation") // A fault is timed against a single command.
 final class Procedures {
-    private static final VmId NEW_VM = SimAction.vm(1000);
+    private static final int NEW_VM_NUMBER = 1000;
     private static final int KEY_PASSES = 3;
 
     private final SimPool pool;
@@ -39,6 +36,7 @@ final class Procedures {
     private final Wishes wishes;
     private final Console console;
     private boolean hasBegunKeyChange;
+    private int probes;
 
     Procedures(SimPool pool, Stack stack, Wishes wishes) {
         this.pool = pool;
@@ -47,32 +45,73 @@ final class Procedures {
         console = new Console(pool, stack, wishes);
     }
 
-    /** Defines a VM without starting it, which any pool at rest must accept. */
-    CompletableFuture<Boolean> defineVm() {
-        pool.log().nameVm(NEW_VM, "new");
-        return order(orders ->
-                orders.define(VmSpec.builder(NEW_VM, "new").memoryMib(1).build()));
+    /** Adds one more VM without starting it, which any pool at rest must accept on any healthy host. */
+    CompletableFuture<Boolean> probe(SimHost host) {
+        VmId vm = SimAction.vm(NEW_VM_NUMBER + ++probes);
+        return isDone(console.ask(host, member -> define(member.operations(), vm, "probe" + probes)));
+    }
+
+    private CompletableFuture<CommandResult> define(PoolOperations operations, VmId vm, String name) {
+        pool.log().nameVm(vm, name);
+        return operations.add(vm.uuid(), name, 1, Map.of());
     }
 
     CompletableFuture<Boolean> startVm(SimHost host) {
+        VmId vm = SimAction.vm(NEW_VM_NUMBER);
         return then(
                 then(
-                        defineVm(),
-                        () -> order(orders -> orders.start(NEW_VM, id(host)).written())),
-                () -> now(() -> wishes.set(NEW_VM, true)));
+                        order(operations -> define(operations, vm, "new")),
+                        () -> order(operations ->
+                                operations.start(vm.uuid(), id(host)).written())),
+                () -> now(() -> wishes.set(vm, true)));
     }
 
     CompletableFuture<Boolean> stopVm(SimHost host) {
         VmId vm = vmOn(host);
         return giveUp(
-                !wishes.wants(vm),
+                !wishes.keeps(vm),
                 off -> wishes.set(vm, !off),
-                member -> member.orders().stop(vm).written());
+                member -> member.operations().stop(vm.uuid()).written());
+    }
+
+    /** The VM may stay stopped only if the member that restarts it fails before the order is written. */
+    CompletableFuture<Boolean> restartVm(SimHost host) {
+        VmId vm = vmOn(host);
+        SimHost asked = console.usualHost();
+        Member member = stack.member(asked);
+        wishes.allowStop(vm);
+        return console.ask(asked, one -> one.operations().restart(vm.uuid()).written())
+                .thenApply(status -> {
+                    if (status == Status.UNKNOWN && stack.member(asked) != member) {
+                        wishes.set(vm, false);
+                    }
+                    return status == Status.DONE;
+                });
+    }
+
+    CompletableFuture<Boolean> releaseVm(SimHost host) {
+        VmId vm = vmOn(host);
+        return giveUp(
+                wishes.isReleased(vm),
+                released -> wishes.setReleased(vm, released),
+                member -> member.operations().release(vm.uuid()));
     }
 
     CompletableFuture<Boolean> migrateFrom(SimHost host) {
-        SimHost to = pool.host(host.index() == 0 ? 1 : 0);
-        return order(orders -> orders.move(vmOn(host), id(to)).done());
+        return order(operations ->
+                operations.migrate(vmOn(host).uuid(), id(other(host))).done());
+    }
+
+    CompletableFuture<Boolean> migrateByHandTo(SimHost host) {
+        return now(() -> pool.otherHands().move(vmOn(other(host)), host));
+    }
+
+    CompletableFuture<Boolean> evacuate(SimHost host) {
+        return order(operations -> operations.evacuate(id(host)));
+    }
+
+    private SimHost other(SimHost host) {
+        return pool.host(host.index() == 0 ? 1 : 0);
     }
 
     private VmId vmOn(SimHost host) {
@@ -81,37 +120,34 @@ final class Procedures {
     }
 
     CompletableFuture<Boolean> prefer(SimHost host) {
-        VmSpec values = VmSpec.builder(vmOn(host), "any")
-                .memoryMib(1)
-                .prefer(Set.of(id(host)), true)
-                .build();
-        return order(orders -> orders.edit(values, Set.of(VmSetting.ATTRIBUTES)));
+        return order(
+                operations -> operations.setVm(vmOn(host).uuid(), Map.of("prefer", host.name(), "failback", "yes")));
     }
 
     CompletableFuture<Boolean> enableHa(boolean enabled) {
-        return order(orders -> orders.enableHa(enabled));
+        return order(operations -> operations.setPool("ha", enabled ? "yes" : "no"));
     }
 
     CompletableFuture<Boolean> poolOff() {
         return giveUp(
                 wishes.isPoolOff(),
                 wishes::setPoolOff,
-                member -> member.orders().poolOff());
+                member -> member.operations().poolOff());
     }
 
     CompletableFuture<Boolean> poolOn() {
-        return then(order(PoolOrders::poolOn), () -> now(() -> wishes.setPoolOff(false)));
+        return then(order(PoolOperations::poolOn), () -> now(() -> wishes.setPoolOff(false)));
     }
 
     CompletableFuture<Boolean> maintenance(SimHost host) {
-        return takeOut(host, Absence.MAINTENANCE, member -> member.enterMaintenance(id(host).uuid()));
+        return takeOut(host, Absence.MAINTENANCE, member -> member.enterMaintenance(id(host)));
     }
 
     /** Only the host itself can end an absence that began without a master. */
     CompletableFuture<Boolean> hostOn(SimHost host) {
         return then(
                 stack.member(host) == null
-                        ? order(orders -> orders.hostOn(id(host)))
+                        ? order(operations -> operations.endMaintenance(id(host)))
                         : isDone(console.ask(host, Member::rejoin)),
                 () -> now(() -> wishes.set(host, Absence.MAINTENANCE, false)));
     }
@@ -158,7 +194,7 @@ final class Procedures {
     CompletableFuture<Boolean> confirmOff(SimHost host) {
         return then(
                 CompletableFuture.completedFuture(!wishes.hasPower(host)),
-                () -> order(orders -> orders.confirmOff(id(host))));
+                () -> order(operations -> operations.confirmOff(id(host))));
     }
 
     CompletableFuture<Boolean> restartDaemon(SimHost host) {
@@ -175,7 +211,7 @@ final class Procedures {
     }
 
     private boolean isAlive(SimHost host) {
-        return host.isOnline() && stack.member(host).fate(id(host).uuid()).kind() == Fate.Kind.ALIVE;
+        return host.isOnline() && stack.member(host).fate(id(host)).kind() == Fate.Kind.ALIVE;
     }
 
     CompletableFuture<Boolean> yieldMaster() {
@@ -215,14 +251,14 @@ final class Procedures {
     }
 
     CompletableFuture<Boolean> add(SimHost host) {
-        return then(isDone(console.ask(member -> member.admit(id(host).uuid(), host.name()))), () -> {
+        return then(isDone(console.ask(member -> member.admit(id(host), host.name()))), () -> {
             wishes.set(host, Absence.REMOVED, false);
             return powerOn(host);
         });
     }
 
     CompletableFuture<Boolean> remove(SimHost host) {
-        return takeOut(host, Absence.REMOVED, member -> member.eject(id(host).uuid()));
+        return takeOut(host, Absence.REMOVED, member -> member.eject(id(host)));
     }
 
     private CompletableFuture<Boolean> takeOut(
@@ -244,12 +280,12 @@ final class Procedures {
         return isDone(console.ask(member -> member.change(edit)));
     }
 
-    private CompletableFuture<Boolean> order(Function<PoolOrders, CompletableFuture<CommandResult>> command) {
-        return isDone(console.ask(member -> command.apply(member.orders())));
+    private CompletableFuture<Boolean> order(Function<PoolOperations, CompletableFuture<CommandResult>> command) {
+        return isDone(console.ask(member -> command.apply(member.operations())));
     }
 
-    private HostId id(SimHost host) {
-        return pool.config().idOf(host.index());
+    private UUID id(SimHost host) {
+        return pool.config().idOf(host.index()).uuid();
     }
 
     private static CompletableFuture<Boolean> isDone(CompletableFuture<Status> answer) {

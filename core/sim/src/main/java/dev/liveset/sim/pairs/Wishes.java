@@ -3,8 +3,10 @@ package dev.liveset.sim.pairs;
 import dev.liveset.VmId;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,8 @@ final class Wishes {
 
     private final Map<SimHost, Set<Absence>> absences = new HashMap<>();
     private final Map<VmId, Boolean> vms = new LinkedHashMap<>();
+    private final Set<VmId> released = new HashSet<>();
+    private final List<VmId> allowedStops = new ArrayList<>();
     private boolean isPoolOff;
 
     /** Begins with all hosts, and the VMs that are running now. */
@@ -71,8 +75,35 @@ final class Wishes {
         return List.copyOf(vms.keySet());
     }
 
+    /** Whether the pool must restart the VM. */
     boolean wants(VmId vm) {
+        return keeps(vm) && !isReleased(vm);
+    }
+
+    /** Whether the pool must leave the VM running. */
+    boolean keeps(VmId vm) {
         return !isPoolOff && vms.getOrDefault(vm, false);
+    }
+
+    boolean isReleased(VmId vm) {
+        return released.contains(vm);
+    }
+
+    void setReleased(VmId vm, boolean holds) {
+        if (holds) {
+            released.add(vm);
+        } else {
+            released.remove(vm);
+        }
+    }
+
+    void allowStop(VmId vm) {
+        allowedStops.add(vm);
+    }
+
+    /** Uses up one of the stops that the operator has asked for, and returns whether there was one. */
+    boolean takeAllowedStop(VmId vm) {
+        return allowedStops.remove(vm);
     }
 
     void set(VmId vm, boolean runs) {

@@ -81,9 +81,14 @@ public final class SimHypervisor implements AsyncHypervisor {
         return running;
     }
 
-    /** Returns whether any VM is running, or a pending start may still take effect. */
+    /** Returns whether any VM that was not released is running, or a pending start may still take effect. */
     boolean mayRun() {
-        return !running.isEmpty() || calls.stream().anyMatch(call -> call.start && call.effectPending);
+        for (VmInstance instance : running) {
+            if (!host.pool().changes().isReleased(instance.vm())) {
+                return true;
+            }
+        }
+        return calls.stream().anyMatch(call -> call.start && call.effectPending);
     }
 
     /** Returns whether a pending start of this VM may still take effect. */

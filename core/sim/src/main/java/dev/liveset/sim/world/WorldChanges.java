@@ -2,12 +2,17 @@ package dev.liveset.sim.world;
 
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
+import dev.liveset.VmId;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.PoolEvent;
+import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecord;
 import dev.liveset.sim.xhad.Xhad;
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Set;
 
 /** Receives every change in the simulated world, counts it, logs it and shows it to the checkers. */
 public final class WorldChanges {
@@ -17,6 +22,8 @@ public final class WorldChanges {
     private PoolTable table = PoolTable.EMPTY;
     /** The newest table that has reached the disk. */
     private PoolTable stored = PoolTable.EMPTY;
+    /** The VMs that were unmanaged in the last table that had them. */
+    private final Set<VmId> unmanaged = new HashSet<>();
 
     private SimHost writer;
     private long writerIncarnation;
@@ -148,6 +155,13 @@ public final class WorldChanges {
     /** Called when a write of this host has landed on the disk in full. */
     void landed(SimHost host, Effect effect) {
         if (effect instanceof Effect.WriteTable write && write.table().sequence() > stored.sequence()) {
+            for (VmRecord record : stored.vms()) {
+                if (record.attributes().isSet(Attribute.UNMANAGED)) {
+                    unmanaged.add(record.vm());
+                } else {
+                    unmanaged.remove(record.vm());
+                }
+            }
             stored = write.table();
         }
         for (Checker checker : pool.checkers()) {
@@ -156,6 +170,11 @@ public final class WorldChanges {
         if (pool.masterHunt().meetsLanded(effect)) {
             host.die("reset");
         }
+    }
+
+    /** Whether an operator has released the VM, which makes it a foreign one. */
+    public boolean isReleased(VmId vm) {
+        return unmanaged.contains(vm) && stored.find(vm) == null;
     }
 
     /** Called when a VM has started and is in its hypervisor's list. */
