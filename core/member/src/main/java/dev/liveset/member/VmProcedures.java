@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
+import dev.liveset.Reason;
 import dev.liveset.VmId;
 import dev.liveset.Words;
 import dev.liveset.agent.PoolStatus;
@@ -181,7 +182,7 @@ final class VmProcedures {
 
     private CompletableFuture<CommandResult> startAgain(VmRecord vm, PoolCommand start, long begunNanos) {
         return commands.submitAndRead(start).thenCompose(result -> {
-            boolean isFinal = result.status() == Status.REFUSED && !result.equals(CommandResult.POOL_BUSY);
+            boolean isFinal = result.status() == Status.REFUSED && result.reason() != Reason.BUSY;
             if (result.status() == Status.DONE) {
                 return completedFuture(result);
             } else if (isFinal || current.status().isEmpty() || world.nanoTime() - begunNanos > RETRY_NANOS) {
