@@ -98,9 +98,14 @@ final class Machine implements AutoCloseable {
 
     /** Makes I/O on the statefile's disk hang, or lets the pending I/O complete. */
     void storageHangs(boolean hangs) {
+        throttle(hangs ? 1 : 0);
+    }
+
+    /** Limits the statefile's disk to this many bytes a second; 0 lifts the limit. */
+    void throttle(int bytesPerSecond) {
         control.ask(
                 "block_set_io_throttle",
-                "{\"id\": \"/machine/peripheral/sf-disk/virtio-backend\", \"bps\": " + (hangs ? 1 : 0)
+                "{\"id\": \"/machine/peripheral/sf-disk/virtio-backend\", \"bps\": " + bytesPerSecond
                         + ", \"bps_rd\": 0, \"bps_wr\": 0, \"iops\": 0, \"iops_rd\": 0, \"iops_wr\": 0}");
     }
 
