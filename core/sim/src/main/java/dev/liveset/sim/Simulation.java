@@ -10,6 +10,7 @@ import dev.liveset.sim.faults.OutsideScheduling;
 import dev.liveset.sim.faults.Plot;
 import dev.liveset.sim.faults.PoolChangeFaults;
 import dev.liveset.sim.faults.Schedule;
+import dev.liveset.sim.faults.SickParts;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Timeline;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ public final class Simulation {
         CHANGES("withChanges", PoolChangeFaults::join),
         OPERATIONS("withOperations", Operations::join),
         GUEST_FAULTS("withGuestFaults", GuestFaults::join),
+        SICK_PARTS("withSickParts", SickParts::join),
         // Last, because it drops the commands that need a pool table.
         OUTSIDE_SCHEDULER("withOutsideScheduler", OutsideScheduling::join);
 
@@ -142,6 +144,14 @@ public final class Simulation {
      */
     public Simulation withGuestFaults() {
         return with(Extra.GUEST_FAULTS);
+    }
+
+    /**
+     * Returns a copy that adds parts which are sick rather than dead: slow storage, outages that begin and end host by
+     * host, mounts that stay stale, and network cards that lose packets.
+     */
+    public Simulation withSickParts() {
+        return with(Extra.SICK_PARTS);
     }
 
     /**

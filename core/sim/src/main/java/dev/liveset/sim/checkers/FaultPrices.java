@@ -67,7 +67,7 @@ public final class FaultPrices {
         }
         // An option may add a fault to the plot just after another has begun, while the pool still looks settled.
         boolean isSecondFault = action.atNanos() < faultsEndNanos;
-        faultsEndNanos = Math.max(faultsEndNanos, action.atNanos() + action.forNanos() + tailNanos(verb));
+        faultsEndNanos = Math.max(faultsEndNanos, action.atNanos() + action.forNanos() + tailNanos(action));
         if (isSecondFault
                 || !convergence.allAtRest()
                 || !convergence.isComplete()
@@ -104,8 +104,13 @@ public final class FaultPrices {
     }
 
     /** A request that begins on slow storage stays slow after the fault has ended. */
-    private long tailNanos(Verb verb) {
-        return verb == Verb.SLOW_STORAGE ? schedule.settings().diskLatency().toNanos() * StorageLink.SLOWDOWN : 0;
+    private long tailNanos(SimAction action) {
+        return switch (action.verb()) {
+            case SLOW_STORAGE -> schedule.settings().diskLatency().toNanos() * StorageLink.SLOWDOWN;
+            // A request has several I/Os, and a random one can take several times the mean.
+            case STORAGE_LATENCY, RANDOM_LATENCY -> 10 * action.number() * 1_000_000L;
+            default -> 0;
+        };
     }
 
     /** A fault is not over while a delayed write is pending, or while the fault waits for the middle of a step. */

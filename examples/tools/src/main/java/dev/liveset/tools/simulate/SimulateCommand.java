@@ -161,6 +161,11 @@ public final class SimulateCommand implements Callable<Integer> {
     private boolean guestFaults;
 
     @Option(
+            names = "--sick-parts",
+            description = "Add slow storage, outages that go from host to host, and network cards that lose packets.")
+    private boolean sickParts;
+
+    @Option(
             names = "--outside-scheduler",
             description = "Let a scheduler outside the pool run the VMs. It restarts one only if its host is fenced.")
     private boolean outsideScheduler;
@@ -331,7 +336,8 @@ public final class SimulateCommand implements Callable<Integer> {
         Simulation followed = successors ? strange.withSuccessors() : strange;
         Simulation changed = changes ? followed.withChanges() : followed;
         Simulation faulty = guestFaults ? changed.withGuestFaults() : changed;
-        Simulation operated = operations ? faulty.withOperations() : faulty;
+        Simulation sick = sickParts ? faulty.withSickParts() : faulty;
+        Simulation operated = operations ? sick.withOperations() : sick;
         return outsideScheduler ? operated.withOutsideScheduler() : operated;
     }
 
@@ -366,6 +372,7 @@ public final class SimulateCommand implements Callable<Integer> {
                 + (successors ? " --successors" : "") + (changes ? " --changes" : "")
                 + (operations ? " --operations" : "")
                 + (guestFaults ? " --guest-faults" : "")
+                + (sickParts ? " --sick-parts" : "")
                 + (outsideScheduler ? " --outside-scheduler" : "")
                 + (bug == PlantedBug.NONE ? "" : " --bug " + bug);
     }
