@@ -180,6 +180,14 @@ final class HostParts {
         return new HostFigures.Latency(measured.lastMillis(), measured.maxMillis(), measured.minMillis());
     }
 
+    long usualWriteNanos() {
+        return figures.usualWriteNanos();
+    }
+
+    int lostPercent(int host) {
+        return figures.loss().percent(host);
+    }
+
     MeasuredTimes times() {
         return figures.times();
     }

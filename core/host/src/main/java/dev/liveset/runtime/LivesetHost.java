@@ -416,6 +416,26 @@ public final class LivesetHost implements AutoCloseable {
     }
 
     /**
+     * Returns how long this host's heartbeat writes to the statefile have lately taken.
+     *
+     * @hidden
+     */
+    @Internal
+    public long usualWriteNanos() {
+        return parts.usualWriteNanos();
+    }
+
+    /**
+     * Returns the share of that host's recent heartbeats that were lost, or 0 unless the link keeps losing them.
+     *
+     * @hidden
+     */
+    @Internal
+    public int lostPercent(int host) {
+        return parts.lostPercent(host);
+    }
+
+    /**
      * Returns a future that completes when the agent has stopped and has closed its heartbeat channel and watchdog,
      * provided that the process is still alive. You can then build a new host. However, the state directory stays
      * locked until all hypervisor calls have returned.

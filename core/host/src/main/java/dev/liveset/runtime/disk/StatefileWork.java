@@ -259,7 +259,9 @@ public final class StatefileWork implements Runnable, AutoCloseable {
         answer = null;
         hasTimeForWishes |= request instanceof Effect.ReadStatefile;
         isResealDue |= hasResealFailed && told instanceof Event.StatefileRead;
-        if (request instanceof Words last) {
+        if (request instanceof Effect.WriteSection) {
+            figures.sectionWriteTook(clock.getAsLong() - beganNanos);
+        } else if (request instanceof Words last) {
             last.done().countDown();
         }
         if (told != null && !ending) {

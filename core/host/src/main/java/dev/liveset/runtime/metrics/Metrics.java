@@ -39,6 +39,11 @@ public final class Metrics {
     private final DurationCounts statefileTimes = new DurationCounts();
     private final DurationCounts heartbeatLateness = new DurationCounts();
     private final DurationCounts pauses = new DurationCounts();
+    private final PacketLoss loss = new PacketLoss();
+    /** How long the latest writes of this host's section took. The statefile thread overwrites them in turn. */
+    private final AtomicLongArray writeNanos = new AtomicLongArray(5);
+
+    private int nextWrite;
 
     // Used only by the agent's thread: when each peer was last heard, and in which incarnation.
     private final long[] heardNanos = new long[HostSet.MAX_HOSTS];
@@ -61,6 +66,23 @@ public final class Metrics {
     public void statefileTook(long nanos) {
         statefile.took(nanos);
         statefileTimes.took(nanos);
+    }
+
+    public void sectionWriteTook(long nanos) {
+        writeNanos.set(nextWrite, nanos);
+        nextWrite = (nextWrite + 1) % writeNanos.length();
+    }
+
+    /** Returns the median of the latest writes, which a single stall does not move. */
+    public long usualWriteNanos() {
+        long[] latest = new long[writeNanos.length()];
+        Arrays.setAll(latest, writeNanos::get);
+        Arrays.sort(latest);
+        return latest[latest.length / 2];
+    }
+
+    public PacketLoss loss() {
+        return loss;
     }
 
     /** Records how late the agent handled a tick. */

@@ -39,6 +39,7 @@ public final class DatagramReader {
         PacketStatus status = codec.decodeHeartbeat(datagram, sourceHost, message);
         if (status == PacketStatus.ACCEPTED) {
             figures.heard(message.hostIndex, message.incarnation, clock.getAsLong(), heartbeatIntervalNanos);
+            figures.loss().onHeard(message.hostIndex, message.incarnation, message.longSequence);
             return event;
         }
         figures.packetRefused(status);
