@@ -16,14 +16,16 @@ import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.StatefileStore;
 import dev.liveset.observer.protocol.ObserverSession;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.calls.CallDeadlines;
 import dev.liveset.runtime.calls.EmbedderCalls;
 import dev.liveset.runtime.calls.HealthCalls;
+import dev.liveset.runtime.calls.HypervisorLink;
 import dev.liveset.runtime.calls.HypervisorPort;
 import dev.liveset.runtime.calls.ListenerThread;
-import dev.liveset.runtime.calls.PoolVms;
 import dev.liveset.runtime.calls.PowerCalls;
 import dev.liveset.runtime.calls.ProbeCalls;
 import dev.liveset.runtime.calls.ReadinessGate;
@@ -64,8 +66,10 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Creates and connects the parts of a host when it starts, and closes them when it ends. */
 final class Assembly {
@@ -369,14 +373,21 @@ final class Assembly {
     }
 
     private void attachHypervisor(HostRequests requests, EventLog eventLog) {
-        spec.hypervisor().attach(new PoolVms(this::status));
+        Function<PoolCommand, CompletableFuture<CommandResult>> commands =
+                command -> requests.submit(new Command.ForPool(command), LivesetHost.COMMAND_PATIENCE.toNanos());
+        spec.hypervisor()
+                .attach(new HypervisorLink(self, this::status, futures::hasLeft, commands, spec.clock(), news -> {
+                    PoolEvent warning = new PoolEvent.Warning(news.sentence());
+                    if (futures.over()) {
+                        return false;
+                    }
+                    eventLog.tell(warning);
+                    listener.tell(new Effect.Notify(warning, news));
+                    return true;
+                }));
         if (VmSurvey.isOfferedBy(spec.hypervisor())) {
-            VmSurvey survey = new VmSurvey(
-                    spec.hypervisor(),
-                    command -> requests.submit(new Command.ForPool(command), LivesetHost.COMMAND_PATIENCE.toNanos()),
-                    spec.clock(),
-                    name,
-                    text -> warn(eventLog, text));
+            VmSurvey survey =
+                    new VmSurvey(spec.hypervisor(), commands, spec.clock(), name, text -> warn(eventLog, text));
             machine.repeat("liveset-survey-" + name, VmSurvey.PAUSE_MILLIS, () -> {
                 survey.pass(this::status);
                 return !futures.over();

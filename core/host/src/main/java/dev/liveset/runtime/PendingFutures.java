@@ -143,6 +143,11 @@ final class PendingFutures {
                 own != null && own.online());
     }
 
+    /** Whether the agent has ended without an error or a fence. */
+    boolean hasLeft() {
+        return over && how instanceof HostEnd.Stopped stopped && stopped.code() == null;
+    }
+
     boolean over() {
         return over;
     }

@@ -92,6 +92,21 @@ final class DownReasons {
                 .about(vm.record());
     }
 
+    static Problem unmirrored(VmView vm, PoolPicture picture) {
+        String host = keeperOf(vm.record(), picture);
+        return Problem.of(
+                        Code.VM_UNMIRRORED,
+                        "VM " + vm.name() + " is not mirrored: only " + host
+                                + " knows its latest disks, so no other host would restart it.",
+                        "Make sure that " + host + " can write to the shared storage, which may be full.")
+                .about(vm.record());
+    }
+
+    private static String keeperOf(VmRecord record, PoolPicture picture) {
+        int host = record.unmirroredHost();
+        return picture.hosts().contains(host) ? picture.name(host) : "a removed host";
+    }
+
     private Reason reason(VmView vm) {
         if (vm.state() == State.STOPPED) {
             return vm.record().hold().isOff()
@@ -103,11 +118,20 @@ final class DownReasons {
                     "this host has not read the other hosts' records",
                     "Check again when it is online and the statefile is available.");
         } else if (vm.state() == State.DOWN) {
-            Reason held = notWaiting(vm.record());
+            Reason held = vm.record().unmirroredHost() < 0 ? notWaiting(vm.record()) : unmirrored(vm.record());
             return held == null ? waiting(vm) : held;
         }
         Reason reported = picture.isIn(vm.hostIndex()) && vm.shouldRun() ? reportedByHost(vm) : null;
         return reported == null && vm.state() == State.UNKNOWN ? unknown(vm.hostIndex()) : reported;
+    }
+
+    private Reason unmirrored(VmRecord record) {
+        String host = keeperOf(record, picture);
+        return new Reason(
+                Code.VM_HELD,
+                "it is not mirrored, and only " + host + " knows its latest disks",
+                "Bring " + host + " online, and let it write to the shared storage. If it is lost, name the latest"
+                        + " disks in the VM's definition, and start the VM anyway.");
     }
 
     private Reason reportedByHost(VmView vm) {

@@ -43,6 +43,12 @@ final class LocalProblems {
             set(paused.paused(), problem.about(news.vm(), name(news, table)).on(here));
         } else if (news instanceof PoolNews.TwoCopies) {
             add(of(Code.VM_RAN_TWICE, news).about(news.vm(), name(news, table)).on(here));
+        } else if (news instanceof PoolNews.HypervisorWarning) {
+            Problem problem = Problem.ofReport(Code.HYPERVISOR_WARNING, news.sentence(), "Check the hypervisor.");
+            add((news.vm() == null
+                            ? problem.about(here)
+                            : problem.about(news.vm(), name(news, table)).on(here))
+                    .variant(Integer.toHexString(news.sentence().hashCode())));
         } else if (news instanceof PoolNews.StatefileRestored) {
             add(of(Code.STATEFILE_RESTORED, news));
         } else if (news instanceof PoolNews.KeepsEnding) {

@@ -151,6 +151,12 @@ public final class Problem {
         VM_RAN_TWICE("copies", Severity.CRITICAL, Scope.LOCAL, ""),
         /** A VM kept stopping on the observer within the last hour. */
         VM_ENDED_OFTEN("ends", Severity.WARNING, Scope.LOCAL, "HA_PROTECTED_VM_RESTART_FAILED"),
+        /** Only one host knows a VM's latest disks, so no other host restarts it. */
+        VM_UNMIRRORED("unmirrored", Severity.WARNING, Scope.POOL, "LIVESET"),
+        /** A VM is down, and waits for the only host that knows its latest disks. */
+        VM_HELD(VM_WAITING),
+        /** The observer's hypervisor gave a warning within the last hour. */
+        HYPERVISOR_WARNING("hypervisor-warning", Severity.WARNING, Scope.LOCAL, ""),
         /** The application has reported it; see {@link Member.Builder#problems}. */
         APPLICATION("application", Severity.WARNING, Scope.LOCAL, "");
 

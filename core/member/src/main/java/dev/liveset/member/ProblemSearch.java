@@ -215,6 +215,9 @@ final class ProblemSearch {
                             "To hand it to the pool as it runs, start it.")
                     .about(record));
         }
+        if (record.unmirroredHost() >= 0 && !(vm.shouldRun() && vm.state() == VmView.State.DOWN)) {
+            found.add(DownReasons.unmirrored(vm, picture));
+        }
         if (!vm.unfitHosts().isEmpty()) {
             String hosts =
                     Words.few(vm.unfitHosts().stream().map(HostView::name).toList());

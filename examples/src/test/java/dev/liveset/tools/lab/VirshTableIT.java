@@ -375,6 +375,7 @@ class VirshTableIT {
         Path key = Files.createFile(Files.createDirectories(directory.resolve("tpms/" + id + "/tpm2"))
                 .resolve("key"));
         virsh("define " + xml(os, tpm), "start VM --paused");
+        assertHas(assertThrows(IOException.class, this::protect).getMessage(), "persistent_state", "start it once");
         virsh("define " + xml(os, tpm.replace("version", "persistent_state='yes' version")));
         assertHas(assertThrows(IOException.class, this::protect).getMessage(), "shut it down and start it once");
         virsh("destroy VM");
@@ -409,6 +410,49 @@ class VirshTableIT {
         assertHas(Files.readString(shared(".replaced")), "stray");
         startThere();
         assertFalse(virsh("desc VM").contains("stray"));
+    }
+
+    @Test
+    void theHookGuardsTheNameAndTheDisksAgainstOtherDomains() throws Exception {
+        run("qemu-img", "create", "-f", "raw", fill("@both"), "1M");
+        String both =
+                "<disk type='file'><driver type='raw'/><source file='@both'/><target dev='vdb'/><shareable/></disk>";
+        String disk = disk();
+        run("qemu-img", "create", "-f", "qcow2", "-b", fill("@disk"), "-F", "qcow2", fill("@top"));
+        run("qemu-img", "create", "-f", "qcow2", "-b", fill("@disk"), "-F", "qcow2", fill("@clone"));
+        Files.createSymbolicLink(Path.of(fill("@a&b")), Path.of(fill("@top")));
+        Files.createLink(Path.of(fill("@hard")), Path.of(fill("@top")));
+        virsh("define " + xml("", disk.replace("@disk", "@top") + both));
+        protect();
+        pair.host(there).inspect(vm);
+
+        assertRefused(there, create(vm.name(), ""), "Another VM named");
+        for (String image : List.of("@top", "@a&amp;b", "@hard", "@disk")) {
+            assertRefused(there, create("other", disk.replace("@disk", image)), "a disk of " + vm.name());
+        }
+        assertRefused(there, create("other", both.replace("<shareable/>", "")), "a disk of " + vm.name());
+        String reader = disk.replace("@disk", "@top").replace("vda'/>", "vdc'/><readonly/>");
+        at(there, create("other", disk.replace("@disk", "@clone") + both + reader));
+        at(there, "destroy other");
+    }
+
+    private String create(String name, String devices) throws IOException {
+        String xml = Files.readString(Path.of(xml("", devices)));
+        return "create --paused " + file("other", xml.replaceFirst("<name>.*</uuid>", "<name>" + name + "</name>"));
+    }
+
+    @Test
+    void anExternalSnapshotOfAStoppedVmCanBeDeletedButTheVmNotStarted() throws Exception {
+        startProtected(disk());
+        virsh("snapshot-create-as VM external --disk-only --diskspec vda,file=@top");
+        pair.host(here).stop(id, PERMIT);
+        await(() -> Files.exists(pair.root(here).resolve("run/libvirt/liveset/" + id + ".home")));
+
+        assertHookRefuses(here, "start VM");
+        virsh("snapshot-delete VM external");
+
+        await(() -> !Files.readString(shared(".xml")).contains(fill("@top")));
+        startThere();
     }
 
     @Test
@@ -494,17 +538,17 @@ class VirshTableIT {
                 obstacle(xml.replace("'pc'", "'pc-i440fx-99.0'")),
                 "@base",
                 "@kernel",
-                "secret VM",
                 "filter strict",
                 "7fff:00:1f.0",
                 "fffe:0001",
                 "99.0");
+        assertHas(obstacle(xml), "would not start it", "secret");
 
         at(here, "secret-set-value VM --plain --file @secret");
         String cpu = "<cpu check='partial'><model>Icelake-Server</model></cpu><os>";
-        assertHas(obstacle(xml.replace("<os>", cpu)), "CPU model Icelake-Server");
+        assertHas(obstacle(xml.replace("<os>", cpu)), "CPU is incompatible");
         String rest = obstacle(xml.replace("<os>", cpu.replace("Icelake-Server", "qemu64")));
-        assertFalse(rest.contains("secret") || rest.contains("CPU"), rest);
+        assertFalse(rest.contains("would not start it"), rest);
     }
 
     private String obstacle(String definition) throws Exception {

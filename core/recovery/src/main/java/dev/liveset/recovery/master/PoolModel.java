@@ -198,7 +198,7 @@ final class PoolModel {
 
     private PlannerVm waitingVm(VmRecord record, RecoveryView view) {
         int on = needs.diedBestEffort(record, view) ? occupied(record, view) : PlannerVm.NO_HOST;
-        long allowed = record.allowedHosts() & needs.candidates(record, view);
+        long allowed = PlacementRules.safeHosts(record) & needs.candidates(record, view);
         long fit = allowed & PlacementRules.fitHosts(record);
         // A check can be wrong, so a VM that would otherwise stay down is tried on the hosts that fail it.
         PlannerVm vm = PlacementRules.vm(

@@ -22,6 +22,7 @@ import dev.liveset.member.Setting;
 import dev.liveset.member.VmView;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.VmOrder;
 import java.time.Duration;
@@ -156,6 +157,16 @@ public final class VmVerbs {
                 && Names.findVm(call.last(), call.view()).isEmpty()) {
             throw Call.invalid("There is no host '" + call.last() + "', and no such VM; this pool has "
                     + String.join(", ", call.hostNames()) + ".");
+        }
+        if (call.request.has(Flag.ANYWAY)) {
+            for (VmView vm : call.vms(host.isEmpty() ? count : count - 1)) {
+                CommandResult released = call.member
+                        .submit(PoolCommand.unmirrored(VmId.of(vm.id()), -1))
+                        .join();
+                if (released.status() != CommandResult.Status.DONE) {
+                    return call.reply(List.of(released));
+                }
+            }
         }
         Function<VmView, VmOrder> start =
                 vm -> host.isEmpty() ? call.pool().start(vm.id()) : call.pool().start(vm.id(), host.get());

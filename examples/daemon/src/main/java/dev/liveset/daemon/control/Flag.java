@@ -10,6 +10,9 @@ public enum Flag {
     APPLY(
             "--apply",
             "Carry out the migrations, one at a time. Without live migration, each VM is stopped and started."),
+    ANYWAY(
+            "--anyway",
+            "Start a VM whose disks are not mirrored. It may lose writes, unless you have fixed its definition."),
     ID("id=", "The host's id, which can be any UUID; a random one by default."),
     EVACUATE("evacuate", "First migrate its VMs to other hosts, live if the hypervisor supports it."),
     FOR_REBOOT(

@@ -62,7 +62,7 @@ public enum Verb {
     VM_REMOVE(Needs.VMS, "vm remove VM...", "Removes stopped VMs from the pool. Their disks are not deleted."),
     VM_START(
             Needs.VMS,
-            "vm start [--wait] VM... [HOST]",
+            "vm start [--wait] [--anyway] VM... [HOST]",
             "Starts VMs: on the given host if it has room, otherwise on any host.",
             "vm-start " + Xe.VM + " [on] force=false paused=false"),
     VM_STOP(

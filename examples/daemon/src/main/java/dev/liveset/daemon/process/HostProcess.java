@@ -87,6 +87,9 @@ final class HostProcess implements MemberHooks {
             while (end instanceof HostEnd.Fenced) {
                 TimeUnit.DAYS.sleep(1); // The watchdog ends this process, at once or at its deadline.
             }
+            if (options.vms().libvirt() != null) {
+                options.vms().libvirt().close();
+            }
             return run.finish();
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;

@@ -67,7 +67,11 @@ public final class VmAdoption implements DomainAdoption.Pool {
                             + ("\n" + result.sentence()).stripTrailing())
                     : Reply.refused(result.sentence());
         } catch (IOException e) {
-            return Reply.refused(PlainText.of(name + " cannot be protected: " + e.getMessage() + "."));
+            List<String> lines =
+                    String.valueOf(e.getMessage()).lines().map(PlainText::of).toList();
+            return Reply.refused(PlainText.of(name) + " cannot be protected:"
+                    + (lines.size() == 1 ? " " + lines.get(0) : "\n  " + String.join("\n  ", lines))
+                    + (lines.size() == 1 && !lines.get(0).contains(". ") ? "." : ""));
         }
     }
 

@@ -68,6 +68,7 @@ public final class ProblemText {
             case VM_HUNG, VM_PAUSED -> ShellWords.command("vm", "stop", vm);
             case VM_NO_ALLOWED_HOST -> ShellWords.command("vm", "set", vm, "hosts=all");
             case VM_ANTI_AFFINITY -> ShellWords.command("vm", "set", vm, "apart=if-possible");
+            case VM_HELD -> "liveset vm start --anyway " + ShellWords.quote(vm);
             case VM_UNFIT_HOSTS -> "liveset doctor";
             case VM_MISPLACED -> "liveset rebalance";
             default -> "";

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options of {@code liveset host} for running VMs through libvirt. */
@@ -73,14 +74,19 @@ public final class LibvirtOptions {
         }
     }
 
+    /** Throws if libvirt cannot be used. */
+    void checkLibrary() {
+        LibvirtHypervisor.builder(domains).build().close();
+    }
+
     LibvirtHypervisor hypervisor() {
-        LibvirtHypervisor.Builder builder = LibvirtHypervisor.builder(domains.toAbsolutePath())
-                .uri(uri)
-                .warnings(sentence -> System.err.println("warning: " + sentence));
+        LibvirtHypervisor.Builder builder =
+                LibvirtHypervisor.builder(domains.toAbsolutePath()).uri(uri);
         if (moveTo != null) {
             builder.movesBy(host -> new LibvirtRoute(named(moveTo, host.name()), named(moveMemory, host.name())));
         }
         hypervisor = builder.build();
+        hypervisor.attach(Optional::empty); // A host that boots into maintenance starts no agent.
         if (uri.startsWith("xen")) {
             xen = XenHost.find(Path.of("/"))
                     .map(host -> new XenWatch(host, this::runs))
@@ -92,6 +98,13 @@ public final class LibvirtOptions {
     private boolean runs(VmId vm) throws IOException, InterruptedException {
         try (LibvirtDomains libvirt = new LibvirtDomains(domains, uri, PATIENCE)) {
             return libvirt.runs(vm);
+        }
+    }
+
+    /** Lets a host that has left the pool give up the pool's domains. */
+    public void close() {
+        if (hypervisor != null) {
+            hypervisor.close();
         }
     }
 

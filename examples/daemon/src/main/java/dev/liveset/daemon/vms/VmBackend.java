@@ -83,7 +83,7 @@ public record VmBackend(
      */
     public void check() {
         if (libvirt != null) {
-            libvirt.hypervisor().close();
+            libvirt.checkLibrary();
         } else if (program != null) {
             ProgramHypervisor.check(program, runDirectory);
         }

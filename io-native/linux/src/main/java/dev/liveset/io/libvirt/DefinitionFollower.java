@@ -3,12 +3,14 @@ package dev.liveset.io.libvirt;
 import dev.liveset.IoReason;
 import dev.liveset.VmId;
 import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.recovery.PoolLink.Custody;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -16,58 +18,90 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
- * Runs a {@link DomainHome} and a {@link DefinitionKeeper} for every pool VM on this host. It polls, because libvirt sends no event for a
- * snapshot. It has its own thread, because shared storage may hang and the pool must still learn which VMs are running.
+ * Runs a {@link DomainHome} and a {@link DefinitionKeeper} for every pool VM on this host: at once after an event of
+ * libvirt, and regularly, because libvirt sends no event for a snapshot. It has its own thread, because shared storage
+ * may hang and the pool must still learn which VMs are running.
  */
 final class DefinitionFollower implements AutoCloseable {
     private static final long MIN_PAUSE_NANOS = 500_000_000L;
     private static final long MAX_PAUSE_NANOS = 5_000_000_000L;
+    private static final long PAUSE_NANOS_PER_VM = 10_000_000L;
+    /** A call for one VM that takes this long is taken to hang on the shared storage. */
+    private static final long STUCK_NANOS = 1_000_000_000L;
     /** A longer gap between two VM listings means that the host's agent was not running. */
     private static final long LOOK_NANOS = 3_000_000_000L;
 
     private final LibvirtLinks libvirtd;
     private final DomainFile files;
     private final LibvirtHost host;
+    private final PoolContact pool;
     private final StartHook hook;
+    private final Inspections inspections;
     private final Duration patience;
-    private final Consumer<String> warnings;
     private final Map<VmId, DefinitionKeeper> keepers = new ConcurrentHashMap<>();
     private final Map<VmId, DomainHome> homes = new ConcurrentHashMap<>();
     /** The VMs that had a domain or their home here at the last poll. */
-    private final Set<VmId> present = new HashSet<>();
+    private final Set<VmId> present = ConcurrentHashMap.newKeySet();
 
     private final Set<VmId> starting = ConcurrentHashMap.newKeySet();
+    /** The domains that libvirt has sent an event for. */
+    private final Set<VmId> changed = ConcurrentHashMap.newKeySet();
+
+    private final Semaphore wake = new Semaphore(0);
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** Null if no Liveset host is attached. Every VM with a definition then counts as the pool's. */
-    private volatile Supplier<Optional<Set<VmId>>> pool;
+    /** The pool's VMs as last known, even before a reboot. */
+    private volatile Set<VmId> poolVms = Set.of();
+    /** When the follower began with its current VM; null while it pauses. */
+    private volatile Long busySinceNanos;
 
     private String hookTrouble = "";
     private Thread thread;
     private long lookedNanos = System.nanoTime();
     private volatile long watchedNanos;
 
-    DefinitionFollower(LibvirtHost host, StartHook hook, Duration patience, Consumer<String> warnings) {
+    DefinitionFollower(LibvirtHost host, StartHook hook, Inspections inspections, Duration patience) {
+        this.inspections = inspections;
         this.host = host;
         this.hook = hook;
         libvirtd = host.libvirtd;
         files = host.files;
+        pool = host.pool;
         this.patience = patience;
-        this.warnings = warnings;
-    }
-
-    void attach(Supplier<Optional<Set<VmId>>> poolVms) {
-        pool = poolVms;
     }
 
     DomainHome home(VmId vm) {
-        return homes.computeIfAbsent(vm, id -> new DomainHome(id, host, warnings));
+        return homes.computeIfAbsent(vm, id -> new DomainHome(id, host));
+    }
+
+    /** Called on libvirt's event thread. */
+    void onChange(VmId vm) {
+        if (present.contains(vm) && changed.add(vm)) {
+            wake.release();
+        }
+    }
+
+    /** Called on libvirt's event thread. */
+    void onMigratedAway(VmId vm) {
+        hook.withdraw(StartHook.Kind.RUNNING, vm);
+        hook.withdraw(StartHook.Kind.HOME, vm);
+        if (present.contains(vm)) {
+            home(vm).onMigratedAway();
+        }
+    }
+
+    /** Removes what a migration has left on this host. A failure is left to the next poll. */
+    void removeSource(VmId vm) throws InterruptedException {
+        onMigratedAway(vm);
+        callWithTimeout(() -> {
+            home(vm).removeIfMigratedAway();
+            return true;
+        });
     }
 
     /** Records that the agent has listed the VMs on this host. */
@@ -78,10 +112,11 @@ final class DefinitionFollower implements AutoCloseable {
         begin();
     }
 
-    private synchronized void begin() {
+    synchronized void begin() {
         if (thread == null) {
-            hook.grantOnly(StartHook.Kind.STARTING, Set.of());
             thread = daemon(this::run);
+            daemon(this::watchForHangs);
+            hook.grantOnly(StartHook.Kind.STARTING, Set.of());
         }
     }
 
@@ -89,6 +124,7 @@ final class DefinitionFollower implements AutoCloseable {
     DefinitionKeeper beginStart(VmId vm) {
         begin();
         starting.add(vm);
+        present.add(vm);
         hook.grant(StartHook.Kind.STARTING, vm);
         DefinitionKeeper keeper = newKeeper(vm);
         keepers.put(vm, keeper);
@@ -162,27 +198,60 @@ final class DefinitionFollower implements AutoCloseable {
         return DaemonThreads.start("libvirt-definitions", task);
     }
 
+    private boolean isClosed() {
+        return closed.getCount() == 0;
+    }
+
     private void run() {
         try {
-            long pauseNanos;
-            do {
-                long begun = System.nanoTime();
-                listForHook();
+            poolVms = hook.guarded();
+            while (!isClosed()) {
+                updatePoolVms();
                 followAll();
-                // With hundreds of VMs, polling takes at most a fifth of the time.
-                pauseNanos = Math.max(MIN_PAUSE_NANOS, Math.min(MAX_PAUSE_NANOS, 4 * (System.nanoTime() - begun)));
-            } while (!closed.await(pauseNanos, TimeUnit.NANOSECONDS));
+                guardDisksWhileOut();
+                long until = System.nanoTime()
+                        + Math.max(MIN_PAUSE_NANOS, Math.min(MAX_PAUSE_NANOS, present.size() * PAUSE_NANOS_PER_VM));
+                do {
+                    followChanged();
+                    busySinceNanos = null;
+                } while (!isClosed()
+                        && until - System.nanoTime() > 0
+                        && wake.tryAcquire(until - System.nanoTime(), TimeUnit.NANOSECONDS));
+            }
+            if (poolVms.stream().map(pool::custody).anyMatch(List.of(Custody.LEAVING, Custody.HEIR)::contains)) {
+                followAll(); // The host may have left the pool since the last poll.
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void listForHook() {
+    /** While the follower hangs on the shared storage, the pool must still learn of changed disks. */
+    private void watchForHangs() {
+        try {
+            while (!closed.await(MIN_PAUSE_NANOS, TimeUnit.NANOSECONDS)) {
+                Long since = busySinceNanos;
+                if (since != null && System.nanoTime() - since > STUCK_NANOS) {
+                    for (Map.Entry<VmId, DefinitionKeeper> keeper : keepers.entrySet()) {
+                        if (keeper.getValue().compareWithoutStorage()) {
+                            pool.reportMirrored(keeper.getKey(), false);
+                        }
+                    }
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void updatePoolVms() {
+        Optional<Set<VmId>> vms = pool.vms();
+        poolVms = vms.orElse(poolVms);
         try {
             if (hook.isInstalled()) {
+                hook.update();
                 // An empty directory may be an unmounted mount point.
-                Optional<Set<VmId>> vms =
-                        pool == null ? Optional.of(files.ids()).filter(ids -> !ids.isEmpty()) : pool.get();
+                vms = pool.isAttached() ? vms : Optional.of(files.ids()).filter(ids -> !ids.isEmpty());
                 if (vms.isPresent()) {
                     hook.guard(vms.get());
                 }
@@ -190,8 +259,21 @@ final class DefinitionFollower implements AutoCloseable {
             hookTrouble = "";
         } catch (IOException e) {
             if (hookTrouble.isEmpty()) {
-                hookTrouble = "The libvirt hook's list of VMs cannot be updated: " + IoReason.of(e) + ".";
-                warnings.accept(hookTrouble);
+                hookTrouble = "The libvirt hook or its list of VMs cannot be updated: " + IoReason.of(e) + ".";
+                pool.warn(null, hookTrouble);
+            }
+        }
+    }
+
+    /** Outside the pool nobody asks for inspections, but the hook must still learn where the disks have moved. */
+    private void guardDisksWhileOut() throws InterruptedException {
+        for (VmId vm : poolVms) {
+            try {
+                if (!isClosed() && pool.vms().isEmpty() && keepers.isEmpty() && files.exists(vm)) {
+                    inspections.of(vm);
+                }
+            } catch (LibvirtException e) {
+                return;
             }
         }
     }
@@ -208,37 +290,74 @@ final class DefinitionFollower implements AutoCloseable {
         }
         ended.keySet().removeAll(active);
         ended.forEach(keepers::remove);
+        poolVms.stream()
+                .filter(vm -> List.of(Custody.HERE, Custody.HEIR).contains(pool.custody(vm)))
+                .forEach(present::add);
         Set<VmId> atHome = new HashSet<>();
         for (VmId vm : List.copyOf(present)) {
-            try {
-                DomainHome.Role role = follow(vm, active.contains(vm));
-                if (role == DomainHome.Role.NONE) {
-                    present.remove(vm);
-                } else if (role == DomainHome.Role.HOME) {
-                    atHome.add(vm);
-                }
-            } catch (IOException e) {
-                // The agent's own queries report an unresponsive libvirtd.
-            } catch (RuntimeException e) {
-                warnings.accept("The definition of the VM " + vm + " cannot be kept up to date: " + e + ".");
+            followChanged();
+            DomainHome.Role role = followQuietly(vm, active.contains(vm));
+            if (role == DomainHome.Role.NONE) {
+                present.remove(vm);
+            } else if (role == DomainHome.Role.HOME) {
+                atHome.add(vm);
             }
         }
+        atHome.removeIf(vm -> !home(vm).mayRunWithoutPermit());
         hook.grantOnly(StartHook.Kind.HOME, atHome);
     }
 
-    private DomainHome.Role follow(VmId vm, boolean isActive) throws IOException, InterruptedException {
-        if (closed.getCount() == 0 || starting.contains(vm) || !files.exists(vm)) {
-            return DomainHome.Role.NONE;
+    private void followChanged() throws InterruptedException {
+        wake.drainPermits();
+        for (VmId vm : List.copyOf(changed)) {
+            changed.remove(vm);
+            followQuietly(vm, true);
         }
-        boolean isInPool =
-                pool == null || pool.get().filter(vms -> vms.contains(vm)).isPresent();
+    }
+
+    private DomainHome.Role followQuietly(VmId vm, boolean isActive) throws InterruptedException {
+        busySinceNanos = System.nanoTime();
+        try {
+            return follow(vm, isActive);
+        } catch (IOException e) {
+            // The agent's own queries report an unresponsive libvirtd.
+        } catch (RuntimeException e) {
+            home(vm).warn("cannot be kept up to date in the shared directory: " + e);
+        }
+        return DomainHome.Role.UNSETTLED;
+    }
+
+    private DomainHome.Role follow(VmId vm, boolean isActive) throws IOException, InterruptedException {
+        if (starting.contains(vm)) {
+            return DomainHome.Role.UNSETTLED;
+        }
+        boolean isInPool = pool.isAttached()
+                ? pool.vms().orElse(poolVms).contains(vm)
+                : keepers.containsKey(vm) || files.exists(vm);
+        if (isInPool) {
+            home(vm).removeIfMigratedAway();
+        }
         // The disks of a run that the pool began are followed even while the pool's VMs are unknown.
+        boolean isFollowed = isActive && (isInPool || isMarked(vm));
+        boolean isShared = (isInPool || isFollowed) && files.exists(vm);
         DefinitionKeeper keeper =
-                isActive && (isInPool || isMarked(vm)) ? keepers.computeIfAbsent(vm, this::newKeeper) : null;
-        if (keeper != null) {
+                isFollowed && isShared ? keepers.computeIfAbsent(vm, this::newKeeper) : keepers.get(vm);
+        if (keeper != null && isFollowed && isShared) {
             keeper.follow(); // First, because a start refuses a definition that is ahead of the record of the disks.
         }
-        return isInPool ? home(vm).poll(keeper != null && keeper.isTheVm()) : DomainHome.Role.NONE;
+        if (keeper != null && isInPool && (isShared ? keeper.isBehind() : keeper.compareWithoutStorage())) {
+            pool.reportMirrored(vm, false);
+        }
+        if (!isInPool || !isShared) {
+            return DomainHome.Role.NONE;
+        }
+        DomainHome.Role role = home(vm).poll(keeper != null && keeper.isTheVm());
+        if (home(vm).isBehind()) {
+            pool.reportMirrored(vm, false);
+        } else if (role == DomainHome.Role.HOME && (keeper == null || keeper.isInSync())) {
+            pool.reportMirrored(vm, true);
+        }
+        return role;
     }
 
     private DefinitionKeeper newKeeper(VmId vm) {
@@ -252,21 +371,35 @@ final class DefinitionFollower implements AutoCloseable {
             public void mark(String run) throws IOException, InterruptedException {
                 libvirtd.command(connection -> Domains.markRun(connection, vm, run));
             }
+
+            @Override
+            public List<String> backupFiles() throws IOException, InterruptedException {
+                return DomainJobs.backupFiles(libvirtd, vm);
+            }
+
+            @Override
+            public boolean isAssigned() {
+                return pool.isToRunHere(vm);
+            }
         };
-        return new DefinitionKeeper(vm, files, host.firmware, domain, () -> watchedNanos, warnings);
+        return new DefinitionKeeper(
+                vm, files, host.copies, host.firmware, domain, () -> watchedNanos, text -> pool.warn(vm, text));
     }
 
-    /** Waits up to a second for a write in progress. */
+    /** Waits for a write in progress, and for a host that has left the pool to give up its domains. */
     @Override
     public void close() {
         closed.countDown();
+        wake.release();
         Thread running;
         synchronized (this) {
             running = thread;
         }
         try {
-            if (running != null) {
-                TimeUnit.SECONDS.timedJoin(running, 1);
+            // Hung storage ends the wait, while many domains prolong it.
+            for (Long since = 0L; running != null && running.isAlive() && !Objects.equals(since, busySinceNanos); ) {
+                since = busySinceNanos;
+                TimeUnit.NANOSECONDS.timedJoin(running, 2 * STUCK_NANOS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

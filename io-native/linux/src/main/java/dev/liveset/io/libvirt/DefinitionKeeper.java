@@ -1,11 +1,14 @@
 package dev.liveset.io.libvirt;
 
+import dev.liveset.IoReason;
 import dev.liveset.VmId;
-import dev.liveset.io.libvirt.LibvirtException.Outcome;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -26,10 +29,16 @@ final class DefinitionKeeper {
 
         /** Writes the run ID into the domain's metadata. */
         void mark(String run) throws IOException, InterruptedException;
+
+        List<String> backupFiles() throws IOException, InterruptedException;
+
+        /** Whether the pool wants the VM to run on this host, so that the domain is no second copy. */
+        boolean isAssigned();
     }
 
     private final VmId vm;
     private final DomainFile files;
+    private final LocalCopies copies;
     private final FirmwareState firmware;
     private final Domain domain;
     private final LongSupplier watchedNanos;
@@ -37,6 +46,8 @@ final class DefinitionKeeper {
 
     /** The first record of a run that this host has started or adopted, until that record is stored. */
     private RunRecord unstored;
+    /** The record that the domain is compared with; null until the domain is known to be the VM. */
+    private volatile RunRecord baseline;
     /** When the domain was first seen not to match the recorded run; null while it matches. */
     private Long unknownSinceNanos;
     /** The state of the domain and the files when they were last found in sync. */
@@ -47,17 +58,20 @@ final class DefinitionKeeper {
 
     private boolean isNewHere = true;
     private volatile boolean isBehind;
+    private volatile boolean isInSync;
 
     /** {@code watchedNanos} is a clock that advances only while the agent is polling this host's VMs. */
     DefinitionKeeper(
             VmId vm,
             DomainFile files,
+            LocalCopies copies,
             FirmwareState firmware,
             Domain domain,
             LongSupplier watchedNanos,
             Consumer<String> warnings) {
         this.vm = vm;
         this.files = files;
+        this.copies = copies;
         this.firmware = firmware;
         this.domain = domain;
         this.watchedNanos = watchedNanos;
@@ -88,7 +102,7 @@ final class DefinitionKeeper {
                 begin(definition, parse(xml.get()), readRecord());
             }
         } catch (IOException e) {
-            warnBehind(e);
+            // The next call adopts the domain.
         }
         follow();
     }
@@ -103,24 +117,77 @@ final class DefinitionKeeper {
         return isBehind;
     }
 
+    /** Whether the last {@link #follow} has left nothing to store. */
+    boolean isInSync() {
+        return isInSync && !isBehind;
+    }
+
+    /**
+     * Returns {@link #isBehind} after a new look at the domain. It uses only this host's disk, and does not wait for a
+     * call that hangs on the shared storage.
+     */
+    boolean compareWithoutStorage() throws InterruptedException {
+        RunRecord base = baseline;
+        try {
+            Optional<String> xml = base == null ? Optional.empty() : domain.xml();
+            if (xml.isPresent()) {
+                keepIfBehind(base, base.after(parse(xml.get())));
+            }
+        } catch (LibvirtException e) {
+            // The agent's own queries report an unresponsive libvirtd.
+        } catch (IOException e) {
+            warn("has changed disks that even this host may forget at a reboot: " + IoReason.of(e));
+        }
+        return isBehind;
+    }
+
+    private void keepIfBehind(RunRecord base, RunRecord now) throws IOException {
+        synchronized (copies) {
+            if (now.hasChanges() && base.equals(baseline)) { // Unless a newer record was stored meanwhile.
+                isBehind = true;
+                copies.keep(vm, now);
+            }
+        }
+    }
+
+    private void onStored(RunRecord record) throws IOException {
+        synchronized (copies) {
+            baseline = record;
+            isBehind = false;
+            copies.dropRun(vm);
+        }
+    }
+
+    /** Stores a record that this host could only keep locally. The VM must not have run since. */
+    static void storeLate(VmId vm, DomainFile files, RunRecord record) throws IOException {
+        files.write(vm, record, () -> {});
+        Xml definition = files.parse(vm);
+        Xml merged = DiskMerge.merge(definition, record);
+        if (!merged.text().equals(definition.text())) {
+            files.replace(vm, definition, merged);
+        }
+        files.write(vm, record.settled(), () -> {});
+    }
+
     /** Stores any changes to the domain's disks. A failure is reported as a warning, and the next call tries again. */
     synchronized void follow() throws InterruptedException {
         try {
             List<Object> versions = files.versions(vm);
             Optional<String> xml = domain.xml();
-            if (xml.isPresent() && !lastSynced.equals(List.of(versions, xml.get())) && storeChanges()) {
-                lastSynced = List.of(versions, xml.get());
-            }
-        } catch (LibvirtException e) {
-            if (e.outcome() == Outcome.REFUSED) { // The agent's own queries report an unresponsive libvirtd.
-                warnBehind(e);
-            }
+            List<String> backup = xml.isPresent() ? domain.backupFiles() : List.of();
+            List<Object> now = List.of(versions, xml, backup);
+            isInSync = xml.isPresent() && (lastSynced.equals(now) || storeChanges(backup));
+            lastSynced = isInSync ? now : lastSynced;
         } catch (IOException e) {
-            warnBehind(e);
+            isInSync = false;
+            if (compareWithoutStorage()
+                    && !(e instanceof LibvirtException || e instanceof DomainFile.ConflictException)) {
+                warn("has changed disks that cannot be mirrored: " + e.getMessage());
+            }
         }
     }
 
-    private boolean storeChanges() throws IOException, InterruptedException {
+    private boolean storeChanges(List<String> backup) throws IOException, InterruptedException {
         // Read the record before the domain, so that a domain that has just left cannot undo what its new host stored.
         Optional<RunRecord> stored = readRecord();
         Optional<String> xml = domain.xml();
@@ -129,8 +196,11 @@ final class DefinitionKeeper {
         }
         Xml running = parse(xml.get());
         String run = Domains.runOf(running);
+        Optional<RunRecord> kept = copies.run(vm).filter(record -> record.run().equals(run));
         RunRecord base;
-        if (stored.isPresent() && stored.get().run().equals(run)) {
+        if (kept.isPresent()) {
+            base = kept.get();
+        } else if (stored.isPresent() && stored.get().run().equals(run)) {
             base = stored.get();
         } else if (unstored != null && unstored.run().equals(run)) {
             base = unstored;
@@ -138,12 +208,13 @@ final class DefinitionKeeper {
             base = adopt(running, stored);
         } else {
             followedRun = "";
+            baseline = null;
             return false;
         }
         followedRun = base.run();
         unknownSinceNanos = null;
-        RunRecord record = base.after(running);
-        isBehind = !record.unsettled().disks().isEmpty();
+        baseline = base;
+        RunRecord record = base.after(running).withJobFiles(jobFiles(running, base, backup));
         record = record.withStamps(firmware.stamp(running, record.stamps(), isNewHere));
 
         // Write the record first. If this host dies now, the next start completes the definition from it.
@@ -153,9 +224,24 @@ final class DefinitionKeeper {
         Xml definition = files.parse(vm);
         store(definition, DiskMerge.merge(definition, record));
         storeRecord(Optional.of(record), record.settled());
-        isBehind = false;
+        onStored(record.settled());
         warnOfFirmware(running);
         return true;
+    }
+
+    /** A job that was cut off leaves its file behind. That stays listed until it is deleted or becomes a disk. */
+    private static List<String> jobFiles(Xml running, RunRecord base, List<String> backup) {
+        Set<String> found = new TreeSet<>(backup);
+        base.jobFiles().stream()
+                .filter(file -> StaleDisks.path(file).filter(Files::exists).isPresent())
+                .forEach(found::add);
+        for (Disk disk : Disk.of(running)) {
+            found.add(disk.xml().child("mirror").child("source").attribute("file"));
+            found.remove(disk.image());
+            disk.backingImages().forEach(found::remove);
+        }
+        found.remove("");
+        return List.copyOf(found);
     }
 
     /** Whether a domain without the recorded run ID is the real VM and not a second copy. */
@@ -163,6 +249,7 @@ final class DefinitionKeeper {
         long nowNanos = watchedNanos.getAsLong();
         unknownSinceNanos = unknownSinceNanos == null ? Long.valueOf(nowNanos) : unknownSinceNanos;
         return stored.isEmpty()
+                || domain.isAssigned()
                 || stored.get().run().equals(followedRun) // A revert to a snapshot replaces the metadata.
                 || stored.get().isContinuedBy(running)
                 || nowNanos - unknownSinceNanos >= ADOPTION_NANOS;
@@ -177,7 +264,7 @@ final class DefinitionKeeper {
         RunRecord first = begin(definition, running, stored);
         if (!DiskMerge.merge(definition, first).text().equals(definition.text())) {
             warn("runs on other disks than its definition names. The definition now gets those; its former text is in "
-                    + files.keepCopy(vm, definition));
+                    + files.keepCopy(vm, "replaced", definition.text()));
         }
         return first;
     }
@@ -188,6 +275,7 @@ final class DefinitionKeeper {
                 .withStamps(former.map(RunRecord::stamps).orElse(Map.of()));
         isNewHere = true;
         domain.mark(unstored.run());
+        baseline = unstored;
         return unstored;
     }
 
@@ -227,10 +315,6 @@ final class DefinitionKeeper {
         } catch (IOException e) {
             warn("runs, but would not be started again like this: " + e.getMessage());
         }
-    }
-
-    private void warnBehind(IOException e) {
-        warn("may lose writes at a restart after a snapshot or another change of its disks: " + e.getMessage());
     }
 
     private void warn(String trouble) {

@@ -24,8 +24,9 @@ import java.util.concurrent.ExecutionException;
 final class DiskAccess {
     private static final int CONNECT_MILLIS = 3_000;
     private static final Map<String, Integer> DEFAULT_PORTS = Map.of(
-            "nbd", 10809, "iscsi", 3260, "rbd", 6789, "gluster", 24007, "nfs", 2049, "http", 80, "https", 443, "ssh",
-            22, "ftp", 21);
+            "nbd", 10809, "iscsi", 3260, "gluster", 24007, "nfs", 2049, "http", 80, "https", 443, "ssh", 22, "ftp", 21);
+    /** A monitor may offer only one version of Ceph's protocol, and clients try both. */
+    private static final List<Integer> CEPH_PORTS = List.of(3300, 6789);
 
     private static final int KEEPALIVE_SECONDS = 1;
     private static final int PAGE = 4096;
@@ -137,11 +138,27 @@ final class DiskAccess {
         if (!server.attribute("socket").isEmpty()) {
             return SocketChannel.open(UnixDomainSocketAddress.of(server.attribute("socket")));
         }
-        String given = server.attribute("port");
-        int port = given.matches("[0-9]{1,5}") ? Integer.parseInt(given) : DEFAULT_PORTS.getOrDefault(protocol, 0);
-        if (port == 0 || port > 0xffff) {
-            throw new IOException("its server has no valid port");
+        IOException trouble = new IOException("its server has no valid port");
+        for (int port : ports(protocol, server)) {
+            try {
+                return open(server, port);
+            } catch (IOException e) {
+                trouble = e;
+            }
         }
+        throw trouble;
+    }
+
+    static List<Integer> ports(String protocol, Xml server) {
+        String given = server.attribute("port");
+        if (!given.matches("[0-9]{1,5}") && protocol.equals("rbd")) {
+            return CEPH_PORTS;
+        }
+        int port = given.matches("[0-9]{1,5}") ? Integer.parseInt(given) : DEFAULT_PORTS.getOrDefault(protocol, 0);
+        return port == 0 || port > 0xffff ? List.of() : List.of(port);
+    }
+
+    private static SocketChannel open(Xml server, int port) throws IOException {
         SocketChannel channel = SocketChannel.open();
         try {
             keepAlive(channel);

@@ -94,7 +94,7 @@ public final class DomainAdoption {
         return List.copyOf(found);
     }
 
-    private static String words(StartProblem problem) {
+    static String words(StartProblem problem) {
         return problem.what() + ". " + problem.fix();
     }
 

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Records from libvirt's events how domains stopped and when they booted on this host. Only recent events are kept. */
-final class DomainEnds implements Libvirt.Lifecycle {
+final class DomainEnds {
     private static final int MAX_ENTRIES = 1_000;
     private static final long RETENTION_NANOS = 300_000_000_000L;
     private static final long EVENT_WAIT_NANOS = 1_000_000_000L;
@@ -69,9 +69,18 @@ final class DomainEnds implements Libvirt.Lifecycle {
         this.nanoTime = nanoTime;
     }
 
-    Map<Integer, Callback> listeners() {
-        Libvirt.Reboot reboots = (connection, domain, opaque) -> onBoot(Domains.id(domain));
-        return Map.of(Libvirt.LIFECYCLE, this, Libvirt.REBOOT, reboots);
+    /** @param changes is told of every event that may have changed a domain's definition or disks */
+    Map<Integer, Callback> listeners(Consumer<VmId> changes) {
+        Libvirt.Event reboots = (connection, domain) -> onBoot(Domains.id(domain));
+        Libvirt.Event disks = (connection, domain) -> changes.accept(Domains.id(domain));
+        Libvirt.Lifecycle lifecycle = (connection, domain, event, detail, opaque) -> {
+            onEvent(Domains.id(domain), event, detail);
+            changes.accept(Domains.id(domain));
+            return 0;
+        };
+        Map<Integer, Callback> all = new HashMap<>(Map.of(Libvirt.LIFECYCLE, lifecycle, Libvirt.REBOOT, reboots));
+        Libvirt.DISK_EVENTS.forEach(kind -> all.put(kind, disks));
+        return all;
     }
 
     private synchronized void onBoot(VmId vm) {
@@ -80,12 +89,6 @@ final class DomainEnds implements Libvirt.Lifecycle {
 
     synchronized Optional<Duration> sinceBoot(VmId vm) {
         return Optional.ofNullable(bootedNanos.get(vm)).map(nanos -> Duration.ofNanos(nanoTime.getAsLong() - nanos));
-    }
-
-    @Override
-    public int invoke(long connection, long domain, int event, int detail, long opaque) {
-        onEvent(Domains.id(domain), event, detail);
-        return 0;
     }
 
     synchronized void onEvent(VmId vm, int event, int detail) {

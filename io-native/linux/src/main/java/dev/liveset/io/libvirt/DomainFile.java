@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Reads and writes the definitions of the pool's VMs in a directory that all hosts share. Each VM has a domain XML file
@@ -166,17 +165,10 @@ final class DomainFile {
         });
     }
 
-    /** Saves a backup of a definition next to the active one, and returns its path. */
-    Path keepCopy(VmId vm, Xml definition) throws IOException {
-        Path copy = directory.resolve(vm + ".replaced");
-        write(vm, copy, definition.text(), () -> {});
-        return copy;
-    }
-
-    /** Like {@link #keepCopy}, for snapshots and checkpoints. */
-    Path keepPoints(VmId vm, List<RestorePoint> points) throws IOException {
-        Path copy = directory.resolve(vm + ".replaced-points");
-        write(vm, copy, points.stream().map(point -> point.xml() + "\n").collect(Collectors.joining()), () -> {});
+    /** Saves a backup as {@code UUID.ending} next to the definition, and returns its path. */
+    Path keepCopy(VmId vm, String ending, String text) throws IOException {
+        Path copy = directory.resolve(vm + "." + ending);
+        write(vm, copy, text, () -> {});
         return copy;
     }
 

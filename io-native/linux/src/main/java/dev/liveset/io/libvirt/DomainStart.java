@@ -108,8 +108,10 @@ final class DomainStart {
         boolean paused = PAUSING.contains(libvirtd.queryUntilAnswered(Domains::driver));
         Xml definition;
         try {
+            definitions.home(vm).awaitHandover();
             definitions.home(vm).holdForStart();
             definition = keeper.definitionForStart();
+            Volumes.refreshFor(libvirtd, definition);
             definitions.home(vm).offerSavedMemory(definition);
         } catch (IOException e) {
             throw VmNotStartedException.because(e);

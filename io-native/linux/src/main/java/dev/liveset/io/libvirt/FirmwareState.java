@@ -1,5 +1,6 @@
 package dev.liveset.io.libvirt;
 
+import dev.liveset.ShellWords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * Protects the UEFI variables and the TPM state of a VM. By default, libvirt keeps both on the host and silently
@@ -43,38 +45,78 @@ final class FirmwareState {
         return new FirmwareState(definitions, paths.state(), paths.isSession());
     }
 
-    /** Throws, naming the fix, if a stop would delete this domain's state or a failover would leave it behind. */
+    /** Throws, naming every fix, if there are {@link #obstacles}. */
     void check(Xml domain) throws IOException {
+        List<StartProblem> found = obstacles(domain);
+        if (!found.isEmpty()) {
+            throw new IOException(found.stream()
+                    .map(problem -> problem.what() + ". " + problem.fix())
+                    .collect(Collectors.joining(" Also, ")));
+        }
+    }
+
+    /** Returns why a stop would delete this domain's state, or a failover would leave it behind. */
+    List<StartProblem> obstacles(Xml domain) {
+        String vm = ShellWords.quote(domain.child("name").content());
+        List<StartProblem> found = new ArrayList<>();
         for (Xml tpm : domain.child("devices").all("tpm")) {
             Xml backend = tpm.child("backend");
             if (backend.attribute("type").equals("passthrough")) {
-                throw new IOException("the VM uses the TPM of its host, whose keys a failover would leave behind; use"
-                        + " <backend type='emulator' persistent_state='yes'/> with its state on shared storage");
+                found.add(obstacle(
+                        "the VM uses the TPM of its host, whose keys a failover would leave behind",
+                        "Use <backend type='emulator' persistent_state='yes'/> instead: virsh edit " + vm));
+            } else if (isEmulator(backend)
+                    && !backend.attribute("persistent_state").equals("yes")) {
+                found.add(obstacle(
+                        "libvirt may delete the state of the VM's TPM, with every key in it, when the VM leaves a host",
+                        "Add persistent_state='yes' to the TPM's <backend>: virsh edit " + vm));
             }
-            if (isEmulator(backend) && !backend.attribute("persistent_state").equals("yes")) {
-                throw new IOException("libvirt may delete the state of the VM's TPM, with every key in it, when the VM"
-                        + " leaves a host; add persistent_state='yes' to the TPM's <backend>, and keep "
-                        + tpmPlace(domain, backend).map(Place::path).orElse(defaultTpms)
-                        + " on storage that all hosts share");
-            }
+            tpmPlace(domain, backend)
+                    .filter(place -> isEmulator(backend) && isLeftBehind(place.path))
+                    .ifPresent(place -> found.add(obstacle(
+                            "a failover would leave the VM's TPM state behind, because " + place.path
+                                    + " lies on a local file system",
+                            sharingOf(place.path.startsWith(defaultTpms) ? defaultTpms : place.path))));
         }
         Xml os = domain.child("os");
-        boolean isUnshared = variablesPlace(domain)
-                .map(place -> place.path.startsWith(defaultVariables) && !isOnSharedFileSystem(place.path))
+        Optional<Path> variables = variablesPlace(domain).map(Place::path);
+        boolean isUnshared = variables
+                .map(path -> isLeftBehind(path) || path.startsWith(defaultVariables) && !isOnSharedFileSystem(path))
                 .orElseGet(() -> hasVariables(os)
                         && !os.child("nvram").has("source")
+                        && os.child("varstore").attribute("path").isEmpty()
                         && !isOnSharedFileSystem(defaultVariables));
         if (isUnshared) {
-            throw new IOException("the VM's UEFI variables lie in " + defaultVariables
-                    + " on one host, where a failover would leave them behind; move its file to storage that all hosts"
-                    + " share, and name it in <os> as <nvram>PATH</nvram>");
+            String target = shared(domain.child("uuid").content() + ".vars").toString();
+            String element = os.has("varstore") ? "<varstore path='" + target + "'/>" : "<nvram>" + target + "</nvram>";
+            found.add(obstacle(
+                    "the VM's UEFI variables lie in " + variables.orElse(defaultVariables)
+                            + " on one host, where a failover would leave them behind",
+                    variables
+                                    .filter(Files::exists)
+                                    .map(path -> "While the VM is shut down, copy them to shared storage: cp -a "
+                                            + ShellWords.quote(path.toString()) + " " + ShellWords.quote(target)
+                                            + " ; then put ")
+                                    .orElse("Put ")
+                            + element + " into <os>: virsh edit " + vm));
         }
-        for (Place place : places(domain)) {
-            if (isLeftBehind(place.path)) {
-                throw new IOException("a failover would leave the VM's " + place.what + " behind, because " + place.path
-                        + " lies on a local file system; keep it on storage that all hosts share");
-            }
-        }
+        return found;
+    }
+
+    private static StartProblem obstacle(String what, String fix) {
+        return new StartProblem(StartProblem.Effect.NOT_HERE, what, fix);
+    }
+
+    /** Suggests a place on the storage that holds the definitions. */
+    private Path shared(String name) {
+        return definitions.toAbsolutePath().resolve(name);
+    }
+
+    private String sharingOf(Path state) {
+        String from = ShellWords.quote(state.toString());
+        String to = ShellWords.quote(shared(state.getFileName().toString()).toString());
+        return "While no VM uses it, copy it to shared storage: cp -aT " + from + " " + to
+                + " ; then on every host, and in its /etc/fstab: mount --bind " + to + " " + from;
     }
 
     /** Throws if this host does not see the copy of the state that the VM used last. */
@@ -159,12 +201,18 @@ final class FirmwareState {
         boolean isUefi = os.attribute("firmware").equals("efi")
                 || (loader.attribute("type").equals("pflash")
                         && loader.attribute("readonly").equals("yes"));
-        return os.has("nvram") || (isUefi && !loader.attribute("stateless").equals("yes"));
+        return os.has("nvram")
+                || os.has("varstore")
+                || (isUefi && !loader.attribute("stateless").equals("yes"));
     }
 
     private static Optional<Place> variablesPlace(Xml domain) {
         Xml nvram = domain.child("os").child("nvram");
-        return file("UEFI variables", nvram.content() + nvram.child("source").attribute("file"));
+        return file(
+                "UEFI variables",
+                nvram.content()
+                        + nvram.child("source").attribute("file")
+                        + domain.child("os").child("varstore").attribute("path"));
     }
 
     /** Ignores devices: they are in /dev on every host, whether shared or not. */

@@ -10,13 +10,14 @@ import java.util.stream.Stream;
 /**
  * Which host's libvirt holds a VM, and a copy of what it holds. Stored in {@code UUID.home} next to the definition.
  *
- * @param host the home's host name and machine ID, separated by a space; empty if the VM has no home yet
+ * @param host the home's host name and machine ID, separated by a space; empty if the VM has no home
  * @param domain the definition in the home's libvirt when it was last synchronized; empty while the home lacks some of
  *     the points
  * @param fileDigest the digest of {@code UUID.xml} at that time
  * @param runningMib the memory of the running domain, or 0
  * @param autostart whether the pool has turned autostart off
  * @param known the digests of recent definitions and points. They tell a former home's leftovers from new work.
+ * @param inPool how the pool knew the home and the VM at that time
  */
 record HomeRecord(
         String host,
@@ -26,8 +27,10 @@ record HomeRecord(
         Saved saved,
         long runningMib,
         boolean autostart,
-        List<String> known) {
-    static final HomeRecord NONE = new HomeRecord("", "", "", List.of(), Saved.NONE, 0, false, List.of());
+        List<String> known,
+        InPool inPool) {
+    static final HomeRecord NONE =
+            new HomeRecord("", "", "", List.of(), Saved.NONE, 0, false, List.of(), InPool.UNKNOWN);
 
     private static final String ROOT = "liveset-home";
     private static final String VERSION = "1";
@@ -47,8 +50,21 @@ record HomeRecord(
         }
     }
 
+    /**
+     * @param hostIndex the home's index, or -1
+     * @param vmName the VM's name, or an empty string
+     */
+    record InPool(int hostIndex, String vmName) {
+        static final InPool UNKNOWN = new InPool(-1, "");
+    }
+
     static String digest(String text) {
         return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
+    }
+
+    /** Whether the last home has given the VM up, and no host has taken it. */
+    boolean isReleased() {
+        return host.isEmpty() && !equals(NONE);
     }
 
     String hostName() {
@@ -67,11 +83,15 @@ record HomeRecord(
                 .distinct()
                 .limit(MOST_KNOWN)
                 .toList();
-        return new HomeRecord(home, definition, ofFile, all, saved, runningMib, autostart, recent);
+        return new HomeRecord(home, definition, ofFile, all, saved, runningMib, autostart, recent, inPool);
     }
 
     HomeRecord withState(Saved image, long mib, boolean autostarts) {
-        return new HomeRecord(host, domain, fileDigest, points, image, mib, autostart || autostarts, known);
+        return new HomeRecord(host, domain, fileDigest, points, image, mib, autostart || autostarts, known, inPool);
+    }
+
+    HomeRecord with(InPool other) {
+        return new HomeRecord(host, domain, fileDigest, points, saved, runningMib, autostart, known, other);
     }
 
     String text() {
@@ -81,6 +101,8 @@ record HomeRecord(
                 .with("file", fileDigest)
                 .with("running-mib", Long.toString(runningMib))
                 .with("autostart", autostart ? "yes" : "")
+                .with("index", inPool.hostIndex < 0 ? "" : Integer.toString(inPool.hostIndex))
+                .with("pool-name", inPool.vmName)
                 .with("known", String.join(" ", known))
                 .text());
         lines.add(Xml.named("saved")
@@ -123,6 +145,9 @@ record HomeRecord(
                         root.child("saved").attribute("stamp")),
                 Long.parseLong(home.attribute("running-mib")),
                 home.attribute("autostart").equals("yes"),
-                List.of(home.attribute("known").split(" ", -1)));
+                List.of(home.attribute("known").split(" ", -1)),
+                new InPool(
+                        home.attribute("index").matches("[0-9]{1,2}") ? Integer.parseInt(home.attribute("index")) : -1,
+                        home.attribute("pool-name")));
     }
 }

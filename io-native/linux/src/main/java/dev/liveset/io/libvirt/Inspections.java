@@ -1,15 +1,18 @@
 package dev.liveset.io.libvirt;
 
+import dev.liveset.IoReason;
 import dev.liveset.VmId;
 import dev.liveset.recovery.VmDefinition;
-import dev.liveset.recovery.VmRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** Answers the pool's frequent questions about each VM. A check is repeated when it is old or the VM's files change. */
+/**
+ * Answers the pool's frequent questions about each VM, and tells the hook the disks that it finds. A check is repeated
+ * when it is old or the VM's files change.
+ */
 final class Inspections {
     private static final long PASSED_NANOS = 30_000_000_000L;
     /** Shorter, because an operator who has fixed the problem is waiting. */
@@ -21,15 +24,18 @@ final class Inspections {
     private record Result(List<Object> versions, long untilNanos, VmDefinition definition) {}
 
     private final LibvirtHost host;
+    private final StartHook hook;
     private final Map<VmId, Result> results = new ConcurrentHashMap<>();
+    private volatile boolean isHookFailing;
 
-    Inspections(LibvirtHost host) {
+    Inspections(LibvirtHost host, StartHook hook) {
+        this.hook = hook;
         this.host = host;
     }
 
-    VmDefinition of(VmRecord vm) throws LibvirtException, InterruptedException {
-        List<Object> versions = host.files.versions(vm.vm());
-        Result result = results.get(vm.vm());
+    VmDefinition of(VmId vm) throws LibvirtException, InterruptedException {
+        List<Object> versions = host.files.versions(vm);
+        Result result = results.get(vm);
         if (result == null || !result.versions.equals(versions) || System.nanoTime() - result.untilNanos > 0) {
             if (result == null) {
                 results.values().removeIf(old -> System.nanoTime() - old.untilNanos > FORGOTTEN_NANOS);
@@ -37,21 +43,34 @@ final class Inspections {
             VmDefinition found = inspect(vm);
             result = new Result(
                     versions, System.nanoTime() + (found.obstacle().isEmpty() ? PASSED_NANOS : FAILED_NANOS), found);
-            results.put(vm.vm(), result);
+            results.put(vm, result);
         }
         return result.definition;
     }
 
-    private VmDefinition inspect(VmRecord record) throws LibvirtException, InterruptedException {
-        VmId vm = record.vm();
+    private void guard(VmId vm, GuardedDisks disks) {
+        try {
+            hook.guard(vm, disks);
+            isHookFailing = false;
+        } catch (IOException e) {
+            if (!isHookFailing) {
+                host.pool.warn(null, "The libvirt hook's list of disks cannot be updated: " + IoReason.of(e) + ".");
+            }
+            isHookFailing = true;
+        }
+    }
+
+    private VmDefinition inspect(VmId vm) throws LibvirtException, InterruptedException {
         try {
             Xml definition = host.files.parse(vm);
+            StartCheck check = StartCheck.ofShared(host, vm);
+            guard(vm, check.guarded());
             return new VmDefinition(
                     definition.child("name").content(),
                     Math.max(
                             host.files.memoryMib(vm, definition),
                             host.files.home(vm).runningMib()),
-                    StartCheck.ofShared(host, vm).problems().stream()
+                    check.problems().stream()
                             .filter(problem -> problem.effect() == StartProblem.Effect.NOT_HERE)
                             .map(StartProblem::what)
                             .collect(Collectors.joining("; ")));

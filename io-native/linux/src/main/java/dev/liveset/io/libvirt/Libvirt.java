@@ -8,6 +8,7 @@ import com.sun.jna.Pointer;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.runtime.support.DaemonThreads;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
@@ -19,6 +20,10 @@ final class Libvirt {
     static final int NO_SUPPORT = 3;
     static final int INVALID_ARGUMENT = 8;
     static final int NO_DOMAIN = 42;
+    static final int NO_NETWORK = 43;
+    static final int NO_STORAGE_POOL = 49;
+    static final int NO_STORAGE_VOLUME = 50;
+    static final int NO_FILTER = 62;
     static final int NO_SECRET = 66;
     static final int NO_SNAPSHOT = 72;
     static final int AGENT_UNRESPONSIVE = 86;
@@ -64,6 +69,8 @@ final class Libvirt {
     static final int LIFECYCLE = 0;
 
     static final int REBOOT = 1;
+    /** A tray has moved, a device was removed, a block job has changed its state, and a device was added. */
+    static final List<Integer> DISK_EVENTS = List.of(10, 15, 16, 19);
 
     private static final long AFTER_TROUBLE_NANOS = 100_000_000L;
     /**
@@ -82,9 +89,9 @@ final class Libvirt {
         int invoke(long connection, long domain, int event, int detail, long opaque);
     }
 
-    /** Like {@link Lifecycle}, for a guest that reboots within its process. */
-    interface Reboot extends Callback {
-        void invoke(long connection, long domain, long opaque);
+    /** Like {@link Lifecycle}, for any other kind of event. Its further arguments are ignored. */
+    interface Event extends Callback {
+        void invoke(long connection, long domain);
     }
 
     interface ErrorSink extends Callback {

@@ -1,12 +1,15 @@
 package dev.liveset.io.libvirt;
 
+import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -48,7 +51,8 @@ public final class LibvirtDomains implements AutoCloseable {
 
     LibvirtDomains(Path definitions, LibvirtPaths paths, Duration patience) {
         Libvirt.require();
-        host = new LibvirtHost(new LibvirtLinks(paths.uri(), patience, Map.of()), definitions, paths);
+        host = new LibvirtHost(
+                new LibvirtLinks(paths.uri(), patience, Map.of()), definitions, paths, new PoolContact(sentence -> {}));
         hook = new StartHook(paths);
     }
 
@@ -77,13 +81,14 @@ public final class LibvirtDomains implements AutoCloseable {
                 runs(vm),
                 check.images(),
                 check.usesCeph(),
-                check.problems());
+                List.copyOf(problems(check, host.files.parse(vm))));
     }
 
     /**
      * Checks and returns the domain with this name from this host's libvirtd.
      *
-     * @throws IOException if the pool could not run the domain without losing some of its state
+     * @throws IOException if the pool could not run the domain without losing some of its state. Its message has
+     *     a line for everything that is in the way.
      */
     public Optional<Domain> local(String name) throws IOException, InterruptedException {
         Optional<VmId> found = host.libvirtd.ask(connection -> Domains.named(connection, name));
@@ -96,19 +101,27 @@ public final class LibvirtDomains implements AutoCloseable {
         }
         LocalDomain.View view = view(vm);
         Xml next = view.xml();
-        host.firmware.check(next);
-        Optional<String> running = host.libvirtd.ask(connection -> Domains.xml(connection, vm));
-        try {
-            if (running.isPresent()) {
-                host.firmware.check(Xml.parse("its state", running.get()));
-            }
-        } catch (IOException e) {
-            throw new IOException(
-                    "it still runs with its former TPM or UEFI settings, under which their state could be"
-                            + " lost; shut it down and start it once",
-                    e);
-        }
         StartCheck check = StartCheck.of(host, next);
+        List<StartProblem> problems = problems(check, next);
+        hook.conflict(vm, check.guarded()).ifPresent(problems::add);
+        List<StartProblem> ofState = new ArrayList<>(host.firmware.obstacles(next));
+        Optional<String> running = host.libvirtd.ask(connection -> Domains.xml(connection, vm));
+        if (running.isPresent()
+                && !host.firmware
+                        .obstacles(Xml.parse("its state", running.get()))
+                        .isEmpty()) {
+            ofState.add(new StartProblem(
+                    StartProblem.Effect.NOT_HERE,
+                    "it runs with TPM or UEFI settings under which their state could be lost",
+                    "With the new settings, shut it down and start it once: virsh shutdown " + ShellWords.quote(name)));
+        }
+        if (!ofState.isEmpty()) {
+            ofState.addAll(problems);
+            throw new IOException(ofState.stream()
+                    .map(problem -> (problem.effect() == StartProblem.Effect.RISK ? "warning: " : "")
+                            + DomainAdoption.words(problem))
+                    .collect(Collectors.joining("\n")));
+        }
         return Optional.of(new Domain(
                 vm,
                 name,
@@ -116,7 +129,14 @@ public final class LibvirtDomains implements AutoCloseable {
                 view.isActive(),
                 check.images(),
                 check.usesCeph(),
-                check.problems()));
+                List.copyOf(problems)));
+    }
+
+    /** Adds what only an operator needs to hear, and what is too expensive for the pool's regular checks. */
+    private static List<StartProblem> problems(StartCheck check, Xml definition) throws InterruptedException {
+        List<StartProblem> problems = new ArrayList<>(check.problems());
+        TpmEmulator.migrationProblem(definition).ifPresent(problems::add);
+        return problems;
     }
 
     /**
@@ -164,7 +184,7 @@ public final class LibvirtDomains implements AutoCloseable {
     }
 
     private DomainHome home(VmId vm) {
-        return new DomainHome(vm, host, LibvirtHypervisor::log);
+        return new DomainHome(vm, host);
     }
 
     /** Whether this libvirtd could have the hook that refuses starts by hand, and does not have it. */

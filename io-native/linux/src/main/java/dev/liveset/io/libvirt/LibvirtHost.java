@@ -9,11 +9,15 @@ final class LibvirtHost {
     final LibvirtLinks libvirtd;
     final LibvirtPaths paths;
     final DomainFile files;
+    final LocalCopies copies;
     final FirmwareState firmware;
+    final PoolContact pool;
 
     private volatile String id;
 
-    LibvirtHost(LibvirtLinks libvirtd, Path definitions, LibvirtPaths paths) {
+    LibvirtHost(LibvirtLinks libvirtd, Path definitions, LibvirtPaths paths, PoolContact pool) {
+        this.pool = pool;
+        copies = new LocalCopies(paths.state().resolve("liveset-unmirrored"));
         this.libvirtd = libvirtd;
         this.paths = paths;
         files = new DomainFile(definitions);

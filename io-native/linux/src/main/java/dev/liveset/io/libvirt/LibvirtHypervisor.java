@@ -54,7 +54,7 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
     private final DomainEnds ends;
     private final StartHook hook;
     private final Inspections inspections;
-    private final Consumer<String> warnings;
+    private final PoolContact pool;
     private final DefinitionFollower definitions;
     private final DomainStart start;
     private final DomainStop stop;
@@ -69,15 +69,15 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
         Libvirt.require();
         LibvirtPaths paths = new LibvirtPaths(builder.root, builder.uri);
         hook = new StartHook(paths);
-        ends = new DomainEnds(System::nanoTime, this::withdrawPermit);
-        libvirtd = new LibvirtLinks(builder.uri, builder.patience, ends.listeners());
-        LibvirtHost host = new LibvirtHost(libvirtd, builder.definitions, paths);
+        ends = new DomainEnds(System::nanoTime, this::onMigratedAway);
+        libvirtd = new LibvirtLinks(builder.uri, builder.patience, ends.listeners(this::onChange));
+        pool = new PoolContact(builder.warnings);
+        LibvirtHost host = new LibvirtHost(libvirtd, builder.definitions, paths, pool);
         routes = builder.routes;
-        warnings = builder.warnings;
         files = host.files;
         stop = new DomainStop(libvirtd);
-        inspections = new Inspections(host);
-        definitions = new DefinitionFollower(host, hook, builder.patience, warnings);
+        inspections = new Inspections(host, hook);
+        definitions = new DefinitionFollower(host, hook, inspections, builder.patience);
         start = new DomainStart(libvirtd, definitions, stop, ends);
         move = new DomainMove(libvirtd, ends);
         lister = new DomainLister(libvirtd, ends);
@@ -99,7 +99,7 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
         private String uri = "qemu:///system";
         private Duration patience = Duration.ofSeconds(5);
         private Function<HostConfig, LibvirtRoute> routes;
-        private Consumer<String> warnings = LibvirtHypervisor::log;
+        private Consumer<String> warnings = sentence -> {};
         private Path root = Path.of("/");
 
         private Builder(Path definitions) {
@@ -140,9 +140,8 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
         }
 
         /**
-         * Sets the receiver for warnings that a running VM could lose data at its next start, for example because its
-         * definition cannot be written. The receiver may be called on any thread and must not block. By default,
-         * warnings go to {@link System.Logger}.
+         * Adds a receiver for warnings, which may be called on any thread and must not block. Few programs need one:
+         * warnings reach the pool's view and journal, or {@link System.Logger} while this host is not in a pool.
          */
         public Builder warnings(Consumer<String> receiver) {
             warnings = Objects.requireNonNull(receiver, "receiver");
@@ -164,19 +163,25 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
         }
     }
 
-    static void log(String warning) {
-        System.getLogger(LibvirtHypervisor.class.getName()).log(System.Logger.Level.WARNING, warning);
+    private void onChange(VmId vm) {
+        definitions.onChange(vm);
     }
 
+    private void onMigratedAway(VmId vm) {
+        definitions.onMigratedAway(vm);
+    }
+
+    /** Call it yourself with {@code Optional::empty} at boot, if the host may stay out of the pool. */
     @Override
     public void attach(Supplier<Optional<Set<VmId>>> poolVms) {
-        definitions.attach(poolVms);
+        pool.attach(poolVms);
+        definitions.begin(); // After a reboot, outdated definitions must go even if the host cannot join.
     }
 
-    /** Checks the VM's disks, secrets, networks, filters, boot files, machine type, CPU model and host devices. */
+    /** Runs libvirt's dry run of a start, and checks the files, networks and host devices that it leaves out. */
     @Override
     public Optional<VmDefinition> inspect(VmRecord vm) throws IOException, InterruptedException {
-        return Optional.of(inspections.of(vm));
+        return Optional.of(inspections.of(vm.vm()));
     }
 
     @Override
@@ -304,7 +309,7 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
         switch (order.reason()) {
             case SHUTDOWN, MOVE -> {
                 if (!shutDown(order, order.within().dividedBy(4).multipliedBy(3))) {
-                    warnings.accept("The VM " + vm + " did not shut down, so its power was cut.");
+                    pool.warn(vm, "The VM " + vm + " did not shut down, so its power was cut.");
                 }
             }
             case SECOND_COPY, UNDO -> {
@@ -348,12 +353,16 @@ public final class LibvirtHypervisor implements Hypervisor, AutoCloseable {
         try {
             definitions.home(vm).holdForMigration();
             move.move(vm, routes.apply(order.to()), order.within());
+            definitions.removeSource(vm);
         } finally {
             definitions.home(vm).resume();
         }
     }
 
-    /** Closes the connections to libvirtd. Call it after the Liveset host has stopped. The VMs keep running. */
+    /**
+     * Closes the connections to libvirtd. Call it after the Liveset host has stopped: a host that has left the pool first
+     * gives up the pool's stopped domains. The VMs keep running.
+     */
     @Override
     public void close() {
         definitions.close();

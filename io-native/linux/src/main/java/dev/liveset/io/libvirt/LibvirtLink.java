@@ -55,6 +55,11 @@ final class LibvirtLink {
         }
     }
 
+    /** Makes the next call open a new connection. */
+    synchronized void reconnect() {
+        drop();
+    }
+
     private synchronized long take() throws LibvirtException, InterruptedException {
         if (connection != 0 && Libvirt.virConnectIsAlive(connection) != 1) {
             drop();

@@ -71,6 +71,24 @@ final class LibvirtLinks implements AutoCloseable {
         return run(queries, patience, query);
     }
 
+    /**
+     * Like {@link #ask}, for networks, secrets, filters and storage. They may be in daemons of their own, and libvirt
+     * never reopens a connection's link to one that has restarted. So a refusal counts only on a new connection.
+     */
+    <T> T lookUp(LibvirtLink.Work<T> lookup) throws LibvirtException, InterruptedException {
+        return use(queries, patience, link -> {
+            try {
+                return link.run(lookup);
+            } catch (LibvirtException e) {
+                if (e.outcome() != Outcome.REFUSED) {
+                    throw e;
+                }
+                link.reconnect();
+                return link.run(lookup);
+            }
+        });
+    }
+
     /** Reads the definitions of running domains, without delaying queries. */
     <T> T inspect(LibvirtLink.Work<T> inspection) throws LibvirtException, InterruptedException {
         return run(inspections, patience, inspection);
@@ -106,6 +124,15 @@ final class LibvirtLinks implements AutoCloseable {
 
     private <T> T run(BlockingQueue<LibvirtLink> links, Duration wait, LibvirtLink.Work<T> work)
             throws LibvirtException, InterruptedException {
+        return use(links, wait, link -> link.run(work));
+    }
+
+    private interface Use<T> {
+        T of(LibvirtLink link) throws LibvirtException, InterruptedException;
+    }
+
+    private <T> T use(BlockingQueue<LibvirtLink> links, Duration wait, Use<T> use)
+            throws LibvirtException, InterruptedException {
         LibvirtLink link = closed ? null : links.poll(wait.toNanos(), TimeUnit.NANOSECONDS);
         if (link == null) {
             throw LibvirtException.notAsked(closed ? CLOSED : "libvirtd at " + uri + " is busy with earlier requests");
@@ -114,7 +141,7 @@ final class LibvirtLinks implements AutoCloseable {
             if (closed) {
                 throw LibvirtException.notAsked(CLOSED);
             }
-            return link.run(work);
+            return use.of(link);
         } finally {
             links.add(link);
             if (closed) {

@@ -18,8 +18,9 @@ import java.util.TreeMap;
  * @param run the run ID, which the domain carries in its metadata, even across a migration
  * @param stamps for each path that holds UEFI variables or TPM state, the stamp of the copy in use; see
  *     {@link FirmwareState}
+ * @param jobFiles what backups and block copies write to. Such a file may look like a newer overlay, and is none.
  */
-record RunRecord(String run, List<Entry> disks, Map<String, String> stamps) {
+record RunRecord(String run, List<Entry> disks, Map<String, String> stamps, List<String> jobFiles) {
     private static final String ROOT = "liveset-run";
     private static final String VERSION = "1";
     private static final int MOST_FORMER_IMAGES = 256;
@@ -69,7 +70,8 @@ record RunRecord(String run, List<Entry> disks, Map<String, String> stamps) {
             }
             entries.add(entry(domain, disk, left, change));
         }
-        return new RunRecord(run, entries, Map.of());
+        return new RunRecord(
+                run, entries, Map.of(), former.map(RunRecord::jobFiles).orElse(List.of()));
     }
 
     /** Returns this record, updated to the given state of the domain. */
@@ -101,7 +103,7 @@ record RunRecord(String run, List<Entry> disks, Map<String, String> stamps) {
             entries.add(entry(
                     domain, disk, left, switched && known.change == Change.NONE ? Change.SWITCHED : known.change));
         }
-        return new RunRecord(run, entries, stamps);
+        return new RunRecord(run, entries, stamps, jobFiles);
     }
 
     private static Optional<Disk> withTarget(List<Disk> disks, String target) {
@@ -144,17 +146,26 @@ record RunRecord(String run, List<Entry> disks, Map<String, String> stamps) {
                 entries.add(new Entry(entry.disk, former, Change.NONE, entry.controller));
             }
         }
-        return new RunRecord(run, entries, stamps);
+        return new RunRecord(run, entries, stamps, jobFiles);
     }
 
     /** Returns a record of only those disks whose change may not be in the definition yet. */
     RunRecord unsettled() {
         return new RunRecord(
-                run, disks.stream().filter(entry -> entry.change != Change.NONE).toList(), stamps);
+                run, disks.stream().filter(entry -> entry.change != Change.NONE).toList(), stamps, jobFiles);
     }
 
     RunRecord withStamps(Map<String, String> others) {
-        return new RunRecord(run, disks, others);
+        return new RunRecord(run, disks, others, jobFiles);
+    }
+
+    RunRecord withJobFiles(List<String> files) {
+        return new RunRecord(run, disks, stamps, files);
+    }
+
+    /** Whether a disk that holds the guest's writes has changed since the definition was written. */
+    boolean hasChanges() {
+        return unsettled().disks.stream().anyMatch(entry -> entry.disk.keepsWrites());
     }
 
     /**
@@ -190,6 +201,7 @@ record RunRecord(String run, List<Entry> disks, Map<String, String> stamps) {
         new TreeMap<>(stamps)
                 .forEach((path, stamp) ->
                         parts.add(Xml.named("state").with("path", path).with("stamp", stamp)));
+        jobFiles.forEach(file -> parts.add(Xml.named("job").with("file", file)));
         StringBuilder text = new StringBuilder("<" + ROOT + " version='" + VERSION + "'>\n");
         text.append("    ").append(Xml.named("run").with("id", run).text()).append('\n');
         parts.forEach(part -> text.append("    ").append(part.text()).append('\n'));
@@ -219,6 +231,10 @@ record RunRecord(String run, List<Entry> disks, Map<String, String> stamps) {
         }
         Map<String, String> stamps = new TreeMap<>();
         root.all("state").forEach(state -> stamps.put(state.attribute("path"), state.attribute("stamp")));
-        return new RunRecord(run, entries, stamps);
+        return new RunRecord(
+                run,
+                entries,
+                stamps,
+                root.all("job").stream().map(job -> job.attribute("file")).toList());
     }
 }

@@ -39,6 +39,9 @@ final class SavedMemory {
 
     /** Returns the image that the home has now, and withdraws the copy of any other. */
     synchronized Saved note(LocalDomain.View view, Saved recorded) throws IOException {
+        if (!view.isActive() && isLinked(view.name())) {
+            return recorded; // This host has taken the VM over with another host's image.
+        }
         String stamp = view.isSaved() && !view.isActive() ? stamp(view.name()) : "";
         if (stamp.equals(recorded.stamp())) {
             return recorded;
@@ -71,7 +74,7 @@ final class SavedMemory {
         boolean isTried = copier != null
                 && saved.equals(copied)
                 && (copier.isAlive() || System.nanoTime() - begunNanos < RETRY_NANOS);
-        if (!saved.exists() || isTried || files.savePath(vm).toFile().length() > 0) {
+        if (!saved.exists() || isTried || isCopied()) {
             return;
         }
         Path image = local(name);
@@ -91,6 +94,10 @@ final class SavedMemory {
                 "libvirt-saved-memory");
         copier.setDaemon(true);
         copier.start();
+    }
+
+    boolean isCopied() {
+        return files.savePath(vm).toFile().length() > 0;
     }
 
     private void copyNow(Saved saved, Path image) throws IOException {
@@ -115,8 +122,8 @@ final class SavedMemory {
         if (!home.saved().exists() || isOutdated(home.saved()) || Files.notExists(shared)) {
             return false;
         }
-        String fix =
-                "; start the VM on " + home.hostName() + ", or delete " + shared + " to boot it without that memory";
+        String fix = (home.isReleased() ? "; delete " : "; start the VM on " + home.hostName() + ", or delete ")
+                + shared + " to boot it without that memory";
         if (Files.size(shared) == 0) {
             throw new IOException("its saved memory has not been copied to shared storage yet" + fix);
         }
@@ -144,9 +151,13 @@ final class SavedMemory {
 
     /** Removes the link that a failed start has left. */
     void unlink(String name) throws IOException {
-        if (paths.savedMemory(name).filter(Files::isSymbolicLink).isPresent()) {
+        if (isLinked(name)) {
             Files.deleteIfExists(local(name));
         }
+    }
+
+    boolean isLinked(String name) {
+        return paths.savedMemory(name).filter(Files::isSymbolicLink).isPresent();
     }
 
     private Path local(String name) throws IOException {

@@ -13,15 +13,17 @@ final class SetupCalls {
 
     private SetupCalls() {}
 
-    static native long virConnectGetDomainCapabilities(
-            long connection, String emulator, String arch, String machine, String type, int flags);
+    /** Whether the lookup that has just returned found its object. Throws for any error but {@code absenceCode}. */
+    static boolean exists(long object, int absenceCode, String kind) throws LibvirtException {
+        if (object == 0 && Libvirt.virGetLastErrorCode() != absenceCode) {
+            throw LibvirtException.last("libvirt cannot look for " + kind);
+        }
+        return object != 0;
+    }
 
-    static native int virConnectCompareHypervisorCPU(
-            long connection, String emulator, String arch, String machine, String type, String cpu, int flags);
+    static native long virConnectDomainXMLToNative(long connection, String format, String xml, int flags);
 
     static native long virSecretLookupByUUIDString(long connection, String uuid);
-
-    static native long virSecretLookupByUsage(long connection, int type, String usage);
 
     static native long virSecretGetValue(long secret, long[] size, int flags);
 
@@ -42,6 +44,8 @@ final class SetupCalls {
     static native int virNetworkFree(long network);
 
     static native long virStoragePoolLookupByName(long connection, String name);
+
+    static native int virStoragePoolRefresh(long pool, int flags);
 
     static native int virStoragePoolFree(long pool);
 

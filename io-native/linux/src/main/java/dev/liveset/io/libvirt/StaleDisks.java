@@ -30,7 +30,7 @@ final class StaleDisks {
                 throw new IOException("the definition names " + stale.get().image() + " for the disk "
                         + stale.get().target() + ", but the VM has written to " + newer
                         + " since; name that image in the definition, or delete " + recordFile
-                        + " to start from the older one");
+                        + " to start from the one named, as is right after a commit into it");
             }
         }
     }
@@ -63,6 +63,8 @@ final class StaleDisks {
                 realPath(former).ifPresent(left::add);
             }
         }
+        Set<Path> ofJobs = new HashSet<>();
+        record.ifPresent(run -> run.jobFiles().forEach(file -> realPath(file).ifPresent(ofJobs::add)));
         directories.removeIf(StaleDisks::isOfDevices);
         Overlays overlays = new Overlays(directories);
         for (Disk disk : disks) {
@@ -70,7 +72,10 @@ final class StaleDisks {
             for (Overlay overlay : image.map(overlays::above).orElse(List.of())) {
                 boolean isCommitted =
                         left.contains(overlay.file()) && overlay.modified().compareTo(recorded) <= 0;
-                if (overlay.hasWrites() && !isCommitted && !isWrittenSince(image.get(), overlay.modified())) {
+                if (overlay.hasWrites()
+                        && !isCommitted
+                        && !ofJobs.contains(overlay.file())
+                        && !isWrittenSince(image.get(), overlay.modified())) {
                     throw new IOException("the overlay " + overlay.file() + " holds later writes than "
                             + disk.image() + ", which the definition names for the disk " + disk.target()
                             + "; name the overlay in the definition, or move it to another directory if the VM is to"
@@ -86,7 +91,7 @@ final class StaleDisks {
 
     /** The modification time of a device node says nothing about its contents. */
     private static boolean isWrittenSince(Path image, FileTime time) throws IOException {
-        return Files.isRegularFile(image) && Files.getLastModifiedTime(image).compareTo(time) > 0;
+        return Files.isRegularFile(image) && Files.getLastModifiedTime(image).compareTo(time) >= 0;
     }
 
     private static Optional<Path> realPath(String image) {

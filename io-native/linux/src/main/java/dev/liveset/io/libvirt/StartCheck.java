@@ -3,6 +3,7 @@ package dev.liveset.io.libvirt;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import dev.liveset.IoReason;
+import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.StartProblem.Effect;
 import java.io.IOException;
@@ -11,40 +12,43 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** One check of whether this host has everything that a start of a domain needs. It locks and changes nothing. */
+/**
+ * One check of whether this host could start a domain. libvirt's dry run decides, and this class adds what that leaves
+ * out: files, networks and devices of the host. It locks nothing.
+ */
 final class StartCheck {
     private static final String AS_ON_OTHERS = " as on the other hosts.";
-    /** libvirt's numbers for what a secret is used for. */
-    private static final Map<String, Integer> SECRET_USES = Map.of("passphrase", 1, "ceph", 2, "iscsi", 3);
-
-    private static final int CPU_INCOMPATIBLE = 0;
 
     private final LibvirtHost host;
     private final Xml domain;
     private final Set<StartProblem> problems = new LinkedHashSet<>();
     private final Set<Path> images = new LinkedHashSet<>();
+    private final GuardedDisks guarded;
     private final Set<String> filters = new HashSet<>();
 
     private StartCheck(LibvirtHost host, Xml domain) {
         this.host = host;
         this.domain = domain;
+        guarded = new GuardedDisks(domain.child("name").content());
     }
 
     /** Throws if libvirtd does not answer. */
     static StartCheck of(LibvirtHost host, Xml domain) throws IOException, InterruptedException {
         StartCheck check = new StartCheck(host, domain);
         for (Xml device : domain.child("devices").children()) {
-            check.device(device);
-            check.secrets(device);
+            try {
+                check.device(device);
+            } catch (LibvirtException e) {
+                check.lacks(refusal(e), "Check libvirt's services on this host.");
+            }
         }
         for (String part : List.of("kernel", "initrd", "dtb", "loader")) {
             check.file("the " + part + " file", domain.child("os").child(part).content());
         }
-        check.machine();
+        check.dryRun();
         check.name();
         return check;
     }
@@ -54,12 +58,12 @@ final class StartCheck {
         Xml definition = host.files.parse(vm);
         StartCheck check = of(host, definition);
         try {
-            host.firmware.check(definition);
+            host.firmware.obstacles(definition).forEach(check.problems::add);
             Optional<RunRecord> record = host.files.record(vm);
             if (record.isPresent()) {
                 host.firmware.checkStamps(definition, record.get(), host.files.recordPath(vm));
             }
-            new DomainHome(vm, host, warning -> {}).resumesCopy(definition);
+            new DomainHome(vm, host).resumesCopy(definition);
         } catch (LibvirtException e) {
             throw e;
         } catch (IOException e) {
@@ -77,6 +81,10 @@ final class StartCheck {
         return List.copyOf(images);
     }
 
+    GuardedDisks guarded() {
+        return guarded;
+    }
+
     boolean usesCeph() {
         return Disk.of(domain).stream()
                 .anyMatch(
@@ -89,13 +97,12 @@ final class StartCheck {
                 new StartProblem(domain.attribute("type").equals("test") ? Effect.RISK : Effect.NOT_HERE, what, fix));
     }
 
-    /** A lookup also finds nothing if the connection broke, which must not count as an answer. */
-    private <T> T ask(LibvirtLink.Work<T> lookup) throws IOException, InterruptedException {
-        return host.libvirtd.ask(connection -> {
-            T answer = lookup.with(connection);
-            Domains.ping(connection);
-            return answer;
-        });
+    /** Returns libvirt's reason. Throws if libvirtd has not answered, which says nothing about the VM. */
+    private static String refusal(LibvirtException e) throws LibvirtException {
+        if (e.outcome() != LibvirtException.Outcome.REFUSED) {
+            throw e;
+        }
+        return e.getMessage();
     }
 
     private void device(Xml device) throws IOException, InterruptedException {
@@ -104,7 +111,8 @@ final class StartCheck {
             case "disk" -> disk(new Disk(device));
             case "interface" -> networkCard(device);
             case "hostdev" -> hostDevice(device);
-            case "filesystem" -> file("the shared directory", source.attribute("dir"));
+            case "filesystem" -> data("the shared directory", source.attribute("dir"), "Move it to shared storage.");
+            case "tpm" -> tpmSecret(device.child("backend").child("encryption").attribute("secret"));
             case "input" -> file("the input device", source.attribute("evdev") + source.attribute("dev"));
             case "rng" -> file("the random source", device.child("backend").content());
             default -> file("the host device", device.attribute("type").equals("dev") ? source.attribute("path") : "");
@@ -117,6 +125,16 @@ final class StartCheck {
         }
     }
 
+    private void data(String what, String name, String fix) {
+        file(what, name);
+        if (StaleDisks.path(name)
+                .filter(path ->
+                        (Files.isRegularFile(path) || Files.isDirectory(path)) && host.firmware.isLeftBehind(path))
+                .isPresent()) {
+            problems.add(new StartProblem(Effect.ONLY_HERE, "no other host can reach " + what + " " + name, fix));
+        }
+    }
+
     private void hostDevice(Xml device) {
         HostDevices.missing(device, Path.of("/sys"))
                 .ifPresent(name -> lacks(
@@ -124,13 +142,20 @@ final class StartCheck {
     }
 
     private void disk(Disk disk) throws IOException, InterruptedException {
-        if (disk.xml().child("source").attribute("startupPolicy").equals("optional")) {
+        boolean isOptional =
+                disk.xml().child("source").attribute("startupPolicy").equals("optional");
+        if (isOptional && disk.isRemovable()) {
             return;
         }
         hostDevice(disk.xml());
         Set<Path> chain = new LinkedHashSet<>();
-        for (Xml layer = disk.xml(); layer.has("source"); layer = layer.child("backingStore")) {
-            Optional<Path> image = locate(layer.child("source"));
+        boolean isTop = true;
+        for (Xml layer = disk.xml(); layer.has("source"); layer = layer.child("backingStore"), isTop = false) {
+            guarded.add(disk, layer.child("source"), isTop);
+            Optional<Path> image = locate(layer.child("source"), isOptional);
+            if (image.isPresent()) {
+                guarded.add(disk, image.get(), isTop);
+            }
             // Where the definition's chain ends, libvirt reads the rest from the images.
             boolean continues = !layer.has("backingStore")
                     && (layer.child("driver").attribute("type")
@@ -138,7 +163,11 @@ final class StartCheck {
                             .equals("qcow2");
             while (image.isPresent() && chain.add(image.get().normalize()) && continues) {
                 image = Overlays.backingOf(image.get());
+                image.ifPresent(backing -> guarded.add(disk, backing, false));
             }
+        }
+        if (isOptional) {
+            return;
         }
         chain.forEach(image -> image(disk, image));
         String cache = disk.xml().child("driver").attribute("cache");
@@ -155,21 +184,28 @@ final class StartCheck {
     }
 
     private void image(Disk disk, Path image) {
-        file(disk.isRemovable() ? "the ISO file" : "the disk", image.toString());
-        if (!disk.isRemovable() && Files.exists(image)) {
-            images.add(image);
-            if (Files.isRegularFile(image) && host.firmware.isLeftBehind(image)) {
-                problems.add(new StartProblem(
-                        Effect.ONLY_HERE,
-                        "no other host can reach its disk " + image,
-                        "Move the disk to shared storage."));
+        String vm = ShellWords.quote(domain.child("name").content());
+        if (disk.isRemovable()) {
+            data(
+                    "the ISO file",
+                    image.toString(),
+                    "Move it to shared storage, or eject it: virsh change-media " + vm + " " + disk.target()
+                            + " --eject --config");
+        } else {
+            data(
+                    "the disk",
+                    image.toString(),
+                    "Move it to shared storage; while the VM runs: virsh blockcopy " + vm + " " + disk.target()
+                            + " NEW-PATH --transient-job --wait --pivot");
+            if (Files.exists(image)) {
+                images.add(image);
             }
         }
     }
 
     /** Returns the path behind a {@code <source>}, if it has one. */
-    private Optional<Path> locate(Xml source) throws IOException, InterruptedException {
-        if (source.has("host")) {
+    private Optional<Path> locate(Xml source, boolean isOptional) throws IOException, InterruptedException {
+        if (source.has("host") && !isOptional) {
             servers(source);
         }
         if (source.attribute("pool").isEmpty()) {
@@ -178,30 +214,13 @@ final class StartCheck {
                     + source.attribute("dir")
                     + source.attribute("path"));
         }
-        Optional<String> path = ask(connection -> volume(connection, source));
-        if (path.isEmpty()) {
+        Optional<String> path = Volumes.path(host.libvirtd, source);
+        if (path.isEmpty() && !isOptional) {
             lacks(
                     "libvirt has no volume " + source.attribute("pool") + "/" + source.attribute("volume"),
-                    "Define, start and refresh that storage pool" + AS_ON_OTHERS);
+                    "Define and start that storage pool" + AS_ON_OTHERS);
         }
         return path.flatMap(StaleDisks::path);
-    }
-
-    private static Optional<String> volume(long connection, Xml source) throws LibvirtException {
-        long pool = SetupCalls.virStoragePoolLookupByName(connection, source.attribute("pool"));
-        if (pool == 0) {
-            return Optional.empty();
-        }
-        long volume = SetupCalls.virStorageVolLookupByName(pool, source.attribute("volume"));
-        SetupCalls.virStoragePoolFree(pool);
-        if (volume == 0) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(Libvirt.text(SetupCalls.virStorageVolGetPath(volume), "libvirt cannot locate a volume"));
-        } finally {
-            SetupCalls.virStorageVolFree(volume);
-        }
     }
 
     private void servers(Xml source) {
@@ -221,28 +240,20 @@ final class StartCheck {
         lacks(trouble, "Check this host's storage network.");
     }
 
-    private void secrets(Xml element) throws IOException, InterruptedException {
-        boolean isSecret = element.name().equals("secret");
-        String uuid = element.attribute(isSecret ? "uuid" : "secret"); // A TPM names its secret in an attribute.
-        String usage = isSecret ? element.attribute("usage") : "";
-        int use = SECRET_USES.getOrDefault(element.attribute("type"), 0);
-        if (!(uuid + usage).isEmpty()
-                && !ask(connection -> hasValue(
-                        uuid.isEmpty()
-                                ? SetupCalls.virSecretLookupByUsage(connection, use, usage)
-                                : SetupCalls.virSecretLookupByUUIDString(connection, uuid)))) {
+    /** The dry run reads the secrets of disks, but not that of a TPM. */
+    private void tpmSecret(String uuid) throws IOException, InterruptedException {
+        if (!uuid.isEmpty()
+                && !host.libvirtd.lookUp(
+                        connection -> hasValue(SetupCalls.virSecretLookupByUUIDString(connection, uuid)))) {
             lacks(
-                    "libvirt lacks the secret " + uuid + usage + " or its value",
+                    "libvirt lacks the secret " + uuid + " or its value",
                     "Add it with virsh secret-define and secret-set-value," + AS_ON_OTHERS);
-        }
-        for (Xml child : element.children()) {
-            secrets(child);
         }
     }
 
     /** libvirt does not say whether a private secret has a value. */
-    private static boolean hasValue(long secret) {
-        if (secret == 0) {
+    private static boolean hasValue(long secret) throws LibvirtException {
+        if (!SetupCalls.exists(secret, Libvirt.NO_SECRET, "a secret")) {
             return false;
         }
         long[] size = new long[1];
@@ -260,7 +271,9 @@ final class StartCheck {
         Xml source = card.child("source");
         String device = source.attribute("bridge") + source.attribute("dev");
         if (card.attribute("type").equals("network")) {
-            ask(connection -> network(connection, source.attribute("network"))).ifPresent(problems::add);
+            host.libvirtd
+                    .lookUp(connection -> network(connection, source.attribute("network")))
+                    .ifPresent(problems::add);
         } else if (List.of("bridge", "direct").contains(card.attribute("type"))
                 && !Files.exists(Path.of("/sys/class/net", device))) {
             lacks("the network device " + device + " does not exist", "Create it" + AS_ON_OTHERS);
@@ -269,11 +282,11 @@ final class StartCheck {
         filtersOf(card);
     }
 
-    private static Optional<StartProblem> network(long connection, String name) {
+    private static Optional<StartProblem> network(long connection, String name) throws LibvirtException {
         String what = "the libvirt network " + name;
         String fix = "Set it up as on the other hosts, with virsh net-define, net-start and net-autostart.";
         long network = SetupCalls.virNetworkLookupByName(connection, name);
-        if (network == 0) {
+        if (!SetupCalls.exists(network, Libvirt.NO_NETWORK, "a network")) {
             return Optional.of(new StartProblem(Effect.NOT_HERE, what + " does not exist", fix));
         }
         int[] autostart = new int[1];
@@ -293,7 +306,7 @@ final class StartCheck {
         for (Xml reference : user.all("filterref")) {
             String name = reference.attribute("filter");
             if (filters.add(name)) {
-                Optional<String> filter = ask(connection -> filter(connection, name));
+                Optional<String> filter = host.libvirtd.lookUp(connection -> filter(connection, name));
                 if (filter.isPresent()) {
                     filtersOf(Xml.parse("the network filter " + name, filter.get()));
                 } else {
@@ -305,7 +318,7 @@ final class StartCheck {
 
     private static Optional<String> filter(long connection, String name) throws LibvirtException {
         long filter = SetupCalls.virNWFilterLookupByName(connection, name);
-        if (filter == 0) {
+        if (!SetupCalls.exists(filter, Libvirt.NO_FILTER, "a network filter")) {
             return Optional.empty();
         }
         try {
@@ -316,64 +329,31 @@ final class StartCheck {
         }
     }
 
-    /** Only QEMU's driver can say which machines and CPUs it provides. */
-    private void machine() throws IOException, InterruptedException {
-        if (!ask(Domains::driver).equals("QEMU")) {
-            return;
-        }
-        String emulator = orNull(domain.child("devices").child("emulator").content());
-        String arch = orNull(domain.child("os").child("type").attribute("arch"));
-        String machine = orNull(domain.child("os").child("type").attribute("machine"));
-        String type = orNull(domain.attribute("type"));
-        Xml offered;
+    /**
+     * Lets libvirt build the command line of a start, which only QEMU's driver does. Devices of the host are left out,
+     * because libvirt resolves them only at a real start, and would refuse even those that exist.
+     */
+    private void dryRun() throws IOException, InterruptedException {
+        Xml devices = domain.child("devices")
+                .without(device -> device.name().equals("hostdev")
+                        || device.name().equals("interface")
+                                && device.attribute("type").equals("hostdev"));
+        String xml = (domain.has("devices") ? domain.put(devices) : domain).text();
         try {
-            offered = Xml.parse(
-                    "libvirt's capabilities",
-                    ask(connection -> Libvirt.text(
-                            SetupCalls.virConnectGetDomainCapabilities(connection, emulator, arch, machine, type, 0),
-                            "libvirt cannot provide its machine")));
+            host.libvirtd.ask(connection -> Domains.isQemu(connection)
+                    ? Libvirt.text(
+                            SetupCalls.virConnectDomainXMLToNative(connection, "qemu-argv", xml, 0),
+                            "libvirt would not start it")
+                    : "");
         } catch (LibvirtException e) {
-            if (e.outcome() != LibvirtException.Outcome.REFUSED) {
-                throw e;
-            }
-            lacks(e.getMessage(), "Install the same QEMU" + AS_ON_OTHERS);
-            return;
+            lacks(refusal(e), "Provide that as on the other hosts, or change the VM with virsh edit.");
         }
-        if (domain.child("os").attribute("firmware").equals("efi")
-                && offered.child("os").child("enum").all("value").stream()
-                        .noneMatch(value -> value.content().equals("efi"))) {
-            lacks("libvirt has no UEFI firmware", "Install it" + AS_ON_OTHERS);
-        }
-        Xml cpu = domain.child("cpu");
-        String model = cpu.child("model").content();
-        if (model.isEmpty() || cpu.attribute("mode").startsWith("host")) {
-            return;
-        }
-        boolean isKnown = offered.child("cpu").all("mode").stream()
-                .flatMap(mode -> mode.all("model").stream())
-                .anyMatch(one -> one.content().equals(model));
-        // By default, libvirt lets an emulated CPU lack features.
-        boolean isCompared = cpu.attribute("check").isEmpty()
-                ? "kvm".equals(type)
-                : !cpu.attribute("check").equals("none");
-        if (!isKnown
-                || isCompared
-                        && ask(connection -> SetupCalls.virConnectCompareHypervisorCPU(
-                                        connection, emulator, arch, machine, type, cpu.text(), 0))
-                                == CPU_INCOMPATIBLE) {
-            lacks(
-                    "this host cannot provide the CPU model " + model + " with the VM's features",
-                    "Choose a model that all hosts support; see virsh hypervisor-cpu-baseline.");
-        }
-    }
-
-    private static String orNull(String value) {
-        return value.isEmpty() ? null : value;
     }
 
     private void name() throws IOException, InterruptedException {
         String name = domain.child("name").content();
-        if (ask(connection -> Domains.named(connection, name))
+        if (host.libvirtd
+                .ask(connection -> Domains.named(connection, name))
                 .filter(other ->
                         !other.toString().equalsIgnoreCase(domain.child("uuid").content()))
                 .isPresent()) {

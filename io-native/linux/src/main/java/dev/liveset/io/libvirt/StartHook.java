@@ -1,22 +1,25 @@
 package dev.liveset.io.libvirt;
 
 import dev.liveset.IoReason;
+import dev.liveset.LivesetException;
 import dev.liveset.VmId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Installs the libvirt hook {@code hook.sh}, and keeps the two things that it reads. The list of the pool's VMs is on the
- * local disk, so it is there at boot. The permits are in {@code /run}, so none survives a reset. Nothing is written
+ * Installs the libvirt hook {@code hook.sh}, and keeps what it reads. The pool's VMs and their disks are listed on the
+ * local disk, so they are there at boot. The permits are in {@code /run}, so none survives a reset. Nothing is written
  * unless the hook is installed.
  */
 final class StartHook {
@@ -31,12 +34,15 @@ final class StartHook {
     private final LibvirtPaths paths;
     private final Path script;
     private final Path list;
+    private final Path disks;
     private final Path permits;
+    private boolean isCurrent;
 
     StartHook(LibvirtPaths paths) {
         this.paths = paths;
         script = paths.root().resolve("etc/libvirt/hooks/" + paths.driver() + ".d/liveset");
         list = paths.root().resolve("var/lib/libvirt/liveset-vms");
+        disks = paths.root().resolve("var/lib/libvirt/liveset-disks");
         permits = paths.root().resolve("run/libvirt/liveset");
     }
 
@@ -49,15 +55,31 @@ final class StartHook {
     }
 
     void install() throws IOException, InterruptedException {
-        try (InputStream text = StartHook.class.getResourceAsStream("hook.sh")) {
+        write();
+        for (String daemon : List.of("libvirtd", "virtqemud", "virtxend")) {
+            reload(daemon);
+        }
+    }
+
+    /** Replaces the script of another release, once. libvirt reads it anew for each call. */
+    void update() throws IOException {
+        if (!isCurrent) {
+            write();
+            isCurrent = true;
+        }
+    }
+
+    private void write() throws IOException {
+        try (InputStream resource = StartHook.class.getResourceAsStream("hook.sh")) {
+            String text = new String(resource.readAllBytes(), StandardCharsets.UTF_8);
             Files.createDirectories(script.getParent());
-            DurableFile.replace(script, new String(text.readAllBytes(), StandardCharsets.UTF_8));
+            if (!text.equals(read(script))) {
+                // With the old script as the model, the hook is executable at every moment.
+                DurableFile.replace(script, text, Files.exists(script) ? script : null, () -> {});
+            }
             Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
         } catch (IOException e) {
             throw new IOException(script + " cannot be written: " + IoReason.of(e), e);
-        }
-        for (String daemon : List.of("libvirtd", "virtqemud", "virtxend")) {
-            reload(daemon);
         }
     }
 
@@ -80,23 +102,71 @@ final class StartHook {
     }
 
     /** Sets the VMs that need a permit. */
-    void guard(Set<VmId> vms) throws IOException {
+    synchronized void guard(Set<VmId> vms) throws IOException {
         if (isInstalled()) {
             String text = vms.stream().sorted().map(vm -> vm + "\n").collect(Collectors.joining());
-            if (!text.equals(listed())) {
+            if (!text.equals(read(list))) {
                 DurableFile.replace(list, text);
+            }
+            Set<String> names = vms.stream().map(VmId::toString).collect(Collectors.toSet());
+            for (String name : entries(disks)) {
+                if (!names.contains(name)) {
+                    Files.deleteIfExists(disks.resolve(name));
+                }
             }
         }
     }
 
-    void letGo(VmId vm) throws IOException {
-        if (isInstalled()) {
-            DurableFile.replace(list, listed().replace(vm + "\n", ""));
+    /** Sets the name and the disks that no other domain may have. */
+    synchronized void guard(VmId vm, GuardedDisks guarded) throws IOException {
+        Path file = disks.resolve(vm.toString());
+        if (isInstalled() && !guarded.text().equals(read(file))) {
+            Files.createDirectories(disks);
+            DurableFile.replace(file, guarded.text());
         }
     }
 
-    private String listed() throws IOException {
-        return Files.exists(list) ? Files.readString(list, StandardCharsets.ISO_8859_1) : "";
+    /** Returns the VMs that were last set, or none if that is unknown. */
+    Set<VmId> guarded() {
+        try {
+            return isInstalled() ? read(list).lines().map(VmId::parse).collect(Collectors.toSet()) : Set.of();
+        } catch (IOException | LivesetException e) {
+            return Set.of();
+        }
+    }
+
+    /** The hook lets the pool start any of its VMs, so a domain that writes to another one's disk must not join. */
+    Optional<StartProblem> conflict(VmId vm, GuardedDisks wanted) throws IOException {
+        for (String name : isInstalled() ? entries(disks) : new String[0]) {
+            String other = name.equals(vm.toString()) ? "" : read(disks.resolve(name));
+            Optional<String> image = wanted.conflictWith(other);
+            if (image.isPresent()) {
+                return Optional.of(new StartProblem(
+                        StartProblem.Effect.NOT_HERE,
+                        "it writes to " + image.get() + ", a disk of the protected VM " + name,
+                        "Give it a disk of its own, or mark the disk <shareable/> in both VMs."));
+            }
+        }
+        return Optional.empty();
+    }
+
+    void letGo(VmId vm) throws IOException {
+        if (isInstalled()) {
+            DurableFile.replace(list, read(list).replace(vm + "\n", ""));
+            Files.deleteIfExists(disks.resolve(vm.toString()));
+        }
+    }
+
+    private static String read(Path file) throws IOException {
+        try {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        } catch (NoSuchFileException e) {
+            return "";
+        }
+    }
+
+    private static String[] entries(Path directory) {
+        return Objects.requireNonNullElse(directory.toFile().list(), new String[0]);
     }
 
     void grant(Kind kind, VmId vm) {
@@ -121,7 +191,7 @@ final class StartHook {
             return;
         }
         Set<String> wanted = vms.stream().map(vm -> vm + suffix(kind)).collect(Collectors.toSet());
-        for (String name : Objects.requireNonNullElse(permits.toFile().list(), new String[0])) {
+        for (String name : entries(permits)) {
             if (name.endsWith(suffix(kind)) && !wanted.contains(name)) {
                 permits.resolve(name).toFile().delete();
             }

@@ -66,6 +66,12 @@ final class Xml {
         return new Xml(name, Map.of(), "", "<" + name + "/>", List.of(), "");
     }
 
+    /** Returns an element that holds only text. */
+    static Xml withContent(String name, String text) {
+        String end = escaped(text).replace(">", "&gt;") + "</" + name + ">";
+        return new Xml(name, Map.of(), text, "<" + name + ">", List.of(), end);
+    }
+
     /** Parses a document. {@code what} names it in error messages. */
     static Xml parse(String what, String text) throws IOException {
         try {

@@ -1,52 +1,130 @@
 #!/bin/sh
 # Installed by Liveset. Refuses to start a VM of the pool without the pool's permit, because the VM may be running on
-# another host. It reads only local files: libvirtd waits for it, and calls it before Liveset has started.
+# another host, and any other domain that has such a VM's name or would write to its disks. It touches only local files
+# and the starting domain's own disks: libvirtd waits for it, and calls it before Liveset has started.
 name=$1 operation=$2
 list=/var/lib/libvirt/liveset-vms
+guarded=/var/lib/libvirt/liveset-disks
 permits=/run/libvirt/liveset
 override=/run/libvirt/liveset-allow-$name
+tab=$(printf '\t')
 
 case $operation in
-    prepare | migrate | restore) ;;
+    prepare | started | migrate | restore) ;;
     *) exit 0 ;;
 esac
 
 xml=$(cat)
 uuid=${xml#*<uuid>}
 uuid=${uuid%%</uuid>*}
-grep -qsxF -e "$uuid" "$list" || exit 0
 
-is_fresh() { [ -e "$1" ] && [ -n "$(find "$1" -mmin "-$2")" ]; } # FILE MINUTES
+is_fresh() { [ -e "$1" ] && [ $(($(date +%s) - $(stat -c %Y "$1"))) -lt "$2" ]; } # FILE SECONDS
 use_up() { is_fresh "$1" "$2" && rm -f "$1"; }
-announce() { mkdir -p "$permits" && touch "$permits/$uuid.once"; }
-
-# libvirt does not tell 'prepare' why a domain starts, so the call before it leaves a note.
-case $operation in
-    migrate) announce; exit 0 ;;
-    restore) is_fresh "$permits/$uuid.home" 1 && announce; exit 0 ;;
-esac
-
-# An offline migration starts nothing. It only writes a definition after its note.
-if [ -e "$permits/$uuid.once" ] && [ -n "$(find "/etc/libvirt/qemu/$name.xml" -newer "$permits/$uuid.once" 2>/dev/null)" ]; then
-    rm -f "$permits/$uuid.once"
-fi
-use_up "$permits/$uuid.once" 1 && exit 0
-# A running domain starts again when it reverts to a snapshot, or reboots on Xen.
-if [ -e "$permits/$uuid.starting" ] || [ -e "$permits/$uuid.running" ]; then
-    exit 0
-fi
-# A stopped domain carries the mark of a run only if it is reverting to a snapshot.
-case $xml in
-    *urn:liveset:run*) is_fresh "$permits/$uuid.home" 1 && exit 0 ;;
-esac
-use_up "$override" 10 && exit 0
-
+note() { mkdir -p "$permits" && touch "$permits/$uuid.$1"; }
+is_home() { is_fresh "$permits/$uuid.home" 10; }
 quoted() {
     case $1 in
         *[!A-Za-z0-9._/-]*) printf "'%s'" "$(printf %s "$1" | sed "s/'/'\\\\''/g")" ;;
         *) printf %s "$1" ;;
     esac
 }
-printf '%s\n' "$name is protected by Liveset, and may be running on another host. Start it with: liveset vm start $(quoted "$name")" \
-    "If the pool is down and the VM runs nowhere, allow one start with: touch $(quoted "$override")" >&2
-exit 1
+refuse() { # WHY VM
+    use_up "$override" 600 && exit 0
+    printf '%s\n' "$1 protected by Liveset, and may be running on another host. Start it with: liveset vm start $(quoted "$2")" \
+        "If the pool is down and the VM runs nowhere, allow one start with: touch $(quoted "$override")" >&2
+    exit 1
+}
+
+# Prints "disk" or "shareable", and the image, for each disk that the domain writes to. libvirt has formatted the XML.
+written_images() {
+    printf '%s\n' "$xml" | awk -v q="'" '
+        function plain(text) {
+            gsub(/&apos;/, q, text); gsub(/&quot;/, "\"", text); gsub(/&lt;/, "<", text); gsub(/&gt;/, ">", text)
+            gsub(/&amp;/, "\\&", text)
+            return text
+        }
+        function value(key) {
+            if (!match($0, " " key "=" q "[^" q "]*")) return ""
+            return plain(substr($0, RSTART + length(key) + 3, RLENGTH - length(key) - 3))
+        }
+        function pool_path(pool,    file, line, path) {
+            file = "/run/libvirt/storage/" pool ".xml"
+            while ((getline line <file) > 0) if (sub(/^ *<path>/, "", line) && sub(/<\/path>$/, "", line)) path = line
+            close(file)
+            return plain(path)
+        }
+        /^  <devices>/ { devices = 1 }
+        !devices { next }
+        /^    <disk / { disk = 1; count = 0; kind = "disk"; writes = value("device") != "cdrom" }
+        !disk { next }
+        /^      <source / {
+            source = $0 !~ /\/>$/; protocol = value("protocol"); export = value("name"); hosts = 0
+            if (value("pool") != "") {
+                image[++count] = value("pool") "/" value("volume")
+                if (pool_path(value("pool")) != "") image[++count] = pool_path(value("pool")) "/" value("volume")
+            } else if (protocol != "") image[++count] = protocol ":///" export
+            else image[++count] = value("file") value("dev") value("dir")
+        }
+        /^      <\/source>/ { source = 0 }
+        source && /^        <host / {
+            if (!hosts++) count--
+            port = protocol == "nbd" && value("socket") == "" ? ":" value("port") : ""
+            image[++count] = protocol "://" value("name") value("socket") port "/" export
+        }
+        /^      <(readonly|transient)[ \/]/ { writes = 0 }
+        /^      <shareable\// { kind = "shareable" }
+        /^    <\/disk>/ { disk = 0; for (i = 1; writes && i <= count; i++) if (image[i] != "") print kind "\t" image[i] }'
+}
+
+# Prints the name of each VM of the pool, and the path, for the lines of its file that match.
+matches() { # KIND IMAGE INODE
+    KIND=$1 IMAGE=$2 INODE=$3 awk -F '\t' '
+        $1 == "name" { vm = substr($0, 6); if (ENVIRON["KIND"] == "name" && vm == ENVIRON["IMAGE"]) print vm "\t"; next }
+        ENVIRON["KIND"] == "name" || $1 == "shareable" && ENVIRON["KIND"] == $1 { next }
+        $3 == ENVIRON["IMAGE"] || $2 == ENVIRON["INODE"] || $3 ~ /^\/dev\// { print vm "\t" $3 }' "$guarded"/*-* 2>/dev/null
+}
+
+if ! grep -qsxF -e "$uuid" "$list"; then
+    [ "$operation" = prepare ] && [ -d "$guarded" ] || exit 0
+    [ -z "$(matches name "$name" '')" ] || refuse "Another VM named $name is" "$name"
+    taken=$(written_images | while IFS=$tab read -r kind image; do
+        case $image in /*) inode=$(stat -L -c %i "$image" 2>/dev/null) ;; *) inode= ;; esac
+        matches "$kind" "$image" "$inode" | while IFS=$tab read -r vm path; do
+            if [ "$path" = "$image" ] || [ "$path" -ef "$image" ]; then printf '%s\t%s\n' "$vm" "$image"; fi
+        done
+    done | head -n 1)
+    [ -z "$taken" ] || refuse "$name would write to ${taken#*"$tab"}, a disk of ${taken%%"$tab"*}. That VM is" "${taken%%"$tab"*}"
+    exit 0
+fi
+
+# libvirt does not tell 'prepare' why a domain starts, so the calls before and after it decide.
+case $operation in
+    migrate) note once; exit 0 ;;
+    restore) is_home && note once; exit 0 ;;
+    started)
+        [ -e "$permits/$uuid.trial" ] && rm -f "$permits/$uuid.trial" || exit 0
+        grep -qs "<job .*async='snapshot'" "/run/libvirt/qemu/$name.xml" && exit 0
+        refuse "$name is" "$name"
+        ;;
+esac
+rm -f "$permits/$uuid.trial"
+
+# An offline migration starts nothing. It only writes a definition after its note.
+if [ -e "$permits/$uuid.once" ] && [ -n "$(find "/etc/libvirt/qemu/$name.xml" -newer "$permits/$uuid.once" 2>/dev/null)" ]; then
+    rm -f "$permits/$uuid.once"
+fi
+use_up "$permits/$uuid.once" 60 && exit 0
+# A running domain starts again when it reverts to a snapshot, or reboots on Xen.
+if [ -e "$permits/$uuid.starting" ] || [ -e "$permits/$uuid.running" ]; then
+    exit 0
+fi
+if is_home; then
+    # A stopped domain carries the mark of a run only if it is reverting to a snapshot.
+    case $xml in *urn:liveset:run*) exit 0 ;; esac
+    # libvirt runs a paused QEMU to delete an external snapshot. Only 'started' can tell that from a start.
+    if grep -qs "snapshot='external'" "/var/lib/libvirt/qemu/snapshot/$name"/*.xml \
+        && [ ! -e "/var/lib/libvirt/qemu/save/$name.save" ] && note trial; then
+        exit 0
+    fi
+fi
+refuse "$name is" "$name"

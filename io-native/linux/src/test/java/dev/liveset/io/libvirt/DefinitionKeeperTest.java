@@ -42,6 +42,7 @@ class DefinitionKeeperTest {
         private String devices;
         private String os = "";
         private String run = "";
+        private List<String> backup = List.of();
 
         Host(String name) {
             state = directory.resolve(name);
@@ -52,6 +53,7 @@ class DefinitionKeeperTest {
             keeper = new DefinitionKeeper(
                     VM,
                     new DomainFile(directory),
+                    new LocalCopies(state),
                     new FirmwareState(directory, state, false),
                     this,
                     () -> nowNanos,
@@ -68,6 +70,16 @@ class DefinitionKeeperTest {
         @Override
         public void mark(String id) {
             run = id;
+        }
+
+        @Override
+        public List<String> backupFiles() {
+            return backup;
+        }
+
+        @Override
+        public boolean isAssigned() {
+            return false;
         }
 
         void start(String running) throws Exception {
@@ -248,7 +260,7 @@ class DefinitionKeeperTest {
         alpha.runs(snapshot() + disk("vdc", "plugged"));
         assertTrue(alpha.keeper.isBehind());
         assertEquals("<domain>half an edit", Files.readString(file));
-        assertTrue(warnings.get(0).contains("may lose writes"), warnings::toString);
+        assertTrue(warnings.get(0).contains("cannot be mirrored"), warnings::toString);
         Files.writeString(file, original);
         assertEquals(List.of("vda=top", "vdc=plugged"), beta.disks());
     }
@@ -304,6 +316,44 @@ class DefinitionKeeperTest {
     }
 
     @Test
+    void shouldNotTakeTheScratchFileOfABackupForANewerDisk() throws Exception {
+        image("base", Instant.now());
+        start(disk("vda", "base"));
+        overlay("scratch", "base", true, Instant.now().plusSeconds(60));
+        assertTrue(beta.refusal().contains("holds later writes"), beta::refusal);
+        alpha.backup = List.of(directory.resolve("scratch").toString());
+        alpha.runs(disk("vda", "base"));
+
+        beta.start(disk("vda", "base"));
+
+        assertEquals(List.of("vda=base"), alpha.disks()); // The crash has left the file behind.
+    }
+
+    @Test
+    void shouldKeepAChangeLocallyWhileTheStorageHangs() throws Exception {
+        start(disk("vda", "old"));
+        assertFalse(alpha.keeper.compareWithoutStorage());
+        alpha.devices = disk("vda", "new");
+        assertTrue(alpha.keeper.compareWithoutStorage());
+        assertEquals(List.of("vda=old"), beta.disks());
+
+        DefinitionKeeper.storeLate(
+                VM,
+                new DomainFile(directory),
+                new LocalCopies(alpha.state).run(VM).orElseThrow());
+
+        assertEquals(List.of("vda=new"), beta.disks());
+    }
+
+    @Test
+    void shouldFindUefiVariablesInAVarstore() throws Exception {
+        define("<os firmware='efi'><varstore path='" + alpha.state + "/qemu/nvram/db.json'/></os>", "");
+        assertTrue(alpha.refusal().contains("<varstore path="), alpha::refusal);
+        define("<os firmware='efi'><varstore path='" + directory + "/db.json'/></os>", "");
+        assertEquals(List.of(), alpha.disks());
+    }
+
+    @Test
     void shouldTellACommittedOverlayFromANewOneOfTheSameName() throws Exception {
         Instant then = Instant.now().minusSeconds(100);
         image("base", then);
@@ -329,7 +379,7 @@ class DefinitionKeeperTest {
     @Test
     void shouldRefuseATpmWhoseStateWouldBeDeletedOrLeftBehind() throws Exception {
         define("<tpm><backend type='emulator'/></tpm>");
-        assertTrue(alpha.refusal().contains("add persistent_state='yes'"), alpha::refusal);
+        assertTrue(alpha.refusal().contains("Add persistent_state='yes'"), alpha::refusal);
         define("<tpm><backend type='passthrough'/></tpm>");
         assertTrue(alpha.refusal().contains("the TPM of its host"), alpha::refusal);
     }
@@ -372,7 +422,7 @@ class DefinitionKeeperTest {
                 "<os firmware='efi'><nvram template='/vars.fd'/></os>",
                 "<os><nvram>" + alpha.state + "/qemu/nvram/db_VARS.fd</nvram></os>")) {
             define(os, "");
-            assertTrue(alpha.refusal().contains("<nvram>PATH</nvram>"), os);
+            assertTrue(alpha.refusal().contains(".vars</nvram> into <os>"), os);
         }
         for (String os : List.of(
                 "<os firmware='efi'><loader stateless='yes'/></os>",

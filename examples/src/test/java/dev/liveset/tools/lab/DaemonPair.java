@@ -1,0 +1,258 @@
+package dev.liveset.tools.lab;
+
+import static dev.liveset.tools.lab.LibvirtPair.run;
+
+import dev.liveset.LivesetException;
+import dev.liveset.ShellWords;
+import dev.liveset.daemon.control.ControlClient;
+import dev.liveset.daemon.control.Reply;
+import dev.liveset.daemon.support.OwnProcess;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A pool of two machines, h1 and h2, each with the real daemon, a libvirtd and the hook. Each mounts the images through
+ * its own bindfs, so that locks stay on the host, as with NFS and {@code nolock}. The definitions are on a small file
+ * system that can be filled. There is no watchdog, so a dead host must be confirmed.
+ */
+final class DaemonPair implements AutoCloseable {
+    private static final List<String> SMALL_JVM =
+            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m", "-XX:-UsePerfData");
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+
+    final LibvirtMachines machines;
+
+    private final Path directory;
+    private final List<String> liveset;
+    /** Holds the network and the mounts that the machines share. */
+    private final Process site;
+
+    private final Map<String, Process> power = new HashMap<>();
+    private final Map<String, UUID> boots = new HashMap<>();
+
+    /** Thrown if something that should happen does not. */
+    static final class StuckException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        StuckException(String what) {
+            super(what);
+        }
+    }
+
+    /** @param jar the build to run, or an empty string for this one */
+    DaemonPair(Path directory, String jar) throws IOException {
+        this.directory = directory;
+        machines = new LibvirtMachines(directory);
+        liveset = jar.isEmpty()
+                ? OwnProcess.command(SMALL_JVM)
+                : Stream.of(List.of(OwnProcess.java()), SMALL_JVM, List.of("-jar", jar))
+                        .flatMap(List::stream)
+                        .toList();
+        Files.createDirectories(stored());
+        Files.createDirectories(images());
+        site = shell("site", List.of("unshare", "--mount", "--net", "sh"));
+    }
+
+    static String missing() {
+        return Files.isExecutable(Path.of("/usr/bin/bindfs")) && Files.exists(Path.of("/dev/fuse"))
+                ? LibvirtMachines.missing()
+                : "needs bindfs and /dev/fuse";
+    }
+
+    void start() throws Exception {
+        tell(site, "ip link set lo up && mount -t tmpfs -o size=2m none domains && touch site.up");
+        await("the site is up", () -> Files.exists(directory.resolve("site.up")));
+        String pool = """
+                pool = Days
+                generation = 5d1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b77
+                statefile = %s
+                vms = 16
+                timings = balanced
+                host.h1 = %s 127.0.0.1:21694
+                host.h2 = %s 127.0.0.2:21694
+                """.formatted(directory.resolve("statefile"), LibvirtPair.id("h1"), LibvirtPair.id("h2"));
+        Path file = Files.writeString(directory.resolve("pool.conf"), pool);
+        run(Stream.concat(liveset.stream(), Stream.of("format", "--pool", file.toString()))
+                .toArray(String[]::new));
+        for (String host : LibvirtPair.NAMES) {
+            Files.writeString(
+                    directory.resolve(host + ".conf"),
+                    pool
+                            + """
+                    name = %s
+                    state-dir = %s
+                    memory = 1 GiB
+                    domains = %s
+                    libvirt = %s
+                    move-to = %s
+                    move-memory = %s
+                    """.formatted(
+                                            host,
+                                            state(host),
+                                            machines.definitions(),
+                                            machines.uri(host),
+                                            machines.uri("{host}"),
+                                            machines.memoryUri("{host}")));
+            powerOn(host);
+            tell(power.get(host), command(host, "doctor", "--here", "--install-hook") + "; touch " + host + ".hook");
+        }
+        for (String host : LibvirtPair.NAMES) {
+            await("the hook is installed", () -> Files.exists(directory.resolve(host + ".hook")));
+            startDaemon(host);
+        }
+        awaitWhole();
+        await("HA is on", () -> ask("h1", "ha on").code() == 0);
+    }
+
+    /** Its standard input is a pipe from here, so it ends with the test, however that ends. */
+    private Process shell(String name, List<String> command) throws IOException {
+        return new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve(name + ".log").toFile()))
+                .start();
+    }
+
+    private static void tell(Process shell, String line) throws IOException {
+        shell.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        shell.getOutputStream().flush();
+    }
+
+    private String command(String host, String... words) {
+        return Stream.of(liveset, List.of(words), List.of("--config", host + ".conf"))
+                        .flatMap(List::stream)
+                        .map(ShellWords::quote)
+                        .collect(Collectors.joining(" "))
+                + " </dev/null";
+    }
+
+    private Path state(String host) {
+        return directory.resolve(host + ".state");
+    }
+
+    /** The images as the machines see them. */
+    Path images() {
+        return directory.resolve("images");
+    }
+
+    /** The images as their server sees them. */
+    Path stored() {
+        return directory.resolve("stored");
+    }
+
+    /** The shared definitions as this process reaches them. */
+    Path definitions() {
+        return Path.of("/proc/" + site.pid() + "/root" + machines.definitions());
+    }
+
+    /** Boots the machine and its libvirtd, but not the daemon. */
+    void powerOn(String host) throws Exception {
+        List<String> command =
+                new ArrayList<>(List.of("nsenter", "--target", Long.toString(site.pid()), "--mount", "--net"));
+        command.addAll(machines.around(host, LibvirtPair.id(host), List.of("sh")));
+        power.put(host, shell(host, command));
+        boots.put(host, UUID.randomUUID());
+        // libvirt migrates only between file systems whose type it knows to be shared.
+        tell(
+                power.get(host),
+                "cd " + directory
+                        + " && bindfs -o subtype=glusterfs,attr_timeout=0,entry_timeout=0,direct_io stored images");
+        await("libvirtd answers on " + host, () -> machines.virsh(host, "list") != null);
+    }
+
+    void powerOff(String host) throws Exception {
+        List<ProcessHandle> all = power.get(host).descendants().toList();
+        power.get(host).destroyForcibly();
+        await(
+                host + " is off",
+                () -> all.stream().allMatch(one -> one.info().command().isEmpty()));
+    }
+
+    void startDaemon(String host) throws IOException {
+        tell(
+                power.get(host),
+                "setsid "
+                        + command(
+                                host,
+                                "host",
+                                "--retry",
+                                "--boot-id",
+                                boots.get(host).toString()) + " & daemon=$!");
+    }
+
+    /** Creates a {@link WitnessGuest}'s disk among the images. */
+    void createDisk(String name) throws Exception {
+        Path sector = Files.write(directory.resolve("sector"), WitnessGuest.bootSector());
+        run(
+                "qemu-img",
+                "convert",
+                "-f",
+                "raw",
+                "-O",
+                "qcow2",
+                sector.toString(),
+                stored().resolve(name).toString());
+        run("qemu-img", "resize", stored().resolve(name).toString(), "32M");
+    }
+
+    /** The VMs keep running. */
+    void endDaemon(String host, String signal) throws Exception {
+        tell(power.get(host), "kill -" + signal + " $daemon");
+        await("the daemon has ended", () -> !ControlClient.isAnswered(state(host)));
+    }
+
+    Reply ask(String host, String words) {
+        try {
+            return ControlClient.ask(state(host), List.of(words.split(" ", -1)));
+        } catch (LivesetException e) {
+            return new Reply(1, e.getMessage());
+        }
+    }
+
+    void awaitWhole() throws Exception {
+        for (String host : LibvirtPair.NAMES) {
+            await("both hosts are online", () -> ask(host, "status").text().contains("2 of 2 hosts online"));
+        }
+    }
+
+    /** An exception from a file or from virsh means "not yet". */
+    static void await(String what, Callable<Boolean> condition) throws Exception {
+        if (!within(LIMIT, condition)) {
+            throw new StuckException("gave up waiting until " + what);
+        }
+    }
+
+    static boolean within(Duration limit, Callable<Boolean> condition) throws Exception {
+        long until = System.nanoTime() + limit.toNanos();
+        do {
+            try {
+                if (condition.call()) {
+                    return true;
+                }
+            } catch (IOException e) {
+                // Not yet.
+            }
+            LockSupport.parkNanos(300_000_000L);
+        } while (until - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted());
+        return false;
+    }
+
+    @Override
+    public void close() {
+        power.values().forEach(Process::destroyForcibly);
+        site.destroyForcibly();
+    }
+}

@@ -1,0 +1,363 @@
+package dev.liveset.tools.lab;
+
+import static dev.liveset.tools.lab.DaemonPair.await;
+import static dev.liveset.tools.lab.DaemonPair.within;
+import static dev.liveset.tools.lab.LibvirtPair.NAMES;
+import static dev.liveset.tools.lab.LibvirtPair.run;
+
+import dev.liveset.daemon.control.Reply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * One day in the life of a protected VM, drawn from a seed. Its administrator uses virsh on whichever host lists the
+ * domain, and ignores refusals. The administrator respects only the windows of LIBVIRT.md, "Changes that can be missed".
+ */
+final class RandomDay {
+    private static final Duration WINDOW = Duration.ofSeconds(5);
+    /** Long enough for the pool to restart a VM once it may. */
+    private static final Duration RESTART = Duration.ofSeconds(10);
+
+    enum Situation {
+        QUIET,
+        POOL_MIGRATION,
+        VIRSH_MIGRATION,
+        MAINTENANCE,
+        STOPPED_DAEMON,
+        FULL_SHARE
+    }
+
+    enum Command {
+        INTERNAL_SNAPSHOT,
+        EXTERNAL_SNAPSHOT,
+        DELETE_SNAPSHOT,
+        COMMIT,
+        PULL,
+        COPY,
+        BACKUP,
+        PLUG,
+        EDIT,
+        DESTROY,
+        MANAGED_SAVE,
+        UNDEFINE,
+        START,
+        PLAYBOOK,
+        RENAMED_COPY
+    }
+
+    /** Commands are given in a situation, and then the VM's host may lose its power. */
+    record Episode(Situation situation, List<Command> commands, boolean endsInPowerCut) {}
+
+    /** The commands that put data at risk are drawn more often. */
+    private static final List<Command> COMMANDS = Stream.concat(
+                    Stream.of(Command.values()),
+                    Stream.of(Command.INTERNAL_SNAPSHOT, Command.COPY, Command.EXTERNAL_SNAPSHOT)
+                            .flatMap(command -> Stream.of(command, command)))
+            .toList();
+
+    private final DaemonPair pair;
+    private final String name;
+    private final String uuid = UUID.randomUUID().toString();
+    private final Path log;
+    private final List<String> story = new ArrayList<>();
+    private int files;
+    private boolean isShareFull;
+    private String withoutDaemon = "";
+
+    RandomDay(DaemonPair pair, String name) {
+        this.pair = pair;
+        this.name = name;
+        log = pair.stored().resolveSibling(name + ".serial");
+    }
+
+    static List<Episode> draw(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Episode> episodes = new ArrayList<>();
+        for (int left = 2; left > 0; left--) {
+            Situation situation = Situation.values()[random.nextInt(Situation.values().length)];
+            List<Command> commands = random.ints(2 + random.nextInt(3), 0, COMMANDS.size())
+                    .mapToObj(COMMANDS::get)
+                    // Most commands would wait 30 s for a backup to end.
+                    .sorted(Comparator.comparing(command -> command == Command.BACKUP))
+                    .toList();
+            int cutsInSix = situation == Situation.FULL_SHARE ? 4 : situation == Situation.MAINTENANCE ? 0 : 1;
+            episodes.add(new Episode(situation, commands, random.nextInt(6) < cutsInSix));
+        }
+        return episodes;
+    }
+
+    List<String> story() {
+        return story;
+    }
+
+    /** Returns whether the day did no harm. If it did, or throws, the pair is of no further use. */
+    boolean play(List<Episode> episodes) throws Exception {
+        protect();
+        for (Episode episode : episodes) {
+            play(episode);
+            if (!harmInLog().isEmpty()) {
+                return false;
+            }
+        }
+        await("the VM has stopped", () -> order("h1", "--wait vm stop " + name));
+        if (!harmInLog().isEmpty() || !corruptImages().isEmpty()) {
+            return false;
+        }
+        clearAway();
+        return true;
+    }
+
+    List<String> harmInLog() throws IOException {
+        return WitnessGuest.judge(WitnessGuest.lines(log));
+    }
+
+    /** No guest may be running. Leaked clusters, which a power cut leaves, have another exit code. */
+    List<String> corruptImages() throws Exception {
+        List<String> harm = new ArrayList<>();
+        for (Path image : entries(pair.stored())) {
+            String alone = "json:{\"driver\":\"qcow2\",\"backing\":null,\"file\":{\"filename\":\"" + image + "\"}}";
+            Process check = new ProcessBuilder("qemu-img", "check", "-U", alone)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            if (!List.of(0, 3).contains(check.waitFor()) && image.toString().endsWith(".qcow2")) {
+                harm.add("qemu-img finds corruption in " + image.getFileName());
+            }
+        }
+        return harm;
+    }
+
+    private void protect() throws Exception {
+        pair.createDisk(firstDisk().getFileName().toString());
+        Files.writeString(
+                pair.definitions().resolve(uuid + ".xml"), WitnessGuest.definition(name, uuid, firstDisk(), log));
+        await("the VM is in the pool", () -> order("h1", "vm add " + name));
+        awaitCounting();
+    }
+
+    private Path firstDisk() {
+        return pair.images().resolve(name + ".qcow2");
+    }
+
+    private void play(Episode episode) throws Exception {
+        story.add("-- " + episode);
+        String first = runner().orElse("h1");
+        switch (episode.situation()) {
+            case QUIET -> {}
+            case POOL_MIGRATION -> order(first, "--wait vm migrate " + name + " " + other(first));
+            case VIRSH_MIGRATION ->
+                virsh(
+                        first,
+                        "migrate " + name + " --live --p2p " + pair.machines.uri(other(first)) + " --migrateuri "
+                                + pair.machines.memoryUri(other(first)));
+            case MAINTENANCE -> order(first, "host maintenance");
+            case STOPPED_DAEMON -> stopDaemon(first);
+            case FULL_SHARE -> fillShare();
+        }
+        for (Command command : episode.commands()) {
+            give(command);
+        }
+        if (episode.situation() == Situation.MAINTENANCE) {
+            await(first + " is back", () -> order(first, "host on"));
+        } else if (episode.situation() == Situation.STOPPED_DAEMON) {
+            pair.startDaemon(first);
+            withoutDaemon = "";
+        }
+        pair.awaitWhole();
+        if (episode.endsInPowerCut()) {
+            cutPower();
+        }
+        Files.deleteIfExists(pair.definitions().resolve("filler"));
+        isShareFull = false;
+        for (String host : listing()) {
+            virsh(host, "domjobabort " + name);
+        }
+        awaitCounting();
+    }
+
+    private void stopDaemon(String host) throws Exception {
+        story.add(host + ": the daemon stops");
+        pair.endDaemon(host, "KILL");
+        withoutDaemon = host;
+    }
+
+    private void fillShare() {
+        isShareFull = true;
+        try {
+            Files.write(pair.definitions().resolve("filler"), new byte[2 << 20]);
+        } catch (IOException e) {
+            story.add("the share is full");
+        }
+    }
+
+    private void cutPower() throws Exception {
+        passWindow();
+        String dead = runner().orElse("h1");
+        story.add(dead + ": power cut");
+        pair.powerOff(dead);
+        await(
+                "the dead host is confirmed",
+                () -> pair.ask(other(dead), "confirm-dead " + dead).code() == 0);
+        int count = WitnessGuest.lines(log).size();
+        boolean restarts = within(RESTART, () -> WitnessGuest.lines(log).size() > count);
+        story.add(restarts ? "the VM has restarted" : "the VM stays down");
+        pair.powerOn(dead);
+        pair.startDaemon(dead);
+        pair.awaitWhole();
+    }
+
+    private static void passWindow() throws Exception {
+        within(WINDOW, () -> false);
+    }
+
+    private void give(Command command) throws Exception {
+        if (command == Command.PLAYBOOK || command == Command.RENAMED_COPY) {
+            startCopy(command == Command.PLAYBOOK);
+            return;
+        }
+        List<String> hosts = listing();
+        if (hosts.size() > 1) {
+            within(WINDOW, () -> listing().size() < 2);
+            hosts = listing();
+        }
+        for (String host : hosts) {
+            virsh(host, words(command));
+        }
+        if (List.of(Command.DESTROY, Command.MANAGED_SAVE).contains(command) && withoutDaemon.isEmpty()) {
+            within(WINDOW, () -> runner().isPresent());
+        }
+    }
+
+    private String words(Command command) throws Exception {
+        String number = name + "-" + ++files;
+        Path file = pair.images().resolve(number + ".qcow2");
+        return switch (command) {
+            case INTERNAL_SNAPSHOT -> "snapshot-create-as " + name + " " + number;
+            case EXTERNAL_SNAPSHOT ->
+                "snapshot-create-as " + name + " " + number + " --disk-only --diskspec vda,file=" + file;
+            case DELETE_SNAPSHOT -> "snapshot-delete " + name + " --current";
+            case COMMIT -> "blockcommit " + name + " vda --active --wait --pivot";
+            case PULL -> "blockpull " + name + " vda --wait";
+            case COPY -> "blockcopy " + name + " vda " + file + " --format qcow2 --transient-job --wait --pivot";
+            case BACKUP ->
+                "domjobabort " + name + "; backup-begin " + name + " "
+                        + write("<domainbackup mode='pull'><server transport='unix' socket='" + log
+                                + ".nbd'/></domainbackup>");
+            case PLUG -> {
+                run(
+                        "qemu-img",
+                        "create",
+                        "-f",
+                        "qcow2",
+                        pair.stored().resolve(file.getFileName()).toString(),
+                        "1M");
+                yield "attach-disk " + name + " " + file + " vd" + (char) ('a' + files)
+                        + " --subdriver qcow2 --cache directsync --live";
+            }
+            case EDIT -> "desc " + name + " --config " + number;
+            case DESTROY -> "destroy " + name;
+            case MANAGED_SAVE -> "managedsave " + name;
+            case UNDEFINE -> "undefine " + name;
+            default -> "start " + name;
+        };
+    }
+
+    /** A playbook knows the VM's name and its first disk. A hasty clone has another name, and the current disk. */
+    private void startCopy(boolean isPlaybook) throws Exception {
+        Optional<String> runner = runner();
+        if (runner.isEmpty() || !isPlaybook && (isShareFull || !withoutDaemon.isEmpty())) {
+            return; // Other hosts guard only the disks that are mirrored.
+        }
+        passWindow();
+        String host = other(runner.get());
+        String copy = isPlaybook ? name : name + "-copy";
+        Path disk = isPlaybook
+                ? firstDisk()
+                : Path.of(pair.machines
+                        .virsh(runner.get(), "domblklist", name)
+                        .replaceFirst("(?s).*vda +(\\S+).*", "$1"));
+        if (virsh(host, "define " + write(WitnessGuest.definition(copy, "", disk, log)))) {
+            if (virsh(host, "start " + copy)) {
+                within(RESTART, () -> !harmInLog().isEmpty());
+                virsh(host, "destroy " + copy);
+            }
+            virsh(host, "undefine " + copy);
+        }
+    }
+
+    private Path write(String xml) throws IOException {
+        return Files.writeString(log.resolveSibling("input.xml"), xml);
+    }
+
+    /** A VM that was saved stays down until it is started. */
+    private void awaitCounting() throws Exception {
+        int count = WitnessGuest.lines(log).size();
+        await("the guest counts", () -> {
+            pair.ask("h1", "vm start " + name);
+            return within(Duration.ofSeconds(3), () -> WitnessGuest.lines(log).size() > count + 3);
+        });
+    }
+
+    private void clearAway() throws Exception {
+        await("the VM has left the pool", () -> order("h1", "vm remove " + name));
+        for (Path file : entries(pair.definitions())) {
+            Files.deleteIfExists(file);
+        }
+        for (String host : listing()) {
+            virsh(host, "undefine " + name + " --managed-save --snapshots-metadata");
+        }
+        for (Path file : entries(pair.stored())) {
+            Files.delete(file);
+        }
+    }
+
+    private static List<Path> entries(Path directory) throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.sorted().toList();
+        }
+    }
+
+    private static String other(String host) {
+        return NAMES.get(1 - NAMES.indexOf(host));
+    }
+
+    private Optional<String> runner() {
+        return NAMES.stream().filter(host -> pair.machines.runs(host, name)).findFirst();
+    }
+
+    private List<String> listing() throws Exception {
+        List<String> hosts = new ArrayList<>();
+        for (String host : NAMES) {
+            if (pair.machines.virsh(host, "list", "--all", "--uuid").contains(uuid)) {
+                hosts.add(host);
+            }
+        }
+        return hosts;
+    }
+
+    private boolean virsh(String host, String words) throws InterruptedException {
+        try {
+            pair.machines.virsh(host, words);
+            story.add(host + ": virsh " + words);
+            return true;
+        } catch (IOException e) {
+            story.add(host + ": refused: virsh " + e.getMessage().replace('\n', ' '));
+            return false;
+        }
+    }
+
+    private boolean order(String host, String words) {
+        Reply reply = pair.ask(host, words);
+        story.add(host + ": liveset " + words + ": " + reply.text().replace('\n', ' '));
+        return reply.code() == 0;
+    }
+}

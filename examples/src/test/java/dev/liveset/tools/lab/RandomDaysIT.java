@@ -1,0 +1,84 @@
+package dev.liveset.tools.lab;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Plays {@link RandomDay}s on two real libvirt daemons without shared locks. The judge knows nothing of the mirror: there
+ * are never two writers, no image is corrupt, and the guest's counter never goes back. The VM must also run again.
+ *
+ * <p>{@code -Dliveset.days=1-200} selects the seeds, and {@code -Dliveset.days.jar=FILE} another build.
+ */
+@Tag("slow")
+class RandomDaysIT {
+    private static final String SEEDS = System.getProperty("liveset.days", "32,11");
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    private DaemonPair pair;
+
+    @Test
+    void shouldHarmNoData() throws Exception {
+        assumeTrue(DaemonPair.missing() == null, DaemonPair::missing);
+        List<String> failures = new ArrayList<>();
+        try {
+            for (long seed : seeds()) {
+                List<String> found = play(seed);
+                System.out.println("day " + seed + ": " + (found.isEmpty() ? "ok" : String.join("\n  ", found)));
+                found.stream().limit(1).forEach(first -> failures.add("-Dliveset.days=" + seed + ": " + first));
+            }
+        } finally {
+            if (pair != null) {
+                pair.close();
+            }
+        }
+        assertEquals(List.of(), failures, "The hosts' logs are in " + directory);
+    }
+
+    private static long[] seeds() {
+        return Stream.of(SEEDS.split(",", -1))
+                .map(range -> range.split("-", -1))
+                .flatMapToLong(
+                        ends -> LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])))
+                .toArray();
+    }
+
+    /** Returns what went wrong, followed by the story of the day; or nothing. */
+    private List<String> play(long seed) throws Exception {
+        if (pair == null) {
+            pair = new DaemonPair(directory.resolve(Long.toString(seed)), System.getProperty("liveset.days.jar", ""));
+            pair.start();
+        }
+        RandomDay day = new RandomDay(pair, "day" + seed);
+        String end = "the day has ended";
+        try {
+            if (day.play(RandomDay.draw(seed))) {
+                return List.of();
+            }
+        } catch (DaemonPair.StuckException e) {
+            end = e.getMessage();
+        }
+        String status = pair.ask("h1", "status").text();
+        for (String host : LibvirtPair.NAMES) {
+            pair.powerOff(host);
+        }
+        List<String> found = new ArrayList<>(day.harmInLog());
+        found.addAll(day.corruptImages());
+        found.addAll(List.of(end, status));
+        found.addAll(day.story());
+        pair.close();
+        pair = null;
+        return found;
+    }
+}

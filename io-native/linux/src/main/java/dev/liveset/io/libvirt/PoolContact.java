@@ -1,0 +1,83 @@
+package dev.liveset.io.libvirt;
+
+import dev.liveset.VmId;
+import dev.liveset.recovery.PoolLink;
+import dev.liveset.recovery.PoolLink.Custody;
+import dev.liveset.recovery.VmRecord;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The pool that the adapter is attached to. Without a {@link PoolLink}, the shared files alone decide. Never blocks. */
+final class PoolContact {
+    private final Consumer<String> listener;
+    private volatile Supplier<Optional<Set<VmId>>> pool;
+
+    /** @param listener also receives every warning */
+    PoolContact(Consumer<String> listener) {
+        this.listener = listener;
+    }
+
+    void attach(Supplier<Optional<Set<VmId>>> poolVms) {
+        pool = poolVms;
+    }
+
+    boolean isAttached() {
+        return pool != null;
+    }
+
+    /** Returns empty while the pool's VMs are unknown. */
+    Optional<Set<VmId>> vms() {
+        return pool == null ? Optional.empty() : pool.get();
+    }
+
+    private Optional<PoolLink> link() {
+        return pool instanceof PoolLink link ? Optional.of(link) : Optional.empty();
+    }
+
+    Custody custody(VmId vm) {
+        return link().map(link -> link.custody(vm))
+                .orElseGet(() -> isAttached() && vms().isEmpty() ? Custody.UNKNOWN : Custody.OPEN);
+    }
+
+    /** Returns this host's index, or -1. */
+    int self() {
+        return link().map(PoolLink::self).orElse(-1);
+    }
+
+    boolean isLive(int host) {
+        return host >= 0 && link().filter(link -> link.isLive(host)).isPresent();
+    }
+
+    private Optional<VmRecord> find(VmId vm) {
+        return link().flatMap(link -> link.find(vm));
+    }
+
+    /** Returns the pool's name for the VM, or an empty string. */
+    String name(VmId vm) {
+        return find(vm).map(VmRecord::name).orElse("");
+    }
+
+    boolean isToRunHere(VmId vm) {
+        return find(vm).filter(record -> record.shouldRun() && record.isAssignedTo(self()))
+                .isPresent();
+    }
+
+    /** Whether the pool relies on this host for the VM's latest disks. */
+    boolean isUnmirroredHere(VmId vm) {
+        return find(vm).filter(record -> record.unmirroredHost() == self()).isPresent();
+    }
+
+    void reportMirrored(VmId vm, boolean isMirrored) {
+        link().ifPresent(link -> link.reportMirrored(vm, isMirrored));
+    }
+
+    /** @param vm null if the warning is about the host */
+    void warn(VmId vm, String sentence) {
+        listener.accept(sentence);
+        if (link().filter(link -> link.warn(vm, sentence)).isEmpty()) {
+            System.getLogger(LibvirtHypervisor.class.getName()).log(System.Logger.Level.WARNING, sentence);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package dev.liveset.io.libvirt;
+
+import dev.liveset.io.libvirt.StartProblem.Effect;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** libvirt migrates a VM whose TPM state is on shared storage only if swtpm can hand that state over. */
+final class TpmEmulator {
+    private TpmEmulator() {}
+
+    static Optional<StartProblem> migrationProblem(Xml domain) throws InterruptedException {
+        boolean hasEmulator = domain.child("devices").all("tpm").stream()
+                .anyMatch(tpm -> tpm.child("backend").attribute("type").equals("emulator"));
+        return hasEmulator && lacksMigration()
+                ? Optional.of(new StartProblem(
+                        Effect.RISK,
+                        "the VM cannot migrate, because this host's swtpm cannot hand over a TPM on shared storage",
+                        "Install swtpm 0.8 or later on every host, or let maintenance restart the VM:"
+                                + " liveset host set HOST cold-moves=yes"))
+                : Optional.empty();
+    }
+
+    private static boolean lacksMigration() throws InterruptedException {
+        try {
+            Process swtpm = new ProcessBuilder("swtpm", "socket", "--print-capabilities")
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            try {
+                return swtpm.waitFor(10, TimeUnit.SECONDS)
+                        && !new String(swtpm.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                                .contains("cmdarg-migration");
+            } finally {
+                swtpm.destroyForcibly();
+            }
+        } catch (IOException e) {
+            return false; // libvirt's dry run reports a missing swtpm.
+        }
+    }
+}
