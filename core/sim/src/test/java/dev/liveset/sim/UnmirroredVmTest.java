@@ -119,8 +119,10 @@ class UnmirroredVmTest {
         pool.await(pool.member("h3").operations().stop(db.uuid()).done());
         assertEquals(List.of(Custody.ELSEWHERE, Custody.HERE, Custody.ELSEWHERE), custodies());
 
+        PoolLink leaver = links.get("h2");
         pool.await(pool.member("h3").submit(PoolCommand.maintenance(1)));
         pool.run(Duration.ofSeconds(30));
+        links.put("h2", leaver); // Its later agents do not join.
 
         assertEquals(List.of(Custody.HEIR, Custody.LEAVING, Custody.OPEN), custodies());
     }

@@ -181,16 +181,13 @@ final class DaemonPair implements AutoCloseable {
                 () -> all.stream().allMatch(one -> one.info().command().isEmpty()));
     }
 
+    /** A daemon that fences itself is started again, as its service would be. */
     void startDaemon(String host) throws IOException {
+        String daemon =
+                command(host, "host", "--retry", "--boot-id", boots.get(host).toString());
         tell(
                 power.get(host),
-                "setsid "
-                        + command(
-                                host,
-                                "host",
-                                "--retry",
-                                "--boot-id",
-                                boots.get(host).toString()) + " & daemon=$!");
+                "while :; do setsid " + daemon + " & echo $! >" + host + ".pid; wait $!; sleep 1; done & service=$!");
     }
 
     /** Creates a {@link WitnessGuest}'s disk among the images. */
@@ -210,7 +207,7 @@ final class DaemonPair implements AutoCloseable {
 
     /** The VMs keep running. */
     void endDaemon(String host, String signal) throws Exception {
-        tell(power.get(host), "kill -" + signal + " $daemon");
+        tell(power.get(host), "kill $service; kill -" + signal + " $(cat " + host + ".pid)");
         await("the daemon has ended", () -> !ControlClient.isAnswered(state(host)));
     }
 

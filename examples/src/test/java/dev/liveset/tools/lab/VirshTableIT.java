@@ -426,7 +426,7 @@ class VirshTableIT {
         protect();
         pair.host(there).inspect(vm);
 
-        assertRefused(there, create(vm.name(), ""), "Another VM named");
+        assertRefused(there, create(vm.name(), ""), "named " + vm.name());
         for (String image : List.of("@top", "@a&amp;b", "@hard", "@disk")) {
             assertRefused(there, create("other", disk.replace("@disk", image)), "a disk of " + vm.name());
         }

@@ -2,8 +2,8 @@ package dev.liveset.io.libvirt;
 
 import dev.liveset.IoReason;
 import dev.liveset.VmId;
-import dev.liveset.runtime.support.DaemonThreads;
 import dev.liveset.recovery.PoolLink.Custody;
+import dev.liveset.runtime.support.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -269,7 +269,7 @@ final class DefinitionFollower implements AutoCloseable {
     private void guardDisksWhileOut() throws InterruptedException {
         for (VmId vm : poolVms) {
             try {
-                if (!isClosed() && pool.vms().isEmpty() && keepers.isEmpty() && files.exists(vm)) {
+                if (!isClosed() && pool.isOut() && keepers.isEmpty() && files.exists(vm)) {
                     inspections.of(vm);
                 }
             } catch (LibvirtException e) {

@@ -195,6 +195,7 @@ final class DefinitionKeeper {
             return false;
         }
         Xml running = parse(xml.get());
+        warnings.nameIt(running.child("name").content());
         String run = Domains.runOf(running);
         Optional<RunRecord> kept = copies.run(vm).filter(record -> record.run().equals(run));
         RunRecord base;

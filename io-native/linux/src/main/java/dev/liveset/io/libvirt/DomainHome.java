@@ -132,7 +132,8 @@ final class DomainHome {
 
     /** Whether the hook may let the stopped domain run, for example to revert it. Holds only for the home. */
     boolean mayRunWithoutPermit() {
-        return List.of(Custody.HERE, Custody.HEIR, Custody.OPEN).contains(custody());
+        return !pool.isOut()
+                && List.of(Custody.HERE, Custody.HEIR, Custody.OPEN).contains(custody());
     }
 
     /** The pool learns of another tool's migration some seconds after this host. */
@@ -146,8 +147,8 @@ final class DomainHome {
         HomeRecord record = files.home(vm);
         lastRecord = record;
         Optional<View> view = domain.view();
+        warnings.nameIt(view.isPresent() ? view.get().name() : pool.name(vm));
         if (view.isPresent()) {
-            warnings.nameIt(view.get().name());
             stopAutostart(view.get());
         }
         role = Role.UNSETTLED;

@@ -13,6 +13,8 @@ import java.util.function.Supplier;
 final class PoolContact {
     private final Consumer<String> listener;
     private volatile Supplier<Optional<Set<VmId>>> pool;
+    /** The last link that was online. A host in maintenance starts agents that never join, and know nothing. */
+    private volatile PoolLink lastOnline;
 
     /** @param listener also receives every warning */
     PoolContact(Consumer<String> listener) {
@@ -29,7 +31,12 @@ final class PoolContact {
 
     /** Returns empty while the pool's VMs are unknown. */
     Optional<Set<VmId>> vms() {
-        return pool == null ? Optional.empty() : pool.get();
+        Supplier<Optional<Set<VmId>>> asked = pool;
+        Optional<Set<VmId>> vms = asked == null ? Optional.empty() : asked.get();
+        if (vms.isPresent() && asked instanceof PoolLink link) {
+            lastOnline = link;
+        }
+        return vms;
     }
 
     private Optional<PoolLink> link() {
@@ -37,8 +44,12 @@ final class PoolContact {
     }
 
     Custody custody(VmId vm) {
-        return link().map(link -> link.custody(vm))
-                .orElseGet(() -> isAttached() && vms().isEmpty() ? Custody.UNKNOWN : Custody.OPEN);
+        boolean isOut = isOut();
+        return lastOnline != null ? lastOnline.custody(vm) : isOut ? Custody.UNKNOWN : Custody.OPEN;
+    }
+
+    boolean isOut() {
+        return isAttached() && vms().isEmpty();
     }
 
     /** Returns this host's index, or -1. */
