@@ -176,7 +176,7 @@ final class DefinitionKeeper {
             Optional<String> xml = domain.xml();
             List<String> backup = xml.isPresent() ? domain.backupFiles() : List.of();
             List<Object> now = List.of(versions, xml, backup);
-            isInSync = xml.isPresent() && (lastSynced.equals(now) || storeChanges(backup));
+            isInSync = xml.isPresent() && (lastSynced.equals(now) && !isBehind || storeChanges(backup));
             lastSynced = isInSync ? now : lastSynced;
         } catch (IOException e) {
             isInSync = false;

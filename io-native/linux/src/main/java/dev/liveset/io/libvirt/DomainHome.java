@@ -138,8 +138,7 @@ final class DomainHome {
 
     /** The pool learns of another tool's migration some seconds after this host. */
     private Custody custody() {
-        Custody custody = pool.custody(vm);
-        return lastRun == LastRun.MIGRATED_AWAY && custody != Custody.HEIR ? Custody.ELSEWHERE : custody;
+        return lastRun == LastRun.MIGRATED_AWAY ? Custody.ELSEWHERE : pool.custody(vm);
     }
 
     private void sync(boolean isTheVm) throws IOException, InterruptedException {

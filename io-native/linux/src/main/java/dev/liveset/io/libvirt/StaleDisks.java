@@ -17,6 +17,9 @@ import java.util.Set;
  * image.
  */
 final class StaleDisks {
+    /** QEMU may still write to an overlay as it closes it after a commit. */
+    private static final long CLOSING_MILLIS = 5_000;
+
     private StaleDisks() {}
 
     /**
@@ -70,8 +73,8 @@ final class StaleDisks {
         for (Disk disk : disks) {
             Optional<Path> image = realPath(disk.image());
             for (Overlay overlay : image.map(overlays::above).orElse(List.of())) {
-                boolean isCommitted =
-                        left.contains(overlay.file()) && overlay.modified().compareTo(recorded) <= 0;
+                boolean isCommitted = left.contains(overlay.file())
+                        && overlay.modified().toMillis() <= recorded.toMillis() + CLOSING_MILLIS;
                 if (overlay.hasWrites()
                         && !isCommitted
                         && !ofJobs.contains(overlay.file())

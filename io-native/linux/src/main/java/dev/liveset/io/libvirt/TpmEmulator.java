@@ -17,8 +17,8 @@ final class TpmEmulator {
                 ? Optional.of(new StartProblem(
                         Effect.RISK,
                         "the VM cannot migrate, because this host's swtpm cannot hand over a TPM on shared storage",
-                        "Install swtpm 0.8 or later on every host, or let maintenance restart the VM:"
-                                + " liveset host set HOST cold-moves=yes"))
+                        "Install swtpm 0.8 or later on every host, or give the hosts the setting cold-moves=yes, so"
+                                + " that maintenance restarts the VM."))
                 : Optional.empty();
     }
 
