@@ -161,7 +161,11 @@ final class Observations {
                 Map.copyOf(changes),
                 hosts,
                 Map.copyOf(failedStarts),
-                Stream.concat(local.now().stream(), others.stream()).toList());
+                Stream.concat(
+                                local.now().stream()
+                                        .filter(problem -> !MeasuredProblems.explains(others, problem.code())),
+                                others.stream())
+                        .toList());
     }
 
     private Host host(PoolPicture picture, int host, Function<HostId, List<ToldVerdict>> verdicts, long now) {

@@ -132,12 +132,16 @@ public final class Problem {
         STORAGE_WARNING("storage-warning", Severity.WARNING, Scope.LOCAL, ""),
         /** The statefile came close to its timeout within the last hour. */
         STATEFILE_SLOW("slow-statefile", Severity.WARNING, Scope.LOCAL, "HA_STATEFILE_APPROACHING_TIMEOUT"),
+        /** The observer's writes to the statefile take much longer than the timings expect. */
+        STORAGE_SLOW(STATEFILE_SLOW),
         /** The statefile returned to an earlier state within the last hour. */
         STATEFILE_RESTORED("restored", Severity.WARNING, Scope.LOCAL, ""),
         /** A host's heartbeats came close to their timeout within the last hour. */
         HEARTBEATS_LATE("late", Severity.WARNING, Scope.LOCAL, "HA_HEARTBEAT_APPROACHING_TIMEOUT"),
         /** One of the observer's heartbeat networks does not work, and another one does. */
         NETWORK_DOWN("link", Severity.WARNING, Scope.LOCAL, ""),
+        /** The observer keeps losing the heartbeats of one host, or of several. */
+        PACKETS_LOST(HEARTBEATS_LATE),
         /** The disk of the observer's state directory is almost full. */
         STATE_DIRECTORY_FULL("space", Severity.WARNING, Scope.LOCAL, ""),
         /** The observer's hypervisor does not respond. */

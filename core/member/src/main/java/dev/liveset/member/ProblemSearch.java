@@ -107,8 +107,11 @@ final class ProblemSearch {
         Timings timings = picture.pool().timings();
         int unheard = picture.heartbeatAgeMillis(host.index());
         int unseen = view.hasStatefileAccess() ? picture.statefileAgeMillis(host.index()) : -1;
-        boolean isUnheard = PoolPicture.isLate(unheard, timings.heartbeatIntervalNanos());
-        boolean isUnseen = PoolPicture.isLate(unseen, timings.statefileIntervalNanos());
+        // Through a sick part, a healthy host looks late all the time.
+        boolean isUnheard = PoolPicture.isLate(unheard, timings.heartbeatIntervalNanos())
+                && !MeasuredProblems.explains(seen.local(), Code.HEARTBEATS_LATE);
+        boolean isUnseen = PoolPicture.isLate(unseen, timings.statefileIntervalNanos())
+                && !MeasuredProblems.explains(seen.local(), Code.STATEFILE_SLOW);
         if (host.index() != picture.status().host() && (isUnheard || isUnseen)) {
             String what = !isUnseen
                     ? " is not responding on the network."

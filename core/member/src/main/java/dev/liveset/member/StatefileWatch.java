@@ -37,11 +37,12 @@ final class StatefileWatch {
         return watched;
     }
 
-    List<Problem> problems() {
+    /** @param usualNanos how long an I/O has lately taken, so that slow storage is not reported as hanging */
+    List<Problem> problems(long usualNanos) {
         List<Problem> problems = new ArrayList<>();
         long now = clock.getAsLong();
         open.stream()
-                .map(disk -> disk.failure(now))
+                .map(disk -> disk.failure(now, Math.max(HANGS_NANOS, 3 * usualNanos)))
                 .filter(reason -> !reason.isEmpty())
                 .findFirst()
                 .ifPresent(reason -> problems.add(Problem.of(
@@ -72,11 +73,11 @@ final class StatefileWatch {
         }
 
         /** Empty while the disk works. */
-        String failure(long now) {
+        String failure(long now, long hangsNanos) {
             if (busy && written.get() != writesBefore) {
                 return ""; // The host has given this handle up, and uses another one.
             }
-            if (busy && now - beganNanos > HANGS_NANOS && !lastFailed) {
+            if (busy && now - beganNanos > hangsNanos && !lastFailed) {
                 return "it does not answer";
             }
             return lastFailed || now - failedNanos < RECENT_NANOS ? reason : "";

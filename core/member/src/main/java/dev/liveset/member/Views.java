@@ -38,6 +38,7 @@ final class Views {
     private final Tasks tasks;
     private final Observations observations;
     private final List<Supplier<List<Problem>>> sources;
+    private final MeasuredProblems measured = new MeasuredProblems();
     private volatile StatefileWatch statefile;
     /** Null before the first agent. */
     private volatile Network network;
@@ -179,7 +180,17 @@ final class Views {
     }
 
     private List<Problem> ownProblems() {
-        List<Problem> found = new ArrayList<>(statefile.problems());
+        RunningAgent agent = supervisor.agent();
+        PoolStatus status = agent == null ? null : agent.online();
+        long writeNanos = status == null ? 0 : agent.host().usualWriteNanos();
+        List<Problem> found = new ArrayList<>(statefile.problems(writeNanos));
+        if (status != null) {
+            if (found.stream().noneMatch(problem -> problem.code() == Problem.Code.STORAGE_FAILING)) {
+                measured.storage(agent.pool(), status.host(), writeNanos).ifPresent(found::add);
+            }
+            MeasuredProblems.network(agent.pool(), status.host(), status.liveset(), agent.host()::lostPercent)
+                    .ifPresent(found::add);
+        }
         Network now = network;
         if (now != null && supervisor.isActive()) {
             found.addAll(Networks.problems(now.pool, now.self, now.channel));

@@ -45,7 +45,7 @@ class StatefileWatchTest {
     });
 
     private List<String> shown() {
-        return watch.problems().stream().map(Problem::message).toList();
+        return watch.problems(0).stream().map(Problem::message).toList();
     }
 
     @Test
@@ -62,6 +62,7 @@ class StatefileWatchTest {
         duringRead = () -> {
             nowNanos += TimeUnit.SECONDS.toNanos(6);
             assertEquals(List.of("This host cannot access the statefile: it does not answer."), shown());
+            assertEquals(List.of(), watch.problems(TimeUnit.SECONDS.toNanos(4)), "no hang if I/O usually takes 4 s");
         };
         disk.read(0, ByteBuffer.allocate(0));
         assertEquals(List.of(), shown());
@@ -84,7 +85,7 @@ class StatefileWatchTest {
     @Test
     void shouldShowAWarningUntilTheDiskIsClosed() throws IOException {
         assertEquals("Space runs out. Free some.", disk.warning());
-        assertEquals("Free some.", watch.problems().get(0).advice());
+        assertEquals("Free some.", watch.problems(0).get(0).advice());
         disk.close();
         assertEquals(List.of(), shown());
     }
