@@ -109,8 +109,11 @@ final class DomainHome {
             failedPolls = 0;
         } catch (IOException e) {
             role = Role.UNSETTLED;
-            // The agent's own queries report an unresponsive libvirtd.
-            if (!isPassing(e) && !files.isAbsent(vm) && ++failedPolls >= FAILED_POLLS_TO_WARN) {
+            // The agent's own queries report an unresponsive libvirtd, and the keeper reports changed disks.
+            if (!isPassing(e)
+                    && !host.copies.hasRun(vm)
+                    && !files.isAbsent(vm)
+                    && ++failedPolls >= FAILED_POLLS_TO_WARN) {
                 warn("may lose its latest edits and snapshots when it starts on another host: " + e.getMessage());
             }
         }
