@@ -32,8 +32,14 @@ final class RandomDay {
         POOL_MIGRATION,
         VIRSH_MIGRATION,
         MAINTENANCE,
+        /** The VM is stopped first, and started on the other host. */
+        COLD_MAINTENANCE,
         STOPPED_DAEMON,
-        FULL_SHARE
+        FULL_SHARE;
+
+        boolean isMaintenance() {
+            return this == MAINTENANCE || this == COLD_MAINTENANCE;
+        }
     }
 
     enum Command {
@@ -89,7 +95,7 @@ final class RandomDay {
                     // Most commands would wait 30 s for a backup to end.
                     .sorted(Comparator.comparing(command -> command == Command.BACKUP))
                     .toList();
-            int cutsInSix = situation == Situation.FULL_SHARE ? 4 : situation == Situation.MAINTENANCE ? 0 : 1;
+            int cutsInSix = situation == Situation.FULL_SHARE ? 4 : situation.isMaintenance() ? 0 : 1;
             episodes.add(new Episode(situation, commands, random.nextInt(6) < cutsInSix));
         }
         return episodes;
@@ -160,13 +166,18 @@ final class RandomDay {
                         "migrate " + name + " --live --p2p " + pair.machines.uri(other(first)) + " --migrateuri "
                                 + pair.machines.memoryUri(other(first)));
             case MAINTENANCE -> order(first, "host maintenance");
+            case COLD_MAINTENANCE -> {
+                order(first, "--wait vm stop " + name);
+                order(first, "host maintenance");
+                order(other(first), "--wait vm start " + name);
+            }
             case STOPPED_DAEMON -> stopDaemon(first);
             case FULL_SHARE -> fillShare();
         }
         for (Command command : episode.commands()) {
             give(command);
         }
-        if (episode.situation() == Situation.MAINTENANCE) {
+        if (episode.situation().isMaintenance()) {
             await(first + " is back", () -> order(first, "host on"));
         } else if (episode.situation() == Situation.STOPPED_DAEMON) {
             pair.startDaemon(first);
