@@ -69,7 +69,7 @@ inline echoed(by, age) {
     lease.echoAge[by] = MIN(lease.echoAge[by], (OFF(ECHO_FROM_SENDING) -> 0 : age))
 }
 
-/* Under survival rule 2, a packet that every peer has echoed replaces a write. */
+/* A packet that every peer has echoed replaces a write. The echoes model adds the hosts outside the liveset. */
 hidden int oldestEcho;
 inline useEchoes(peers) {
     oldestEcho = 0;

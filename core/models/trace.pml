@@ -43,7 +43,7 @@ inline silenceAction() {
     :: IS("written") -> written(a[0], a[1])
     :: IS("own-section") -> counts = SHOWS_OWN_WRITE(a[0]); readOwnSection(a[0])
     :: IS("echo") -> echoed(a[0], a[1])
-    :: IS("rule-2") -> useEchoes(a[0])
+    :: IS("by-echoes") -> useEchoes(a[0])
     :: IS("packet") -> signOfLife(a[0])
     :: IS("section") -> readSection(a[0], a[1], a[2], counts, a[3])
     :: IS("announcement") -> hearAnnouncement(a[0], a[1])

@@ -64,6 +64,7 @@
                     <include>dev/liveset/quorum/Sightings.java</include>
                     <include>dev/liveset/quorum/SilenceRule.java</include>
                     <include>dev/liveset/quorum/StartCriteria.java</include>
+                    <include>dev/liveset/quorum/StorageGrace.java</include>
                     <include>dev/liveset/quorum/SurvivalRules.java</include>
                     <include>dev/liveset/quorum/ViewMerge.java</include>
                 </includes>
@@ -116,6 +117,7 @@
                     <include>dev/liveset/agent/fate/OwnHistory.java</include>
                     <include>dev/liveset/agent/forwarding/CommandSender.java</include>
                     <include>dev/liveset/agent/watchdog/Arming.java</include>
+                    <include>dev/liveset/agent/watchdog/HeardByPeers.java</include>
                     <include>dev/liveset/agent/watchdog/Lease.java</include>
                 </includes>
             </resource>

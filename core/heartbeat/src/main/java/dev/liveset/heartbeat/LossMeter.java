@@ -15,6 +15,9 @@ public final class LossMeter {
     /** A host is asked for more packets while at least this many of its last 64 are missing. */
     private static final int MANY = 6;
 
+    /** A peer that is this many packets behind has missed some; fewer may be on their way. */
+    private static final int BEHIND = 3;
+
     private final long lateNanos;
     private final long[] incarnation = new long[HostSet.MAX_HOSTS];
     private final long[] newest = new long[HostSet.MAX_HOSTS];
@@ -22,6 +25,9 @@ public final class LossMeter {
     private final long[] taken = new long[HostSet.MAX_HOSTS];
 
     private final long[] takenNanos = new long[HostSet.MAX_HOSTS];
+    /** For each host, which of its last 32 packets showed that it had missed this host's latest ones. */
+    private final int[] deaf = new int[HostSet.MAX_HOSTS];
+
     private long lossy;
     private long asking;
     /**
@@ -55,6 +61,36 @@ public final class LossMeter {
         boolean loses = Long.SIZE - Long.bitCount(taken[host]) >= MANY;
         lossy = loses ? HostSet.with(lossy, host) : HostSet.without(lossy, host);
         asking = beat.wantsMore ? HostSet.with(asking, host) : HostSet.without(asking, host);
+    }
+
+    /** Records how many packets this host has sent since the one that an accepted packet from the peer echoes. */
+    public void onEcho(int host, int packetsBehind) {
+        deaf[host] = deaf[host] << 1 | (Integer.compareUnsigned(packetsBehind, BEHIND) < 0 ? 0 : 1);
+    }
+
+    /**
+     * Returns whether the fault is probably this host's own: there are several peers, and it loses packets to or from
+     * every one of them. A peer that has not been heard for {@code quietNanos} counts too.
+     */
+    public boolean isLossyWithAll(long nowNanos, long hosts, long quietNanos) {
+        for (long rest = hosts & ~lossy; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if (Integer.bitCount(deaf[host]) < MANY && nowNanos - takenNanos[host] < quietNanos) {
+                return false;
+            }
+        }
+        return HostSet.size(hosts) > 1;
+    }
+
+    /** Returns whether there are several peers, and each is quiet or has lost half of its last 32 packets to this host. */
+    public boolean isMostlyDeaf(long nowNanos, long hosts, long quietNanos) {
+        for (long rest = hosts; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if (Integer.bitCount((int) taken[host]) > Integer.SIZE / 2 && nowNanos - takenNanos[host] < quietNanos) {
+                return false;
+            }
+        }
+        return HostSet.size(hosts) > 1;
     }
 
     /** Returns whether this host is losing packets from any of the given hosts, and should ask for more heartbeats. */

@@ -158,7 +158,7 @@ final class EventIntake implements Event.Taker {
             lifecycle.onSectionWritten(parts.publisher.saidExcluded());
         } else {
             parts.lease.givenUp(nowNanos);
-            quorum.onStatefileFailed();
+            quorum.onWriteFailed();
         }
     }
 

@@ -53,21 +53,26 @@ final class FenceVerdicts {
     }
 
     /** Returns why the watchdog was not fed. It names a lost statefile even if no round had time to detect the loss. */
-    VerdictCode starved() {
+    VerdictCode starved(long nowNanos) {
         boolean lostDisk = quorum.online() && !quorum.statefileAccess() && !quorum.sr2();
         if (!lostDisk || pool.policy() == PoolConfig.Policy.MAJORITY || HostSet.size(pool.countedHosts()) == 1) {
             return VerdictCode.WATCHDOG_STARVED;
         }
-        return checked(VerdictCode.BOTH_LOST);
+        return checked(VerdictCode.BOTH_LOST, nowNanos);
     }
 
     /**
      * Checks a reason that blames this host's storage against what the other members say in their heartbeats. A policy
      * sees only the merged views, in which a losing host may hear nobody.
      */
-    VerdictCode checked(VerdictCode code) {
-        long others = HostSet.without(quorum.currentLiveset(), self);
-        long heard = quorum.hbdomain() & others;
+    VerdictCode checked(VerdictCode code, long nowNanos) {
+        long heard = HostSet.EMPTY;
+        for (long rest = HostSet.without(quorum.currentLiveset(), self); rest != 0; rest &= rest - 1) {
+            // A member that has just fenced itself is in no domain, but its last packets still count here.
+            boolean isHeard = nowNanos - quorum.heardNanos(HostSet.lowest(rest))
+                    < pool.timings().heartbeatTimeoutNanos();
+            heard |= isHeard ? Long.lowestOneBit(rest) : 0;
+        }
         if (heard == 0 || code != VerdictCode.STATEFILE_LOST && code != VerdictCode.BOTH_LOST) {
             return code;
         }
@@ -89,6 +94,12 @@ final class FenceVerdicts {
         if (underlying != null) {
             evidence.add(underlying);
         }
+        if (code == VerdictCode.FENCE_REQUESTED && HostSet.contains(quorum.withoutStatefile(), self)) {
+            evidence.add(new Evidence(
+                    "this host",
+                    "was running without the statefile, which it needs to be master, to let another host become master"
+                            + " or join, and to start, stop or move a VM"));
+        }
         addDomains(evidence);
         for (int host = 0; host < pool.hostCount(); host++) {
             if (host != self && HostSet.contains(quorum.currentLiveset(), host)) {
@@ -100,6 +111,12 @@ final class FenceVerdicts {
 
     /** Describes the host sets that the verdict was based on. */
     Evidence judgement(SurvivalView view) {
+        if (view.lackedNanos > 0) {
+            return new Evidence(
+                    "the statefile",
+                    "answered this host late or not at all for " + view.lackedNanos / 1_000_000
+                            + " ms, while another member used it normally");
+        }
         int best = SurvivalRules.bestPartition(view);
         String winner = best < 0 ? "nobody" : "the side of " + pool.host(best).name();
         if (pool.policy() == PoolConfig.Policy.MAJORITY) {

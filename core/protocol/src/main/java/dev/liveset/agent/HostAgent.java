@@ -103,8 +103,8 @@ public final class HostAgent {
         stalls.onStep(nowNanos);
         rules.hit(events.take(nowNanos, event));
         if (!ended()) {
-            quorum.weigh(parts.linkEvidence.weight(nowNanos));
-            quorum.onNetworkSigns(parts.linkEvidence.signs(nowNanos));
+            quorum.weigh(parts.linkEvidence.weight(nowNanos, parts.packets.isLossyWithAll(nowNanos)));
+            quorum.onNetworkSigns(parts.linkEvidence.signs(nowNanos) | parts.packets.signs(nowNanos));
             quorum.advance(nowNanos);
             rules.hit(proceed(nowNanos));
         }
@@ -151,6 +151,7 @@ public final class HostAgent {
                     nowNanos, quorum, runs, startup.isReadable(), trusted, lifecycle.is(AgentState.DEPARTING));
             parts.link.view.silentHosts = parts.fates.fenced(parts.link.view.silentHosts);
             recovery.advance(parts.link.view, parts.link);
+            quorum.onAwaited(recovery.awaitedHosts());
         }
         parts.proof.wantDisarmed(parts.proof.isNeeded()
                 && (arming.isUnwanted() || lifecycle.is(AgentState.DEPARTING))
@@ -187,7 +188,8 @@ public final class HostAgent {
     private void publish(long nowNanos) {
         output.advance(nowNanos, lifecycle.showsItself());
         if (!parts.lease.feed(nowNanos, parts.publisher.saidRule2(), parts.effects)) {
-            lifecycle.fence(nowNanos, parts.verdicts.starved(), arming.deadMan().evidence(nowNanos));
+            lifecycle.fence(
+                    nowNanos, parts.verdicts.starved(nowNanos), arming.deadMan().evidence(nowNanos));
             return;
         }
         parts.verdicts.reportFarewells(parts.effects);

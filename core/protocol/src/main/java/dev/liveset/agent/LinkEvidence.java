@@ -11,7 +11,10 @@ import dev.liveset.quorum.NetworkSigns;
  * blames itself for the peers that it misses.
  */
 final class LinkEvidence {
-    /** After a stall: less than a healthy host, but more than one whose cable is pulled, even with a witness. */
+    /**
+     * After a stall, or with a lossy card: less than a healthy host, but more than one whose cable is pulled, even with
+     * a witness.
+     */
     private static final int DOUBTED_LINK_WEIGHT = 2;
 
     private static final int WITNESS_WEIGHT = 1;
@@ -58,10 +61,11 @@ final class LinkEvidence {
                 | (witness.wasLostLately(nowNanos) ? NetworkSigns.WITNESS_LOST : 0);
     }
 
-    int weight(long nowNanos) {
+    /** @param isLossy whether packets are being lost on every link to another member */
+    int weight(long nowNanos, boolean isLossy) {
+        int full = isLossy ? DOUBTED_LINK_WEIGHT : NetworkSigns.LINK_WEIGHT;
         int doubted = link.isOnlyDoubted(nowNanos) ? DOUBTED_LINK_WEIGHT : 0;
-        int evidence = (link.counts(nowNanos) ? NetworkSigns.LINK_WEIGHT : doubted)
-                + (witness.counts(nowNanos) ? WITNESS_WEIGHT : 0);
+        int evidence = (link.counts(nowNanos) ? full : doubted) + (witness.counts(nowNanos) ? WITNESS_WEIGHT : 0);
         return 1 + extra + (counts ? evidence : 0);
     }
 }

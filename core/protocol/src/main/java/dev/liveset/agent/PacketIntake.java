@@ -10,6 +10,7 @@ import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.heartbeat.LossMeter;
 import dev.liveset.heartbeat.PacketGate;
 import dev.liveset.quorum.LivesetQuorum;
+import dev.liveset.quorum.NetworkSigns;
 import dev.liveset.recovery.RecoveryView;
 
 /**
@@ -37,6 +38,12 @@ final class PacketIntake {
     private final MachineIdentityCheck machineCheck;
     private final int[] heardEcho = new int[HostSet.MAX_HOSTS];
 
+    /** What a peer echoes once it has this host's latest heartbeat. */
+    private int latestEcho;
+
+    /** A peer that pauses within its budget is never quiet for this long. */
+    private final long quietNanos;
+
     PacketIntake(
             AgentConfig config,
             LivesetQuorum quorum,
@@ -56,6 +63,7 @@ final class PacketIntake {
         pool = config.pool();
         gate = new PacketGate(config.pool().timings().heartbeatTimeoutNanos());
         losses = new LossMeter(config.pool().timings().heartbeatIntervalNanos());
+        quietNanos = pool.timings().heartbeatTimeoutNanos() / 2;
         this.lease = lease;
         statefileCheck = new StatefileIdentityCheck(pool, self, quorum);
     }
@@ -66,12 +74,23 @@ final class PacketIntake {
     void onBeat(long nowNanos, HeartbeatMessage beat) {
         System.arraycopy(heardEcho, 0, beat.heardEcho, 0, heardEcho.length);
         beat.wantsMore = losses.wantsMore(nowNanos, otherMembers());
+        latestEcho = HeartbeatMessage.echo(beat.incarnation, beat.longSequence);
         lease.beatSent(nowNanos, beat.longSequence);
     }
 
     /** Whether packets are being lost between this host and another member, in either direction. */
     boolean isLossy(long nowNanos) {
         return losses.isLossy(nowNanos, otherMembers());
+    }
+
+    /** Whether every link to another member loses packets. */
+    boolean isLossyWithAll(long nowNanos) {
+        return losses.isLossyWithAll(nowNanos, otherMembers(), quietNanos);
+    }
+
+    /** Returns {@link NetworkSigns#MOSTLY_DEAF} if most packets from every other member are being lost, or else 0. */
+    int signs(long nowNanos) {
+        return losses.isMostlyDeaf(nowNanos, otherMembers(), quietNanos) ? NetworkSigns.MOSTLY_DEAF : 0;
     }
 
     /** Empty in interop pools, because extra heartbeats would change how quickly a joining xhad becomes master. */
@@ -99,6 +118,7 @@ final class PacketIntake {
             return null;
         }
         losses.onAccepted(nowNanos, beat);
+        losses.onEcho(beat.hostIndex, latestEcho - beat.heardEcho[self]);
         if (beat.livesAtMostMillis == 0) {
             reporter.onPacket(beat);
         }

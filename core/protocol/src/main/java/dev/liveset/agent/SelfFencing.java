@@ -98,7 +98,7 @@ final class SelfFencing {
         SurvivalView view = quorum.survivalView();
         VerdictCode code = quorum.fence() == LivesetQuorum.Fence.STUCK
                 ? VerdictCode.FAULT_HANDLING_STUCK
-                : verdicts.checked(policy.reason(view.facts(false, false)));
+                : verdicts.checked(policy.reason(view.facts(false, false)), nowNanos);
         fence(nowNanos, code, verdicts.judgement(view));
     }
 
@@ -109,7 +109,7 @@ final class SelfFencing {
             String fact = "stood still for " + gap / 1_000_000 + " ms, beyond its watchdog's deadline";
             fence(nowNanos, VerdictCode.TIME_JUMPED, new Evidence("this host", fact), true);
         } else {
-            fence(nowNanos, verdicts.starved(), deadMan.evidence(nowNanos), true);
+            fence(nowNanos, verdicts.starved(nowNanos), deadMan.evidence(nowNanos), true);
         }
     }
 }

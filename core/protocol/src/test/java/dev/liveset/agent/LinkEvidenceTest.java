@@ -11,7 +11,7 @@ class LinkEvidenceTest {
     private final LinkEvidence link = new LinkEvidence(AgentComponents.pool(2, PoolConfig.Mode.STRICT));
 
     private int at(long millis) {
-        return link.weight(millis * MILLI);
+        return link.weight(millis * MILLI, false);
     }
 
     @Test
@@ -72,10 +72,10 @@ class LinkEvidenceTest {
     @Test
     void shouldNotOutweighAnXhadByItsLink() {
         LinkEvidence beside = new LinkEvidence(AgentComponents.pool(2, PoolConfig.Mode.INTEROP));
-        assertEquals(1, beside.weight(0));
+        assertEquals(1, beside.weight(0, false));
         beside.onWitness(0, true);
-        assertEquals(1, beside.weight(100_000 * MILLI));
+        assertEquals(1, beside.weight(100_000 * MILLI, false));
         beside.add(3);
-        assertEquals(4, beside.weight(0));
+        assertEquals(4, beside.weight(0, false));
     }
 }

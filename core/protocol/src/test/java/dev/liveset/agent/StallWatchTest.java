@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Phase;
+import dev.liveset.PoolConfig;
 import dev.liveset.agent.checks.MachineIdentityCheck;
 import dev.liveset.agent.watchdog.Arming;
 import dev.liveset.agent.watchdog.Lease;
 import dev.liveset.agent.watchdog.OutageReporter;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.QuorumFixture;
+import dev.liveset.quorum.QuorumPools;
 import dev.liveset.quorum.QuorumRules;
 import dev.liveset.recovery.RecoveryView;
 import java.util.List;
@@ -30,7 +32,8 @@ class StallWatchTest {
     private final StallWatch stalls;
 
     StallWatchTest() {
-        AgentConfig config = new AgentConfig(fixture.pool, 0, 100, true);
+        AgentConfig config =
+                new AgentConfig(QuorumPools.pool(2, fixture.pool.timings(), PoolConfig.Mode.INTEROP), 0, 100, true);
         Reporter reporter = new Reporter(config, fixture.quorum, null, null, null); // nobody asks it for a report
         EvictionNotice eviction = new EvictionNotice(config, fixture.quorum, QuorumRules.OURS);
         OutageReporter outages = new OutageReporter(config, fixture.quorum);
@@ -79,9 +82,9 @@ class StallWatchTest {
     @Test
     void shouldCountItsOwnLinkAsBadAfterAStallOfMoreThanHalfOfT1() {
         stepAfter(1_000);
-        assertEquals(17, link.weight(fixture.now * MILLI));
+        assertEquals(17, link.weight(fixture.now * MILLI, false));
         stepAfter(1_001);
-        assertEquals(3, link.weight(fixture.now * MILLI));
+        assertEquals(3, link.weight(fixture.now * MILLI, false));
     }
 
     @Test

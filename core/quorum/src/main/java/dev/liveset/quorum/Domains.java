@@ -1,8 +1,6 @@
 package dev.liveset.quorum;
 
 import dev.liveset.HostSet;
-import dev.liveset.Phase;
-import dev.liveset.PoolConfig;
 import dev.liveset.RuleBranch;
 
 /**
@@ -24,56 +22,27 @@ final class Domains {
     private long lookNanos = Sightings.NEVER;
     private long shownUntilNanos = Sightings.NEVER;
 
-    /** When the members last gave up the statefile together. Only later writes bring a host back into its domain. */
-    private long givenUpNanos = Sightings.NEVER;
-
     Domains(LivesetState state) {
         this.state = state;
         this.seen = state.seen;
     }
 
     void update(long nowNanos) {
-        long absent = state.goodbyes.absent();
+        long absent = state.goodbyes.absent() | state.finalFeeds.ending();
         state.hbdomain &= ~absent;
         state.sfdomain &= ~absent;
         if (!isSettled(nowNanos)) {
             lookAtAll(nowNanos, absent);
             settle(nowNanos);
         }
-        if (isLostByAll(nowNanos)) {
-            state.sfdomain = HostSet.EMPTY;
-            givenUpNanos = nowNanos;
-        }
         if (!HostSet.contains(state.sfdomain, state.self)) {
             state.statefileAccess = false;
         }
     }
 
-    /**
-     * Whether, in step 1 of a round, another member has lost the statefile, and it has not answered any member for T2/4.
-     * That member may have stopped writing long before the others, as when its agent was replaced. Its watchdog would
-     * fire while they waited out their own T2, and without it rule 2 would fail for all.
-     */
-    private boolean isLostByAll(long nowNanos) {
-        if (state.phase != Phase.FH1
-                || state.pool.mode() != PoolConfig.Mode.STRICT
-                || nowNanos < state.noJudgementUntilNanos
-                || !HostSet.isSubset(state.current, state.hbdomain)) {
-            return false;
-        }
-        long stallNanos = nowNanos - seen.movedNanos[state.self];
-        boolean isLostByOne = false;
-        for (long rest = HostSet.without(state.current, state.self); rest != 0; rest &= rest - 1) {
-            int host = HostSet.lowest(rest);
-            stallNanos = Math.min(stallNanos, seen.heardStallNanos[host]);
-            isLostByOne |= !HostSet.contains(seen.heardSfdomain[host], host);
-        }
-        return isLostByOne && stallNanos > state.stallNanos();
-    }
-
     /** Whether the host's section has changed recently enough for it to enter the statefile domain. */
     boolean hasMoved(int host, long nowNanos) {
-        return seen.movedNanos[host] > Math.max(givenUpNanos, nowNanos - state.timings.statefileTimeoutNanos());
+        return seen.movedNanos[host] > nowNanos - state.timings.statefileTimeoutNanos();
     }
 
     /**

@@ -27,6 +27,7 @@ final class FaultHandler {
     private final NetworkLoss network;
     private final SilenceRule silence;
     private final SurvivalJudge judge;
+    private final Blockers blockers;
     private final SurvivalView view = new SurvivalView();
 
     private Rendezvous rendezvous;
@@ -39,7 +40,7 @@ final class FaultHandler {
     private boolean fenced;
     private boolean stuck;
 
-    FaultHandler(LivesetState state, SilenceRule silence, SurvivalJudge judge) {
+    FaultHandler(LivesetState state, SilenceRule silence, SurvivalJudge judge, Blockers blockers) {
         this.state = state;
         this.seen = state.seen;
         this.timings = state.timings;
@@ -50,6 +51,7 @@ final class FaultHandler {
         this.network = new NetworkLoss(state);
         this.silence = silence;
         this.judge = judge;
+        this.blockers = blockers;
         boolean besideXhad = state.pool.mode() == PoolConfig.Mode.INTEROP;
         long cycleOfXhad = timings.statefileIntervalNanos() + SECOND;
         // An xhad may see each phase a cycle late. If this host moved on before that, the xhad would wait forever.
@@ -176,7 +178,7 @@ final class FaultHandler {
         }
         long missing = missing();
         long awaited = awaited(nowNanos);
-        if ((missing & ~awaited) != 0) {
+        if ((missing & ~awaited) != 0 || blockers.find() != 0) {
             begin(nowNanos);
             return RuleBranch.ROUND_BY_LOSS;
         }
@@ -201,12 +203,13 @@ final class FaultHandler {
 
     /**
      * Returns the members that are missing from a domain. The statefile domain is ignored under rule 2, and the
-     * heartbeat domain under rule 3.
+     * heartbeat domain under rule 3. In a strict pool, a member that is heard has a grace period for the statefile.
      */
     private long missing() {
         state.withoutStatefile &= ~state.sfdomain;
         long writing = state.sfdomain | state.withoutStatefile;
-        long present = state.sr2 ? state.hbdomain : state.networkLost ? writing : state.hbdomain & writing;
+        long inGrace = state.isStrict() ? ~state.grace.overdue() : HostSet.EMPTY;
+        long present = state.sr2 ? state.hbdomain : state.networkLost ? writing : state.hbdomain & (writing | inGrace);
         state.kept &= ~present;
         return state.current & ~present & ~state.kept;
     }
@@ -353,11 +356,8 @@ final class FaultHandler {
             state.withoutStatefile = 0;
             return resumeWith(view.sfdomain, null, nowNanos);
         }
-        Decision decision = judge.judge(view, SurvivalRules.rule1(view, state.rules), SurvivalRules.rule2(view));
-        boolean hasLeases = !state.pool.edition().diskOnly() && HostSet.size(state.counted) > 1;
-        if (decision == Decision.MAJORITY && !hasLeases && SurvivalRules.rule2(view)) {
-            decision = Decision.RULE2; // Only a lease from peers keeps a majority without the statefile alive.
-        }
+        boolean rule2 = SurvivalRules.rule2(view);
+        Decision decision = state.withLeases(judge.judge(view, SurvivalRules.rule1(view, state.rules), rule2), rule2);
         RuleBranch reason = switch (decision) {
             case FENCE -> state.sr2 ? RuleBranch.RULE_2_LOST_AGAIN : RuleBranch.SURVIVAL_LOST;
             case RULE1 -> state.sr2 ? RuleBranch.RULE_1_UNDER_RULE_2 : null;
@@ -371,6 +371,7 @@ final class FaultHandler {
         state.sr2 |= decision == Decision.RULE2;
         boolean byMajority = decision == Decision.MAJORITY;
         long survivors = state.sr2 || byMajority ? view.hbdomain : view.hbdomain & view.sfdomain;
+        survivors &= ~blockers.find();
         state.withoutStatefile = byMajority ? survivors & ~view.sfdomain : 0;
         return resumeWith(survivors, reason, nowNanos);
     }

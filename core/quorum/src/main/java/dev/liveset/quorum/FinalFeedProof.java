@@ -1,5 +1,6 @@
 package dev.liveset.quorum;
 
+import dev.liveset.HostSet;
 import java.util.Arrays;
 
 /**
@@ -13,6 +14,8 @@ final class FinalFeedProof {
     private final long[] incarnation;
     /** For each host: the latest time at which that incarnation ends, on this host's clock. */
     private final long[] endNanos;
+
+    private long announced;
 
     FinalFeedProof(LivesetState state) {
         this.state = state;
@@ -30,6 +33,7 @@ final class FinalFeedProof {
         long drift = (long) Math.ceil(state.timings.drift() * livesAtMostNanos);
         long end = nowNanos + livesAtMostNanos + drift + state.timings.ioBoundNanos();
         if (boot > incarnation[host]) {
+            announced = HostSet.with(announced, host);
             incarnation[host] = boot;
             endNanos[host] = end;
         } else if (boot == incarnation[host]) {
@@ -43,6 +47,23 @@ final class FinalFeedProof {
      */
     boolean isOver(int host) {
         return state.seen.observedNanos[host] >= endNanos(host);
+    }
+
+    /**
+     * Returns the peers of a member that have announced their end and are not back yet. They take no part in a round, so
+     * waiting until they time out of the domains would only delay the failover.
+     */
+    long ending() {
+        long ending = HostSet.EMPTY;
+        boolean applies = state.isStrict() && state.online();
+        for (long rest = applies ? HostSet.without(announced, state.self) : 0; rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            boolean isEnding = HostSet.contains(state.current, host)
+                    ? endNanos(host) != Long.MAX_VALUE
+                    : incarnation[host] == state.seen.incarnation(host);
+            ending = isEnding ? HostSet.with(ending, host) : ending;
+        }
+        return ending;
     }
 
     /** Returns the end that the incarnation in the liveset has announced, or {@link Long#MAX_VALUE} if there is none. */

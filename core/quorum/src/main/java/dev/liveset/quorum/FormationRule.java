@@ -64,20 +64,24 @@ final class FormationRule {
     }
 
     /**
-     * Whether this host, or a host that it hears, sees more hosts than any other host that writes. The lowest index
-     * wins a tie.
+     * Whether this host, or a host that it hears, sees more hosts than any other host that writes. In a tie the greater
+     * weight wins, and then the lowest index.
      */
     boolean inLargestPartition() {
         int best = -1;
         int bestSize = 0;
+        int bestWeight = 0;
         for (long rest = state.sfdomain; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            long sees = host == state.self
-                    ? state.hbdomain & state.sfdomain
-                    : seen.readHbdomain[host] & seen.readSfdomain[host];
-            if (HostSet.size(sees) > bestSize) {
+            int size = HostSet.size(
+                    host == state.self
+                            ? state.hbdomain & state.sfdomain
+                            : seen.readHbdomain[host] & seen.readSfdomain[host]);
+            int weight = besideXhad ? 0 : seen.weight[host];
+            if (size > bestSize || size == bestSize && size > 0 && weight > bestWeight) {
                 best = host;
-                bestSize = HostSet.size(sees);
+                bestSize = size;
+                bestWeight = weight;
             }
         }
         return best >= 0 && (best == state.self || HostSet.contains(state.hbdomain, best));

@@ -97,6 +97,18 @@ public interface LivesetQuorum extends QuorumInput, QuorumView {
     /** @hidden */
     @Internal
     @Override
+    default void onAwaited(long hosts) {}
+
+    /** @hidden */
+    @Internal
+    @Override
+    default void onWriteFailed() {
+        onStatefileFailed();
+    }
+
+    /** @hidden */
+    @Internal
+    @Override
     default long confirmedOff() {
         return HostSet.EMPTY;
     }

@@ -6,6 +6,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.Timings;
 import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.quorum.SurvivalJudge.Decision;
 import java.util.Arrays;
 
 /** The values that this host publishes about itself and the pool. All classes of the quorum share one instance. */
@@ -25,6 +26,8 @@ final class LivesetState {
     final Sightings seen;
     final Goodbyes goodbyes;
     final ConfirmedHosts confirmedHosts;
+    final FinalFeedProof finalFeeds;
+    final StorageGrace grace;
 
     Phase phase = Phase.STARTING;
     long current;
@@ -55,7 +58,7 @@ final class LivesetState {
     long kept;
     /** Hosts that a change is about to remove from the pool. */
     long unwelcome;
-    /** Members that the last round found to be running without the statefile, under the majority policy. */
+    /** Members that a verdict has found to be running without the statefile, under the majority policy. */
     long withoutStatefile;
     /**
      * Members that were added while outside the statefile domain, and whose sections have not yet been seen to change.
@@ -119,6 +122,19 @@ final class LivesetState {
         this.hbdomain = HostSet.of(self);
         this.goodbyes = new Goodbyes(this);
         this.confirmedHosts = new ConfirmedHosts(this);
+        this.finalFeeds = new FinalFeedProof(this);
+        this.grace = new StorageGrace(this);
+    }
+
+    /** Whether every host runs Liveset. */
+    boolean isStrict() {
+        return pool.mode() == PoolConfig.Mode.STRICT;
+    }
+
+    /** Corrects a policy's decision: only a lease from its peers keeps a majority alive without the statefile. */
+    Decision withLeases(Decision decision, boolean rule2) {
+        boolean hasLeases = !pool.edition().diskOnly() && HostSet.size(counted) > 1;
+        return decision == Decision.MAJORITY && !hasLeases && rule2 ? Decision.RULE2 : decision;
     }
 
     /**
@@ -138,6 +154,7 @@ final class LivesetState {
         Arrays.fill(goneNanos, nowNanos);
         sr2 = said.sr2;
         ruledNanos = sr2 ? nowNanos : ruledNanos;
+        grace.goOn(nowNanos);
         bursts++;
     }
 
@@ -343,7 +360,8 @@ final class LivesetState {
     /** Returns the {@link NetworkSigns} bits that this host publishes about its own network connection. */
     int networkSigns() {
         boolean knows = pool.mode() == PoolConfig.Mode.STRICT;
-        return signs
+        return signs & ~NetworkSigns.MOSTLY_DEAF
+                | nextSigns & NetworkSigns.MOSTLY_DEAF
                 | (knows ? NetworkSigns.KNOWS_RULE_3 | NetworkSigns.KNOWS_ANY_ID | NetworkSigns.KNOWS_GOODBYE : 0)
                 | (networkLost ? NetworkSigns.RULE_3 : 0);
     }

@@ -103,11 +103,6 @@ public final class MajorityMerge {
     }
 
     private static long score(SurvivalView view, long sees, boolean statefile) {
-        long weights = 0;
-        for (long rest = sees; rest != 0; rest &= rest - 1) {
-            weights += view.weight[HostSet.lowest(rest)];
-        }
-        int lowest = sees == 0 ? HostSet.MAX_HOSTS : HostSet.lowest(sees);
-        return weights * 65_536 + HostSet.size(sees) * 256L + (statefile ? 128 : 0) + HostSet.MAX_HOSTS - lowest;
+        return SurvivalRules.score(view, sees) + (statefile ? 128 : 0);
     }
 }

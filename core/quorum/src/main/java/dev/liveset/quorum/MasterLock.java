@@ -54,6 +54,10 @@ final class MasterLock {
         late.onRequestTakenBack();
     }
 
+    boolean isWanted() {
+        return wanted;
+    }
+
     boolean request() {
         return request;
     }

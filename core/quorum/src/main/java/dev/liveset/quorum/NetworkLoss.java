@@ -2,6 +2,7 @@ package dev.liveset.quorum;
 
 import static dev.liveset.quorum.NetworkSigns.CARRIER_LOST;
 import static dev.liveset.quorum.NetworkSigns.KNOWS_RULE_3;
+import static dev.liveset.quorum.NetworkSigns.MOSTLY_DEAF;
 import static dev.liveset.quorum.NetworkSigns.RULE_3;
 import static dev.liveset.quorum.NetworkSigns.WITNESS_LOST;
 
@@ -60,14 +61,39 @@ final class NetworkLoss {
         }
         boolean unplugged = (all & CARRIER_LOST) != 0;
         boolean evident = HostSet.size(members) >= MANY_HOSTS || (all & WITNESS_LOST) != 0 || (any & RULE_3) != 0;
-        return (all & KNOWS_RULE_3) != 0 && (unplugged || deaf && evident);
+        return (all & KNOWS_RULE_3) != 0 && (unplugged || deaf && evident || isLostByAll());
     }
 
-    /** Ends the rule when this host hears all members again, or still misses one long after it heard the first. */
+    /**
+     * Whether every member is on the statefile, and says there that it loses most packets from all others. Links then
+     * time out one by one, and a round would reset hosts by chance. A lost carrier names a culprit.
+     */
+    boolean isLostByAll() {
+        if ((state.networkSigns() & (MOSTLY_DEAF | CARRIER_LOST)) != MOSTLY_DEAF
+                || state.sr2
+                || !HostSet.isSubset(state.current, state.sfdomain)) {
+            return false;
+        }
+        for (long rest = HostSet.without(state.current, state.self); rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if ((seen.readNetworkSigns[host] & (MOSTLY_DEAF | CARRIER_LOST)) != MOSTLY_DEAF
+                    || seen.readCurrent[host] != state.current) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Begins the rule without a round when all members lose most packets and one has timed out. Ends it when this host
+     * hears all members again, or still misses one long after it heard the first.
+     */
     void advance(long nowNanos) {
         long others = HostSet.without(state.current & state.sfdomain, state.self);
         long heard = others & state.hbdomain;
-        if (!state.networkLost || heard == 0 && others != 0) {
+        boolean isShared = (state.networkLost || heard != others) && isLostByAll();
+        state.networkLost |= isShared;
+        if (!state.networkLost || isShared || heard == 0 && others != 0) {
             heardAgainNanos = Sightings.NEVER;
             return;
         }

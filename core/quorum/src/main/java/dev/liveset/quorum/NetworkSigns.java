@@ -58,6 +58,14 @@ public final class NetworkSigns {
     /** This incarnation has left, and will never act as a member again. */
     static final int GOODBYE = 1 << 6;
 
+    /**
+     * The host is losing most packets from each of several members. Unlike the other signs, a round does not freeze it.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final int MOSTLY_DEAF = 1 << 7;
+
     /** What a link with a carrier adds to the weight of its host. */
     public static final int LINK_WEIGHT = 16;
 

@@ -25,7 +25,8 @@ public final class RendezvousQuorum implements LivesetQuorum {
     private final StartCriteria start;
     private final JoinHandler joining;
     private final FaultHandler faults;
-    private final StorageLoss rule2;
+    private final StorageLoss storage;
+    private final Blockers blockers;
     private final MasterLock lock;
     private boolean begun;
     private boolean hasLeft;
@@ -47,9 +48,10 @@ public final class RendezvousQuorum implements LivesetQuorum {
         silence = new SilenceRule(state);
         start = new StartCriteria(state, silence);
         joining = new JoinHandler(state);
-        faults = new FaultHandler(state, silence, judge);
-        rule2 = new StorageLoss(state);
         lock = new MasterLock(state, asksForMaster);
+        blockers = new Blockers(state, lock);
+        faults = new FaultHandler(state, silence, judge, blockers);
+        storage = new StorageLoss(state, judge);
     }
 
     @Override
@@ -108,6 +110,11 @@ public final class RendezvousQuorum implements LivesetQuorum {
     }
 
     @Override
+    public void onAwaited(long hosts) {
+        blockers.onAwaited(hosts);
+    }
+
+    @Override
     public void onOwnStall(long noJudgementUntilNanos) {
         state.noJudgementUntilNanos = Math.max(state.noJudgementUntilNanos, noJudgementUntilNanos);
     }
@@ -117,10 +124,12 @@ public final class RendezvousQuorum implements LivesetQuorum {
         if (beat.goodbye) {
             state.goodbyes.onGoodbye(beat.hostIndex, beat.incarnation, beat.currentLiveset | beat.proposedLiveset);
         }
+        int host = beat.hostIndex;
+        long beforeNanos = seen.heardNanos[host];
         if (!seen.heard(nowNanos, beat, state.current) || beat.goodbye) {
             return;
         }
-        int host = beat.hostIndex;
+        state.grace.onHeartbeat(nowNanos, beforeNanos, beat);
 
         state.rules.hit(domains.dropOneWay(host));
         boolean ofLiveset = HostSet.contains(state.current, host) && HostSet.contains(beat.currentLiveset, host);
@@ -131,7 +140,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
             faults.onRoundHeard(host);
         }
         if (beat.sr2 && ofLiveset) {
-            state.rules.hit(rule2.onHeardOfMember());
+            state.rules.hit(storage.onHeardOfMember());
         }
     }
 
@@ -235,6 +244,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
             state.poolState = poolState;
         }
         readCompleted = true;
+        seen.ownWriteFailed = false;
     }
 
     @Override
@@ -249,12 +259,18 @@ public final class RendezvousQuorum implements LivesetQuorum {
 
     @Override
     public void onLastFeed(long nowNanos, int host, long incarnation, long livesAtMostNanos) {
-        silence.finalFeeds().told(nowNanos, host, incarnation, livesAtMostNanos);
+        state.finalFeeds.told(nowNanos, host, incarnation, livesAtMostNanos);
     }
 
     @Override
     public void onStatefileFailed() {
         state.statefileAccess = false;
+    }
+
+    @Override
+    public void onWriteFailed() {
+        seen.ownWriteFailed = true;
+        onStatefileFailed();
     }
 
     @Override
@@ -282,6 +298,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
         if (readCompleted) {
             readCompleted = false;
             state.confirmedHosts.update();
+            state.grace.onRead(nowNanos);
             // The host has access if this read completed and its own section changed within T2.
             state.statefileAccess = domains.hasMoved(state.self, nowNanos);
         }
@@ -293,11 +310,12 @@ public final class RendezvousQuorum implements LivesetQuorum {
         }
         joining.meetInvited(nowNanos);
         faults.advance(nowNanos);
+        state.rules.hit(storage.judgeAlone(nowNanos, faults.inRound()));
         joining.advance(nowNanos, faults.inRound());
         if (state.current != state.counted) {
             silence.proveOutside(nowNanos);
         }
-        state.rules.hit(rule2.advance(nowNanos));
+        state.rules.hit(storage.advance(nowNanos));
         lock.advance();
     }
 
@@ -309,14 +327,14 @@ public final class RendezvousQuorum implements LivesetQuorum {
     @Override
     public Fence fence() {
         if (!faults.fenced()) {
-            return Fence.NONE;
+            return storage.fenced() ? Fence.JUDGED : Fence.NONE;
         }
         return faults.stuck() ? Fence.STUCK : Fence.JUDGED;
     }
 
     @Override
     public SurvivalView survivalView() {
-        return faults.view();
+        return storage.fenced() ? storage.view() : faults.view();
     }
 
     @Override
@@ -376,7 +394,7 @@ public final class RendezvousQuorum implements LivesetQuorum {
 
     @Override
     public long withoutStatefile() {
-        return state.withoutStatefile;
+        return state.withoutStatefile | (state.isStrict() && state.online() ? state.current & ~state.sfdomain : 0);
     }
 
     @Override

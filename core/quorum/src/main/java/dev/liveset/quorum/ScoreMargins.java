@@ -28,7 +28,7 @@ final class ScoreMargins {
         if (best < 0 || next < 0) {
             return null;
         }
-        if (partitionScore(view, best) == partitionScore(view, next)) {
+        if (partitionScore(view, best) / 256 == partitionScore(view, next) / 256) {
             return RuleBranch.RULE_1_TIE_BY_INDEX;
         }
         boolean isLarger = HostSet.size(winners) > HostSet.size(sees(view, next));

@@ -36,9 +36,6 @@ public final class Sightings {
     final long[] heardHbdomain = new long[HostSet.MAX_HOSTS];
     final long[] heardSfdomain = new long[HostSet.MAX_HOSTS];
     final int[] heardPhase = new int[HostSet.MAX_HOSTS];
-    /** How long each host had not read back a write of its own; negative if it never has. */
-    final long[] heardStallNanos = new long[HostSet.MAX_HOSTS];
-
     long heardJoining;
     long heardSr2;
     long heardAccelerate;
@@ -110,6 +107,9 @@ public final class Sightings {
      * The hosts whose previous incarnation has provably ended. A host leaves this set once its new one is in a liveset.
      */
     long restarted;
+
+    /** Whether the write before the current read has failed. It may have landed all the same. */
+    boolean ownWriteFailed;
 
     private boolean resumed;
     /** The values of {@link #movedNanos} before {@link #ageWrites} changed them. */
@@ -224,7 +224,6 @@ public final class Sightings {
         heardHbdomain[host] = beat.hbdomain;
         heardSfdomain[host] = beat.sfdomain;
         heardPhase[host] = beat.phase;
-        heardStallNanos[host] = beat.sinceStatefileMillis[host] * 1_000_000L;
         heardJoining = put(heardJoining, host, beat.joining);
         heardSr2 = put(heardSr2, host, beat.sr2);
         heardAccelerate = put(heardAccelerate, host, beat.sfAccelerate);
@@ -295,7 +294,9 @@ public final class Sightings {
         watchdogNanos[host] = section.watchdogTimeoutMillis * 1_000_000L;
         excluded = put(excluded, host, section.excluded);
         starting = put(starting, host, section.starting);
-        if (moved) {
+        // A host whose writes fail, or whose reads lag, sees its section change, but cannot use the statefile.
+        boolean isUnconfirmed = host == self && !besideXhad && (ownWriteFailed || beganNanos == NEVER);
+        if (moved && !isUnconfirmed) {
             if (host == self && goesOnUnread()) {
                 undoAging();
             }

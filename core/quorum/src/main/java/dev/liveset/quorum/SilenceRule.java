@@ -30,7 +30,7 @@ final class SilenceRule {
         this.state = state;
         majority = new MajoritySilence(state, this::silenceNanos);
         power = new PowerProof(state);
-        finalFeeds = new FinalFeedProof(state);
+        finalFeeds = state.finalFeeds;
         others = state.pool.edition().others();
         longestXhadNanos = 2 * state.timings.statefileWatchdogTimeoutNanos()
                 + state.timings.statefileIntervalNanos()
@@ -54,10 +54,6 @@ final class SilenceRule {
     /** Returns the additional proof that the majority policy requires. */
     MajoritySilence majority() {
         return majority;
-    }
-
-    FinalFeedProof finalFeeds() {
-        return finalFeeds;
     }
 
     PowerProof power() {

@@ -107,6 +107,7 @@ final class StartCriteria {
             return null;
         }
         lastNanos = nowNanos;
+        state.commitWeight();
         seenStarting |= seen.starting & state.sfdomain;
         long elapsed = nowNanos - beganNanos;
         latecomers.meet(nowNanos);
@@ -221,7 +222,8 @@ final class StartCriteria {
         if (takenByLowest(running)) {
             return RuleBranch.START_TAKEN_BY_LOWEST;
         }
-        if (HostSet.isSubset(state.sfdomain, state.hbdomain) && running != 0) {
+        // Another starting host may be cut off for good. Only xhad lets it keep this host out.
+        if (HostSet.isSubset(besideXhad ? state.sfdomain : running, state.hbdomain) && running != 0) {
             stage = Stage.JOINING;
             propose(running);
         } else if (timeout) {

@@ -108,10 +108,10 @@ public final class SurvivalRules {
      */
     public static int bestPartition(SurvivalView view) {
         int best = -1;
-        int bestScore = 0;
+        long bestScore = 0;
         for (long rest = view.sfd(); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            int score = partitionScore(view, host);
+            long score = partitionScore(view, host);
             boolean mayWin = view.besideXhad || HostSet.contains(sees(view, host), host);
             if (mayWin && score > bestScore) {
                 best = host;
@@ -121,15 +121,26 @@ public final class SurvivalRules {
         return best;
     }
 
+    /** Returns the hosts on the given host's side. In a strict pool, only members count, and links that work both ways. */
     static long sees(SurvivalView view, int host) {
+        if (!view.besideXhad) {
+            return ViewMerge.hears(view, host) & view.readSfdomain[host];
+        }
         return host == view.self ? view.sfdomain & view.hbdomain : view.readSfdomain[host] & view.readHbdomain[host];
     }
 
-    static int partitionScore(SurvivalView view, int host) {
-        int score = 0;
-        for (long rest = sees(view, host); rest != 0; rest &= rest - 1) {
-            score += 1 + 256 * view.weight[HostSet.lowest(rest)];
+    /** In a strict pool this is the score of the merge too, so the two never choose different winners. */
+    static long partitionScore(SurvivalView view, int host) {
+        long score = score(view, sees(view, host));
+        return view.besideXhad ? score / 256 * 256 : score;
+    }
+
+    /** Combines into one number, most significant first: the hosts' total weight, their number, and their lowest index. */
+    static long score(SurvivalView view, long hosts) {
+        long weights = 0;
+        for (long rest = hosts; rest != 0; rest &= rest - 1) {
+            weights += view.weight[HostSet.lowest(rest)];
         }
-        return score;
+        return weights * 65_536 + HostSet.size(hosts) * 256L + (hosts == 0 ? 0 : 64 - HostSet.lowest(hosts));
     }
 }

@@ -47,6 +47,9 @@ public final class SurvivalView {
     /** The committed weight of each host, including this one. */
     public final int[] weight = new int[HostSet.MAX_HOSTS];
 
+    /** How long this host's cycles have been late, if that is why it is judged; otherwise 0. */
+    public long lackedNanos;
+
     /** Drops hosts that have left cleanly from every domain. Otherwise one of them could win against a live host. */
     void dropLeavers(long leavers) {
         gone |= leavers;

@@ -55,7 +55,7 @@ public final class ViewMerge {
      * can no longer send still reports that it hears every host, and would otherwise push working hosts out of the
      * view.
      */
-    private static long hears(SurvivalView view, int host) {
+    static long hears(SurvivalView view, int host) {
         long heard = view.readHbdomain[host] & view.liveset;
         for (long rest = view.besideXhad ? 0 : HostSet.without(heard, host); rest != 0; rest &= rest - 1) {
             int other = HostSet.lowest(rest);
@@ -78,16 +78,10 @@ public final class ViewMerge {
         return lowest;
     }
 
-    /**
-     * Combines into one number, most significant first: the total weight that the host hears, the number of hosts, and
-     * their lowest index.
-     */
+    /** xhad's merge also counts the hosts that are heard but have lost the statefile. */
     static long score(SurvivalView view, int host) {
-        long sees = hears(view, host);
-        long weights = 0;
-        for (long rest = sees; rest != 0; rest &= rest - 1) {
-            weights += view.weight[HostSet.lowest(rest)];
-        }
-        return weights * 65_536 + HostSet.size(sees) * 256L + (64 - HostSet.lowest(sees));
+        return view.besideXhad
+                ? SurvivalRules.score(view, hears(view, host))
+                : SurvivalRules.partitionScore(view, host);
     }
 }

@@ -64,42 +64,6 @@ class DomainsTest {
 
     private final int[] last = new int[3];
 
-    /** In step 1 of a round, host 1 has lost the statefile. This host last read at 100. */
-    private void roundWithStallOfHost2(long stallMillis) {
-        heard(100, 1);
-        heard(100, 2);
-        read(100, 0, 1, 2);
-        at(100);
-        state.current = 0b111;
-        state.phase = Phase.FH1;
-        state.seen.heardStallNanos[1] = 2_000 * MILLI;
-        state.seen.heardStallNanos[2] = stallMillis * MILLI;
-        state.seen.heardSfdomain[2] = 0b111;
-    }
-
-    @Test
-    void shouldGiveUpAStatefileThatAnswersNoMemberUntilItAnswersAgain() {
-        roundWithStallOfHost2(600);
-        at(600);
-        assertEquals(0b111, state.sfdomain);
-        at(601);
-        assertEquals(0, state.sfdomain);
-
-        state.phase = Phase.STARTED;
-        at(700);
-        assertEquals(0, state.sfdomain);
-        read(800, 0);
-        at(800);
-        assertEquals(0b001, state.sfdomain);
-    }
-
-    @Test
-    void shouldKeepAStatefileThatStillAnswersAnotherMember() {
-        roundWithStallOfHost2(100);
-        at(1_500);
-        assertEquals(0b111, state.sfdomain);
-    }
-
     @Test
     void shouldHearItselfAlways() {
         at(0);

@@ -25,7 +25,7 @@ final class FaultFixture implements SurvivalJudge {
     FaultFixture(PoolConfig pool) {
         state = new LivesetState(pool, 0, QuorumRules.OURS.countedIn(tally));
         silence = new SilenceRule(state);
-        faults = new FaultHandler(state, silence, this);
+        faults = new FaultHandler(state, silence, this, new Blockers(state, new MasterLock(state, true)));
         all = pool.allHosts();
         state.starting = false;
         state.statefileAccess = true;

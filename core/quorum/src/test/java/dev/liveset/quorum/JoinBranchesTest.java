@@ -3,6 +3,7 @@ package dev.liveset.quorum;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
 import dev.liveset.RuleBranch;
 import dev.liveset.quorum.QuorumFixture.Peer;
@@ -33,7 +34,7 @@ class JoinBranchesTest {
         QuorumFixture fixture = two(mode);
         fixture.peers[1].sr2 = true;
         fixture.peers[1].sees(0b0111, 0b0000);
-        fixture.pass(100);
+        fixture.loseStatefileBriefly();
         assertTrue(fixture.quorum.sr2());
         fixture.comeBack(2);
         fixture.pass(1_500);
@@ -57,7 +58,7 @@ class JoinBranchesTest {
         assertAcked(0b0011, fixture, "nor is it seen to write");
         fixture.peers[1].writes = true;
         fixture.pass(500);
-        assertAcked(0b0111, fixture, "all write and say so");
+        assertEquals(0b0111, fixture.quorum.proposedLiveset(), "all write and say so");
         assertEquals(1, fixture.branches.count(RuleBranch.JOIN_ACKED_UNDER_RULE_2));
         assertEquals(0, fixture.branches.count(RuleBranch.JOIN_ACKED));
     }
@@ -105,7 +106,8 @@ class JoinBranchesTest {
         fixture.pass(1_500);
         fixture.comeBack(3);
         fixture.peers[3].proposed = 0b0011;
-        fixture.miss(1);
+        fixture.peers[1].stuckIn(Phase.FHREADY);
+        fixture.until("called", fixture.quorum::inRound);
         fixture.peers[3].proposed = 0b1011;
         fixture.beat(2);
         fixture.peers[1].proposed = 0b0111; // its last packet was late
@@ -132,9 +134,11 @@ class JoinBranchesTest {
         fixture.comeBack(2);
         fixture.peers[2].proposed = acked ? 0b0111 : 0b0011;
         fixture.pass(1_500);
-        fixture.peers[1].sr2 = rule2;
+        if (rule2) {
+            fixture.peers[1].sfdomain = 0;
+            fixture.loseStatefileBriefly();
+        }
         fixture.peers[1].current = acked || rule2 ? 0b0011 : 0b0111;
-        fixture.pass(rule2 ? 50 : 0);
         fixture.peers[2].current = 0b0111;
         fixture.peers[2].proposed = 0b0111;
         fixture.pass(100);

@@ -191,9 +191,8 @@ class JoinHandlerTest {
     void shouldTakeAHostUnderRule2UnlessItIsTheBootThatWasRemoved() {
         fixture.lose(2);
         hold(0b011);
-        fixture.peers[1].sr2 = true;
         fixture.peers[1].sfdomain = 0;
-        fixture.pass(300);
+        fixture.loseStatefileBriefly();
         assertTrue(fixture.quorum.sr2());
         joiner.follows = false;
         joiner.current = 0b111;

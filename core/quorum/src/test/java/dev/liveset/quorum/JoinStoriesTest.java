@@ -302,7 +302,7 @@ class JoinStoriesTest {
         }
         long timeout = QuorumPools.pool(4).timings().statefileTimeoutNanos();
         long waited = ticks * PeerFixture.TICK_NANOS;
-        assertTrue(waited >= timeout && waited <= timeout + PeerFixture.TICK_NANOS, ticks + " ticks");
+        assertTrue(waited > 2 * timeout && waited <= 3 * timeout, ticks + " ticks");
     }
 
     @Test

@@ -205,13 +205,18 @@ class LivesetQuorumTest {
     }
 
     @Test
-    void shouldTakeRule2FromALivesetHostOnce() {
-        fixture.peers[2].sr2 = true;
-        fixture.peers[2].follows = false;
-        fixture.peers[2].sfdomain = 0;
-        fixture.pass(1_000);
-        assertTrue(fixture.quorum.sr2());
-        assertEquals(1, fixture.branches.count(RuleBranch.RULE_2_SPREADS));
+    void shouldTakeRule2FromALivesetHostOnceAndOnlyBesideXhad() {
+        for (PoolConfig.Mode mode : PoolConfig.Mode.values()) {
+            QuorumFixture other = new QuorumFixture(QuorumPools.pool(3, mode), 0);
+            other.formTogether();
+            other.peers[2].sr2 = true;
+            other.peers[2].follows = false;
+            other.peers[2].sfdomain = 0;
+            other.pass(1_000);
+            boolean spreads = mode == PoolConfig.Mode.INTEROP;
+            assertEquals(spreads, other.quorum.sr2());
+            assertEquals(spreads ? 1 : 0, other.branches.count(RuleBranch.RULE_2_SPREADS));
+        }
     }
 
     private static QuorumFixture byMajority() {

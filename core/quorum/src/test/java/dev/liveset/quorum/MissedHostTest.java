@@ -15,7 +15,8 @@ class MissedHostTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long T2 = 2 * SECOND;
 
-    private final FaultFixture fixture = new FaultFixture(QuorumPools.pool(3));
+    /** A strict pool has a grace period instead of these rules. */
+    private final FaultFixture fixture = new FaultFixture(QuorumPools.pool(3, PoolConfig.Mode.INTEROP));
 
     private void countsHost2BeforeItsSectionWasSeen() {
         fixture.sees(0b111, 0b011);
@@ -73,7 +74,8 @@ class MissedHostTest {
         assertFalse(majority.faults.inRound());
         majority.sees(0b111, 0b011);
         majority.advance(BEGAN + 3);
-        assertTrue(majority.faults.inRound(), "it had the statefile again: this is another loss");
+        assertEquals(0, majority.state.withoutStatefile, "it had the statefile again: this is another loss");
+        assertFalse(majority.faults.inRound(), "which has its own grace period");
     }
 
     @Test

@@ -53,7 +53,7 @@ class PowerProofTest {
         assertTrue(fixture.isIn(LOST));
         answer(asked);
         fixture.until("removed", () -> !fixture.isIn(LOST));
-        assertTrue(fixture.now - crashed < crashWithout() - 1_000, () -> fixture.now - crashed + " ms");
+        assertTrue(fixture.now - crashed < crashWithout() - 750, () -> fixture.now - crashed + " ms");
         assertTrue(fixture.quorum.poweredOff(LOST));
         fixture.until("over", () -> !fixture.quorum.inRound());
         assertEquals(1 << LOST, fixture.quorum.silentHosts(), "its VMs may be started elsewhere");

@@ -276,6 +276,18 @@ public final class QuorumFixture implements SurvivalJudge {
         return section;
     }
 
+    /** This host's writes fail until it is under rule 2. Its peers must say that they have lost the statefile too. */
+    void loseStatefileBriefly() {
+        for (Peer peer : peers) {
+            peer.watchdogMillis = 4_000; // Rule 2 needs the hosts outside the liveset to be dead.
+            peer.networkSigns |= NetworkSigns.KNOWS_RULE_3;
+        }
+        writes = false;
+        until("under rule 2", quorum::sr2);
+        writes = true;
+        pass(500);
+    }
+
     /** The host vanishes from both channels. */
     public void crash(int host) {
         peers[host].beats = false;

@@ -111,6 +111,7 @@ class VerdictTest {
         fixture.othersAgree(BEGAN, Phase.FH4);
         fixture.saysItSees(1, 0b0111, 0b1011);
         fixture.saysItSees(3, 0b1101, 0b1011);
+        fixture.faults.onRoundHeard(1);
         fixture.advance(BEGAN);
         assertEquals(Phase.FH2, fixture.state.phase);
         fixture.advance(BEGAN + fixture.state.timings.longestTimeoutNanos());

@@ -1,5 +1,6 @@
 package dev.liveset.recovery;
 
+import dev.liveset.HostSet;
 import dev.liveset.Internal;
 import dev.liveset.VmId;
 import java.util.Collection;
@@ -136,6 +137,14 @@ public interface VmRecovery {
     /** Returns whether the pool has asked this host to leave and the host has given up all its VMs. */
     default boolean isDrained() {
         return false;
+    }
+
+    /**
+     * Returns the members of {@link RecoveryView#withoutStatefile} that hold up a restart or a command until they write
+     * to the statefile, as a {@link HostSet}. The majority policy resets them after their grace period.
+     */
+    default long awaitedHosts() {
+        return HostSet.EMPTY;
     }
 
     /**

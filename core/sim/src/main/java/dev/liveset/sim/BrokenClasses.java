@@ -90,8 +90,8 @@ final class BrokenClasses extends ClassLoader {
     }
 
     /** Like {@link #of}, but the agents still check their own invariants. */
-    static BrokenClasses withInvariants(PlantedBug bug) {
-        return new BrokenClasses(bug, bug.edits());
+    static BrokenClasses withInvariants(List<SourceEdit> edits) {
+        return new BrokenClasses(null, edits);
     }
 
     @Override

@@ -120,8 +120,8 @@ public enum PlantedBug {
             edit(
                     "quorum/SurvivalRules",
                     "boolean withBest =",
-                    "if (partitionScore(view, best) == partitionScore(view, view.self)) { return Rule1.WINNER; }"
-                            + " boolean withBest ="),
+                    "if (partitionScore(view, best) / 256 == partitionScore(view, view.self) / 256) {"
+                            + " return Rule1.WINNER; } boolean withBest ="),
             edit(
                     "quorum/ViewMerge",
                     "if (score <= lowestScore) {",

@@ -21,7 +21,7 @@ class InvariantsTest {
     })
     void shouldStopTheAgent(PlantedBug bug, int hosts, long first, String invariant) {
         BrokenSimulation simulation = new BrokenSimulation(
-                BrokenClasses.withInvariants(bug), SimPools.fast(hosts), SimSettings.rough(), List.of());
+                BrokenClasses.withInvariants(bug.edits()), SimPools.fast(hosts), SimSettings.rough(), List.of());
 
         Violation found = LongStream.range(first, first + 20)
                 .mapToObj(seed -> simulation.run(seed).violation())

@@ -12,8 +12,12 @@ public final class Planted {
 
     /** Returns what the method returns, and throws what it throws. Arguments and result are values of Java itself. */
     public static Object call(PlantedBug bug, Class<?> test, String method, Object... arguments) {
+        return call(BrokenClasses.of(bug), test, method, arguments);
+    }
+
+    static Object call(BrokenClasses classes, Class<?> test, String method, Object... arguments) {
         try {
-            Class<?> again = BrokenClasses.of(bug).loadClass(test.getName());
+            Class<?> again = classes.loadClass(test.getName());
             Method found = Arrays.stream(again.getDeclaredMethods())
                     .filter(each -> each.getName().equals(method))
                     .findFirst()

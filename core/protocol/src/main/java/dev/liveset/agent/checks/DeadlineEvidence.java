@@ -7,8 +7,10 @@ import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.Input;
 import dev.liveset.agent.Output;
+import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -21,6 +23,7 @@ final class DeadlineEvidence {
     private final int self;
     private final long incarnation;
     private final long limitNanos;
+    private final boolean isStrict;
     private final boolean byMajority;
     /** The latest of the agent's start, the arming, a write that was read back, and what may replace such a write. */
     private long evidenceNanos = NEVER;
@@ -29,21 +32,30 @@ final class DeadlineEvidence {
     private long writingSequence;
     private long writtenSequence;
     private long writtenNanos = NEVER;
-    private boolean saidRule2;
+    /** When a packet last arrived from each host. No echo can be of a heartbeat that was sent later. */
+    private final long[] arrivedNanos = new long[HostSet.MAX_HOSTS];
+
+    /** The other members whose echoes can replace a write, according to the last heartbeat. */
+    private long peers;
+
+    private boolean mayLiveByEchoes;
 
     DeadlineEvidence(AgentConfig config) {
         self = config.self();
         incarnation = config.incarnation();
         limitNanos = config.pool().timings().statefileWatchdogTimeoutNanos();
+        isStrict = config.pool().mode() == PoolConfig.Mode.STRICT;
         byMajority = config.pool().policy() == PoolConfig.Policy.MAJORITY
                 && !config.pool().edition().diskOnly();
         deadlineNanos = config.goesOn() == null ? NEVER : config.goesOn().deadlineNanos;
-        saidRule2 = config.goesOn() != null && config.goesOn().said.sr2;
+        Arrays.fill(arrivedNanos, NEVER);
+        if (config.goesOn() != null) {
+            onSent(config.goesOn().said);
+        }
     }
 
     /** Takes in a step, and returns by how much it has extended the deadline too far; 0 if it has not. */
     long excessNanos(long nowNanos, Input event, List<? extends Output> effects) {
-        boolean isExcused = saidRule2;
         if (evidenceNanos == NEVER || event instanceof Event.WatchdogArmed) {
             evidenceNanos = nowNanos;
         } else if (event instanceof Event.SectionWritten written && written.ok) {
@@ -51,8 +63,12 @@ final class DeadlineEvidence {
             writtenNanos = written.beganNanos;
         } else if (event instanceof Event.StatefileRead read && showsWrite(read.snapshot())) {
             evidenceNanos = Math.max(evidenceNanos, writtenNanos);
-        } else if (event instanceof Event.PacketReceived packet) {
-            isExcused |= byMajority && HostSet.contains(packet.message().currentLiveset, self);
+        }
+        if (event instanceof Event.PacketReceived packet) {
+            arrivedNanos[packet.message().hostIndex] = nowNanos;
+            if (byMajority && HostSet.contains(packet.message().currentLiveset, self)) {
+                evidenceNanos = nowNanos;
+            }
         }
         long beforeNanos = deadlineNanos;
         for (int i = 0; i < effects.size(); i++) {
@@ -60,15 +76,33 @@ final class DeadlineEvidence {
             if (effect instanceof Effect.WriteSection write) {
                 writingSequence = write.section.longSequence;
             } else if (effect instanceof Effect.SendHeartbeat beat) {
-                saidRule2 = beat.message.sr2;
+                takeEchoes(nowNanos);
+                onSent(beat.message);
             } else if (effect instanceof Effect.FeedWatchdog feed) {
                 deadlineNanos = feed.deadlineNanos;
             }
         }
-        if (isExcused || saidRule2) {
-            evidenceNanos = nowNanos;
+        if (deadlineNanos <= beforeNanos) {
+            return 0;
         }
-        return deadlineNanos > beforeNanos ? Math.max(0, deadlineNanos - limitNanos - evidenceNanos) : 0;
+        if (deadlineNanos - limitNanos > evidenceNanos) {
+            takeEchoes(nowNanos);
+        }
+        return Math.max(0, deadlineNanos - limitNanos - evidenceNanos);
+    }
+
+    /** A host that is being removed is left out, because its removal need not be announced in the same step. */
+    private void onSent(HeartbeatMessage beat) {
+        mayLiveByEchoes = isStrict ? HostSet.contains(beat.currentLiveset, self) : beat.sr2;
+        peers = HostSet.without(beat.currentLiveset & beat.proposedLiveset, self);
+    }
+
+    private void takeEchoes(long nowNanos) {
+        long oldestNanos = mayLiveByEchoes ? nowNanos : NEVER;
+        for (long rest = peers; rest != 0; rest &= rest - 1) {
+            oldestNanos = Math.min(oldestNanos, arrivedNanos[HostSet.lowest(rest)]);
+        }
+        evidenceNanos = Math.max(evidenceNanos, oldestNanos);
     }
 
     private boolean showsWrite(StatefileSnapshot read) {

@@ -6,27 +6,34 @@ import dev.liveset.quorum.Sightings;
 import java.util.Arrays;
 
 /**
- * Tracks when each peer last heard this host, according to the peer's packets. Under survival rule 2 no host writes the
- * statefile, so heartbeats are the only sign of life. The peers measure this host's silence from the last heartbeat
- * that they received, and its watchdog must do the same (PROTOCOL.md §3, silence rule). A report counts only while the
- * peer is itself under rule 2, because only then does it wait long enough before a removal ({@code SilenceRule}).
+ * Tracks when each peer last heard this host, according to the peer's packets. While this host cannot write the
+ * statefile, heartbeats are its only sign of life. The peers measure its silence from the last heartbeat that they
+ * received, and its watchdog must do the same (PROTOCOL.md §3, <i>Echoes</i>).
  *
  * <p>A peer's echo identifies the newest packet that it accepted from this host. The peer cannot have received that
  * packet before it was sent, however long the echo was delayed. An xhad sends no echoes, so its reported age is used
- * instead.
+ * instead. That leaves out the network delay, for which a peer waits only under rule 2 ({@code SilenceRule}).
  */
 public final class HeardByPeers {
     private final int self;
     private final SentHeartbeats sent;
+    private final boolean isStrict;
+
+    /** When this agent first sent a heartbeat as a member. An earlier one is no sign of life for its receiver. */
+    private long memberSinceNanos = Long.MAX_VALUE;
+
     private final long[] heardUsNanos = new long[HostSet.MAX_HOSTS];
+    private final long[] heardAsMemberNanos = new long[HostSet.MAX_HOSTS];
     private long beforeStallNanos;
     private long drainedNanos = Sightings.NEVER;
     private final long[] vouchedNanos = new long[HostSet.MAX_HOSTS];
 
-    HeardByPeers(int self, long incarnation) {
+    HeardByPeers(int self, long incarnation, boolean isStrict) {
+        this.isStrict = isStrict;
         this.self = self;
         sent = new SentHeartbeats(incarnation);
         Arrays.fill(heardUsNanos, Sightings.NEVER);
+        Arrays.fill(heardAsMemberNanos, Sightings.NEVER);
         Arrays.fill(vouchedNanos, Sightings.NEVER);
     }
 
@@ -47,14 +54,20 @@ public final class HeardByPeers {
     }
 
     /** Records when a heartbeat is sent. */
-    void onBeat(long nowNanos, long longSequence) {
+    void onBeat(long nowNanos, long longSequence, boolean asMember) {
         sent.add(nowNanos, longSequence);
+        memberSinceNanos = asMember ? Math.min(memberSinceNanos, nowNanos) : memberSinceNanos;
     }
 
-    /** Records when the sender of an accepted packet last heard this host, if the sender is under rule 2. */
+    /** Records when the sender of an accepted packet last heard this host. */
     void onPacket(long nowNanos, HeartbeatMessage beat) {
-        if (beat.sr2) {
-            heardUsNanos[beat.hostIndex] = Math.max(heardUsNanos[beat.hostIndex], heardUsNanos(nowNanos, beat));
+        int host = beat.hostIndex;
+        long heardNanos = heardUsNanos(nowNanos, beat);
+        if (isStrict ? beat.trailer && heardNanos >= memberSinceNanos : beat.sr2) {
+            heardUsNanos[host] = Math.max(heardUsNanos[host], heardNanos);
+            if (!isStrict || HostSet.contains(beat.currentLiveset, host)) {
+                heardAsMemberNanos[host] = Math.max(heardAsMemberNanos[host], heardNanos);
+            }
         }
     }
 
@@ -95,14 +108,20 @@ public final class HeardByPeers {
         vouchedNanos[beat.hostIndex] = Math.max(vouchedNanos[beat.hostIndex], heardUsNanos(nowNanos, beat));
     }
 
-    /**
-     * Returns the oldest of the times at which the other members, under rule 2, last heard this host. Returns the
-     * current time if this host is the only member.
-     */
-    long byAllNanos(long nowNanos, long liveset) {
+    /** Returns the oldest of the times at which the given peers last heard this host, or now if there are none. */
+    long byAllNanos(long nowNanos, long hosts) {
+        return oldest(heardUsNanos, nowNanos, hosts);
+    }
+
+    /** Like {@link #byAllNanos}, but counts only what the peers reported as members. */
+    long byAllMembersNanos(long nowNanos, long hosts) {
+        return oldest(heardAsMemberNanos, nowNanos, hosts);
+    }
+
+    private long oldest(long[] heardNanos, long nowNanos, long hosts) {
         long earliest = nowNanos;
-        for (long rest = HostSet.without(liveset, self); rest != 0; rest &= rest - 1) {
-            earliest = Math.min(earliest, heardUsNanos[HostSet.lowest(rest)]);
+        for (long rest = HostSet.without(hosts, self); rest != 0; rest &= rest - 1) {
+            earliest = Math.min(earliest, heardNanos[HostSet.lowest(rest)]);
         }
         return earliest;
     }

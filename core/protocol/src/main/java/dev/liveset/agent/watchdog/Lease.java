@@ -17,8 +17,8 @@ import java.util.Objects;
 
 /**
  * Decides how long this host may keep running (PROTOCOL.md §3, dead-man switch). Two things extend the lease: sending a
- * heartbeat, and reading back one of the host's own statefile writes. Under survival rule 2 and the majority policy,
- * being heard by the peers can replace the write. A write that has not been read back extends nothing, even if the disk
+ * heartbeat, and reading back one of the host's own statefile writes. Being heard by all members can replace the
+ * write, and so can a majority under that policy. A write that has not been read back extends nothing, even if the disk
  * reported success.
  *
  * <p>{@link ReadBack} tracks the writes and {@link HeardByPeers} the peers' reports. {@link DeadManSwitch} combines
@@ -48,11 +48,19 @@ public final class Lease {
 
     private long beganNanos;
 
+    /**
+     * How much longer this host's watchdog may run than its peers know. During a change of timings, the previous agent's
+     * last write may state the shorter timeout. The peers still wait for the longer one, but do not know how late this
+     * watchdog fires (R4). All evidence is backdated by this much until this agent has read back a write.
+     */
+    private long unstatedNanos;
+
     public Lease(AgentConfig config, Arming arming, QuorumView quorum, OutageReporter outages) {
         this.self = config.self();
         this.deadMan = arming.deadMan();
         this.readBack = new ReadBack(self, config.incarnation());
-        this.heardByPeers = new HeardByPeers(self, config.incarnation());
+        this.heardByPeers =
+                new HeardByPeers(self, config.incarnation(), config.pool().mode() == PoolConfig.Mode.STRICT);
         this.arming = arming;
         this.pool = config.pool();
         this.quorum = quorum;
@@ -61,7 +69,7 @@ public final class Lease {
     }
 
     public void beatSent(long nowNanos, long longSequence) {
-        heardByPeers.onBeat(nowNanos, longSequence);
+        heardByPeers.onBeat(nowNanos, longSequence, quorum.online());
         deadMan.heartbeatSent(nowNanos);
     }
 
@@ -100,13 +108,11 @@ public final class Lease {
     public void goOn(OutageFacts facts) {
         readBackNanos = facts.readBackNanos;
         readBack.goOn(facts.listed);
-        // During a change of timings, the previous agent's last write may state the shorter timeout. The peers still
-        // wait for the longer one, but do not know how late this watchdog fires (R4). So backdate that write.
         Timings others = Objects.requireNonNullElse(pool.edition().others(), pool.timings());
         long timeoutNanos = pool.timings().watchdogTimeoutNanos();
         long lateNanos = arming.timeoutMillis() * 1_000_000L - timeoutNanos;
-        long unstatedNanos = Math.min(lateNanos, timeoutNanos - others.watchdogTimeoutNanos());
-        deadMan.statefileExcused(readBackNanos - Math.max(0, unstatedNanos));
+        unstatedNanos = Math.max(0, Math.min(lateNanos, timeoutNanos - others.watchdogTimeoutNanos()));
+        deadMan.statefileExcused(readBackNanos - unstatedNanos);
     }
 
     /** Fills in the facts that a resuming agent needs. A slot that the next edition adds has had no host so far. */
@@ -132,6 +138,7 @@ public final class Lease {
         boolean shown = readBack.isShownBy(snapshot);
         if (shown && readBack.hasWritten()) {
             readBackNanos = readBack.beganNanos();
+            unstatedNanos = 0;
             deadMan.sectionWritten(readBackNanos);
             arming.onShown(readBackNanos);
             outages.onReadBack(nowNanos, readBackNanos);
@@ -152,7 +159,10 @@ public final class Lease {
      * @param saidRule2 whether the last heartbeat reported that this host is under rule 2
      */
     public boolean feed(long nowNanos, boolean saidRule2, List<Output> effects) {
-        if (quorum.sr2() && saidRule2) { // The peers must know that this host is under rule 2.
+        boolean isStalled = nowNanos - Math.max(readBackNanos, beganNanos)
+                > STALLED_CYCLES * pool.paceNanos(Timings::statefileIntervalNanos);
+        // An xhad must know that this host is under rule 2.
+        if (quorum.sr2() && saidRule2 || isStalled && quorum.online() && pool.mode() == PoolConfig.Mode.STRICT) {
             deadMan.statefileExcused(heardByAllNanos(nowNanos));
         }
         if (majorityNanos != Sightings.NEVER && quorum.online() && !diskOnly) {
@@ -160,31 +170,32 @@ public final class Lease {
         }
         boolean inOutage = quorum.sr2() || majorityNanos != Sightings.NEVER && !quorum.statefileAccess();
         // An inherited deadline may be too close to wait until an outage is certain.
-        long stallNanos = nowNanos - Math.max(readBackNanos, beganNanos);
-        arming.onOutage(inOutage || stallNanos > STALLED_CYCLES * pool.paceNanos(Timings::statefileIntervalNanos));
+        arming.onOutage(inOutage || isStalled);
         return arming.feed(nowNanos, quorum.feedCapNanos(), effects);
     }
 
     /**
-     * Returns the oldest of the times at which the other members last heard this host, as they report it under rule 2.
-     *
-     * <p>A host outside the liveset might see no activity on the statefile after a reboot, and form its own liveset. A
-     * host that is kept out never does, so it adds no limit. A host that was only removed first waits for this host's
-     * silence, so this host may run at most that long after its last write. The result is {@code NEVER} while an
-     * outside host is not known to be of either kind.
+     * Returns the latest time since which no other host can have found this host silent, by the echoes (PROTOCOL.md §3,
+     * <i>Echoes</i>). The members' echoes are enough for good while every other host is kept out. Otherwise a starting
+     * host could form a liveset once the outage time has passed since this host's last write. Until then, every host must
+     * echo unless it is known to wait that long.
      */
     public long heardByAllNanos(long nowNanos) {
         long keptOut = keptOut(nowNanos);
-        long outside = pool.allHosts() & ~quorum.currentLiveset();
-        long heardNanos = heardByPeers.byAllNanos(nowNanos, quorum.currentLiveset());
-        if (HostSet.isSubset(outside, keptOut)) {
-            return heardNanos;
-        }
-        long outageNanos = pool.timings().diskOutageNanos() - pool.timings().statefileWatchdogTimeoutNanos();
+        long members = quorum.currentLiveset();
+        long outside = pool.allHosts() & ~members;
+        long forGoodNanos = HostSet.isSubset(outside, keptOut)
+                ? heardByPeers.byAllMembersNanos(nowNanos, members)
+                : Sightings.NEVER;
+
         // Under the majority policy, a starting host of 0.2.0 does not wait out an outage, even if it had left.
         boolean olderHostsWait = pool.policy() != PoolConfig.Policy.MAJORITY && !diskOnly;
         long waiting = quorum.leftBehind() | (olderHostsWait ? keptOut : keptOut & pool.vacantPlaces());
-        return HostSet.isSubset(outside, waiting) ? Math.min(heardNanos, readBackNanos + outageNanos) : Sightings.NEVER;
+        long outageNanos = pool.timings().diskOutageNanos() - pool.timings().statefileWatchdogTimeoutNanos();
+        long heardNanos = heardByPeers.byAllNanos(nowNanos, members | outside & ~waiting);
+        boolean mayWait = pool.mode() == PoolConfig.Mode.STRICT || HostSet.isSubset(outside, waiting);
+        long forNowNanos = mayWait ? Math.min(heardNanos, readBackNanos + outageNanos) : Sightings.NEVER;
+        return Math.max(forGoodNanos, forNowNanos) - unstatedNanos;
     }
 
     /**

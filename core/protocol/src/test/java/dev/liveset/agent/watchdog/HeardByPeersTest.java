@@ -16,7 +16,7 @@ class HeardByPeersTest {
     private static final long SECOND = 1_000 * MILLI;
     private static final long BOOT = 1_800_000_000_000L;
 
-    private final HeardByPeers heard = new HeardByPeers(0, BOOT);
+    private final HeardByPeers heard = new HeardByPeers(0, BOOT, false);
 
     @Test
     void shouldCountFromTheOtherWhoHeardItLongestAgo() {
@@ -93,8 +93,8 @@ class HeardByPeersTest {
 
     @Test
     void shouldCountFromWhenItSentWhatThePeerHeardHoweverLateItIsTold() {
-        heard.onBeat(10 * SECOND, 1);
-        heard.onBeat(11 * SECOND, 2);
+        heard.onBeat(10 * SECOND, 1, true);
+        heard.onBeat(11 * SECOND, 2, true);
         heard.onPacket(30 * SECOND, echo(1, BOOT, 1));
         assertEquals(10 * SECOND, heard.byAllNanos(30 * SECOND, 0b11), "however young the peer says that it is");
         heard.onPacket(31 * SECOND, echo(1, BOOT, 2));
@@ -103,7 +103,7 @@ class HeardByPeersTest {
 
     @Test
     void shouldCountForAMajorityFromWhenItSentWhatThePeersHeard() {
-        heard.onBeat(10 * SECOND, 1);
+        heard.onBeat(10 * SECOND, 1, true);
         heard.onVouch(30 * SECOND, echo(1, BOOT, 1));
         assertEquals(10 * SECOND, heard.byMajorityNanos(HostSet.firstHosts(3)));
     }
@@ -111,7 +111,7 @@ class HeardByPeersTest {
     @Test
     void shouldNotTakeForItsOwnWhatAFormerBootSaid() {
         for (int beat = 1; beat <= 5_000; beat++) {
-            heard.onBeat(beat * SECOND, beat);
+            heard.onBeat(beat * SECOND, beat, true);
         }
         heard.onPacket(5_000 * SECOND, echo(1, BOOT - 60_000, 4_990));
         assertTrue(heard.byAllNanos(5_000 * SECOND, 0b11) < 0);
@@ -120,7 +120,7 @@ class HeardByPeersTest {
     @Test
     void shouldNotLiveByAnEchoOfNothingOrOfWhatItHasNotSentOrHasForgotten() {
         for (int beat = 1; beat <= 2_000; beat++) {
-            heard.onBeat(beat * SECOND, beat);
+            heard.onBeat(beat * SECOND, beat, true);
         }
         HeartbeatMessage nothing = echo(1, BOOT, 0);
         nothing.heardEcho[0] = 0;

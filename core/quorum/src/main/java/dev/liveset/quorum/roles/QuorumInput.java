@@ -41,6 +41,9 @@ public interface QuorumInput {
     /** Sets the hosts that a change is about to remove from the pool. Their requests to join are not accepted. */
     void refuseJoins(long hosts);
 
+    /** Sets the members without the statefile whose answer this host is waiting for as master. */
+    void onAwaited(long hosts);
+
     /**
      * Reports that this host was paused. Until the given time, it does not treat another host's silence as a failure.
      */
@@ -137,6 +140,9 @@ public interface QuorumInput {
 
     /** Reports that a read or write of the statefile failed. */
     void onStatefileFailed();
+
+    /** Like {@link #onStatefileFailed}, for a write of this host's section. */
+    void onWriteFailed();
 
     /** Requests the master lock, or gives it up. */
     void wantMaster(boolean wanted);

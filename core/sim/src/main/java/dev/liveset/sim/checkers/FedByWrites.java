@@ -13,7 +13,7 @@ import dev.liveset.sim.world.SimPool;
  * <ul>
  *   <li>its last section write landed;
  *   <li>the watchdog was armed, if the host has not written yet;
- *   <li>every other host in its liveset last heard it, under rule 2;
+ *   <li>every other host in its liveset last heard it; beside xhad, only under rule 2;
  *   <li>more than half of the pool last heard it, if a majority is required.
  * </ul>
  *
@@ -28,12 +28,12 @@ final class FedByWrites extends Checker {
     private static final long CLOCKS_APART = 50;
 
     private final long[] landedNanos;
-    /** Evidence gathered under rule 2 stays valid after rule 2 has ended. */
-    private final long[] ruledNanos;
+    /** Evidence from the peers stays valid after the liveset has changed. */
+    private final long[] echoedNanos;
     /**
-     * The liveset in which the host's last heartbeat showed it under rule 2, or 0. This holds until the next heartbeat.
+     * The liveset whose echoes may replace a write, according to the host's last heartbeat, or 0.
      */
-    private final long[] ruledLiveset;
+    private final long[] echoingLiveset;
 
     /** A feed that is unexplained until the host's next heartbeat shows the liveset and rule that justified it. */
     private final long[] unexplainedNanos;
@@ -41,8 +41,8 @@ final class FedByWrites extends Checker {
     FedByWrites(SimPool pool) {
         super(pool);
         landedNanos = new long[pool.hosts().size()];
-        ruledNanos = new long[pool.hosts().size()];
-        ruledLiveset = new long[pool.hosts().size()];
+        echoedNanos = new long[pool.hosts().size()];
+        echoingLiveset = new long[pool.hosts().size()];
         unexplainedNanos = new long[pool.hosts().size()];
     }
 
@@ -56,8 +56,8 @@ final class FedByWrites extends Checker {
     @Override
     public void onAgentGone(SimHost host) {
         unexplainedNanos[host.index()] = 0;
-        ruledNanos[host.index()] = 0;
-        ruledLiveset[host.index()] = 0;
+        echoedNanos[host.index()] = 0;
+        echoingLiveset[host.index()] = 0;
         // A reboot starts a new clock. A resumed agent may still rely on the previous agent's writes.
         landedNanos[host.index()] = host.isUp() ? landedNanos[host.index()] : 0;
     }
@@ -70,8 +70,11 @@ final class FedByWrites extends Checker {
             boolean explained = feed.deadlineNanos <= allowedNanos(host);
             unexplainedNanos[host.index()] = explained ? 0 : feed.deadlineNanos;
         } else if (effect instanceof Effect.SendHeartbeat) {
-            noteRule2(host);
-            ruledLiveset[host.index()] = host.published().sr2 ? host.published().liveset : 0;
+            noteEchoes(host);
+            boolean livesByEchoes = pool.config().mode() == PoolConfig.Mode.INTEROP
+                    ? host.published().sr2
+                    : HostSet.contains(host.published().liveset, host.index());
+            echoingLiveset[host.index()] = livesByEchoes ? host.published().liveset : 0;
             explain(host);
         }
     }
@@ -82,25 +85,25 @@ final class FedByWrites extends Checker {
             unexplainedNanos[host.index()] = 0;
             if (excess > 0) {
                 violated(host.name() + " feeds its watchdog " + excess / 1_000_000
-                        + " ms further than its last section write, or under rule 2 its peers, allow");
+                        + " ms further than its last section write, or the echoes of its peers, allow");
             }
         }
     }
 
-    private void noteRule2(SimHost host) {
-        long liveset = ruledLiveset[host.index()];
+    private void noteEchoes(SimHost host) {
+        long liveset = echoingLiveset[host.index()];
         if (liveset != 0) {
-            ruledNanos[host.index()] = Math.max(ruledNanos[host.index()], heardByAllNanos(host, liveset));
+            echoedNanos[host.index()] = Math.max(echoedNanos[host.index()], heardByAllNanos(host, liveset));
         }
     }
 
     private long allowedNanos(SimHost host) {
-        noteRule2(host);
+        noteEchoes(host);
         if (host.config().policy() == PoolConfig.Policy.MAJORITY
                 && !host.config().edition().diskOnly()) {
-            ruledNanos[host.index()] = Math.max(ruledNanos[host.index()], heardByMajorityNanos(host));
+            echoedNanos[host.index()] = Math.max(echoedNanos[host.index()], heardByMajorityNanos(host));
         }
-        long proven = Math.max(landedNanos[host.index()], ruledNanos[host.index()]);
+        long proven = Math.max(landedNanos[host.index()], echoedNanos[host.index()]);
         return proven + host.timings().statefileWatchdogTimeoutNanos();
     }
 

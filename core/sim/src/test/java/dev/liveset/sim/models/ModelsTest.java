@@ -27,7 +27,18 @@ class ModelsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"silence", "lock", "claims", "moves", "removal", "editions", "rebuild", "departure", "majority"})
+            strings = {
+                "silence",
+                "echoes",
+                "lock",
+                "claims",
+                "moves",
+                "removal",
+                "editions",
+                "rebuild",
+                "departure",
+                "majority"
+            })
     void shouldExpectACounterExampleForEveryRule(String model) throws IOException {
         Matcher rules =
                 Pattern.compile("mtype = \\{([^}]*)}").matcher(Files.readString(Spin.MODELS.resolve(model + ".pml")));

@@ -76,8 +76,8 @@ final class SilenceMapping implements Mapping {
         }
         onlineNanos = quorum.online() ? Math.min(onlineNanos, nowNanos) : onlineNanos;
         onLiveset(quorum.online() ? quorum.currentLiveset() : liveset);
-        if (quorum.sr2()) {
-            add("rule-2", HostSet.without(liveset, config.self()));
+        if (isStrict() ? quorum.online() : quorum.sr2()) {
+            add("by-echoes", HostSet.without(liveset, config.self()));
         }
         for (Effect effect : effects) {
             if (effect instanceof Effect.WriteSection write) {
@@ -89,6 +89,10 @@ final class SilenceMapping implements Mapping {
                 add("FEED", -age(feed.deadlineNanos), timeoutMicros + ROUNDING_MICROS);
             }
         }
+    }
+
+    private boolean isStrict() {
+        return config.pool().mode() == PoolConfig.Mode.STRICT;
     }
 
     private void onPacket(long nowNanos, HeartbeatMessage beat) {
@@ -109,7 +113,7 @@ final class SilenceMapping implements Mapping {
             echoing[host] = beat.incarnation;
             add("echoing", host, Wide.of(beat.incarnation));
         }
-        if (beat.sr2 && sentNanos.containsKey(beat.heardEcho[config.self()])) {
+        if ((isStrict() || beat.sr2) && sentNanos.containsKey(beat.heardEcho[config.self()])) {
             add("echo", host, age(sentNanos.get(beat.heardEcho[config.self()])));
         }
     }
