@@ -18,6 +18,7 @@ public final class LossMeter {
     /** A peer that is this many packets behind has missed some; fewer may be on their way. */
     private static final int BEHIND = 3;
 
+    private final long intervalNanos;
     private final long lateNanos;
     private final long[] incarnation = new long[HostSet.MAX_HOSTS];
     private final long[] newest = new long[HostSet.MAX_HOSTS];
@@ -28,6 +29,11 @@ public final class LossMeter {
     /** For each host, which of its last 32 packets showed that it had missed this host's latest ones. */
     private final int[] deaf = new int[HostSet.MAX_HOSTS];
 
+    /** For each host, how many of the bits in {@link #taken} stand for packets that it has sent, up to 32. */
+    private final int[] counted = new int[HostSet.MAX_HOSTS];
+
+    private long listeningNanos = Long.MAX_VALUE / 2;
+    private long unfit;
     private long lossy;
     private long asking;
     /**
@@ -40,7 +46,18 @@ public final class LossMeter {
 
     /** Creates a meter for hosts that send heartbeats at the given interval. */
     public LossMeter(long heartbeatIntervalNanos) {
+        intervalNanos = heartbeatIntervalNanos;
         lateNanos = 5 * heartbeatIntervalNanos / 2;
+    }
+
+    /** Records that this host has sent a heartbeat. From the first one on, it receives all that reach it. */
+    public void onSent(long nowNanos) {
+        listeningNanos = Math.min(listeningNanos, nowNanos);
+    }
+
+    /** Returns the hosts that have lost more than two thirds of their recent packets to this host. */
+    public long unfit() {
+        return unfit;
     }
 
     /** Records an accepted packet. A packet from xhad has no trailer and therefore reveals nothing about losses. */
@@ -53,10 +70,15 @@ public final class LossMeter {
         long missed = beat.longSequence - newest[host];
         if (beat.incarnation != incarnation[host]) {
             incarnation[host] = beat.incarnation;
+            // Earlier packets were lost only if this host was listening when they were sent.
+            missed = Math.max(1, Math.min(beat.longSequence, (nowNanos - listeningNanos) / intervalNanos));
             taken[host] = -1L;
-        } else {
-            taken[host] = missed < Long.SIZE ? taken[host] << missed | 1 : 1;
+            counted[host] = 0;
         }
+        taken[host] = missed < Long.SIZE ? taken[host] << missed | 1 : 1;
+        counted[host] = (int) Math.min(Integer.SIZE, counted[host] + missed);
+        boolean isUnfit = 3 * Long.bitCount(taken[host] << -counted[host]) < counted[host];
+        unfit = isUnfit ? HostSet.with(unfit, host) : HostSet.without(unfit, host);
         newest[host] = beat.longSequence;
         boolean loses = Long.SIZE - Long.bitCount(taken[host]) >= MANY;
         lossy = loses ? HostSet.with(lossy, host) : HostSet.without(lossy, host);

@@ -1,5 +1,6 @@
 package dev.liveset.heartbeat;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,8 +17,12 @@ class LossMeterTest {
     private long sequence;
 
     private void comes(boolean asks) {
+        comes(1, asks);
+    }
+
+    private void comes(int host, boolean asks) {
         HeartbeatMessage beat = new HeartbeatMessage();
-        beat.hostIndex = 1;
+        beat.hostIndex = host;
         beat.trailer = true;
         beat.incarnation = 7;
         beat.longSequence = sequence;
@@ -86,6 +91,61 @@ class LossMeterTest {
         beat.longSequence = 1;
         meter.onAccepted(now, beat);
         assertFalse(meter.wantsMore(now, HOST_1));
+    }
+
+    /** Hosts 1 and 2 send 40 packets, of which every {@code n}th arrives. */
+    private void arrive(int nthOfHost1, int nthOfHost2) {
+        for (int i = 1; i <= 40; i++) {
+            now += BEAT;
+            sequence++;
+            if (i % nthOfHost1 == 0) {
+                comes(1, false);
+            }
+            if (i % nthOfHost2 == 0) {
+                comes(2, false);
+            }
+        }
+    }
+
+    @Test
+    void shouldBlameItsOwnCardOnlyIfEveryOneOfSeveralLinksLosesPackets() {
+        arrive(4, 1);
+        assertFalse(meter.isLossyWithAll(now, 0b110, 10 * BEAT));
+        assertFalse(meter.isLossyWithAll(now, HOST_1, 10 * BEAT), "one link has two ends");
+        assertTrue(meter.isLossyWithAll(now + 10 * BEAT, 0b110, 10 * BEAT), "host 2 is not heard at all");
+        arrive(4, 4);
+        assertTrue(meter.isLossyWithAll(now, 0b110, 10 * BEAT));
+        assertTrue(meter.isMostlyDeaf(now, 0b110, 10 * BEAT));
+    }
+
+    @Test
+    void shouldSeeInTheEchoesThatItsOwnPacketsAreLost() {
+        arrive(1, 1);
+        for (int behind = 0; behind < 10; behind++) {
+            assertEquals(behind == 9, meter.isLossyWithAll(now, 0b110, BEAT));
+            meter.onEcho(1, behind);
+            meter.onEcho(2, behind);
+        }
+        assertFalse(meter.isMostlyDeaf(now, 0b110, BEAT));
+    }
+
+    @Test
+    void shouldFindAHostUnfitFromItsFirstPacketIfTheEarlierOnesWereLost() {
+        meter.onSent(now);
+        now += 10 * BEAT;
+        sequence = 10;
+        comes(false);
+        assertEquals(HOST_1, meter.unfit());
+        send(4, 0);
+        assertEquals(0, meter.unfit());
+    }
+
+    @Test
+    void shouldNotCountPacketsAsLostThatWereSentBeforeItListened() {
+        meter.onSent(now);
+        sequence = 1_000;
+        send(1, 0);
+        assertEquals(0, meter.unfit());
     }
 
     @Test

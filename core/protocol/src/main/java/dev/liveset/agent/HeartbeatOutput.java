@@ -29,6 +29,9 @@ final class HeartbeatOutput {
     /** The master at the last step, or -1. Always -1 beside xhad. */
     private int master = -1;
 
+    /** The hosts that the last section agrees to remove from the pool. */
+    private long toRemove;
+
     HeartbeatOutput(AgentParts parts) {
         beats = parts.beats;
         statefile = parts.statefile;
@@ -70,10 +73,11 @@ final class HeartbeatOutput {
         if (write != null) {
             publisher.fill(write.section, nowNanos);
             changes.beforeWrite(write.section);
-            joins.refuseJoins(changes.hostsToRemove());
+            toRemove = changes.hostsToRemove();
             effects.add(write);
             lease.writeBegins(write.section);
         }
+        joins.refuseJoins(toRemove | packets.unfit());
         if (statefile.isReadDue()) {
             changes.beforeRead();
         }

@@ -75,6 +75,7 @@ final class PacketIntake {
         System.arraycopy(heardEcho, 0, beat.heardEcho, 0, heardEcho.length);
         beat.wantsMore = losses.wantsMore(nowNanos, otherMembers());
         latestEcho = HeartbeatMessage.echo(beat.incarnation, beat.longSequence);
+        losses.onSent(nowNanos);
         lease.beatSent(nowNanos, beat.longSequence);
     }
 
@@ -91,6 +92,11 @@ final class PacketIntake {
     /** Returns {@link NetworkSigns#MOSTLY_DEAF} if most packets from every other member are being lost, or else 0. */
     int signs(long nowNanos) {
         return losses.isMostlyDeaf(nowNanos, otherMembers(), quietNanos) ? NetworkSigns.MOSTLY_DEAF : 0;
+    }
+
+    /** Returns the hosts whose link to this host would soon time out if both were members. */
+    long unfit() {
+        return pool.mode() == PoolConfig.Mode.STRICT ? losses.unfit() : HostSet.EMPTY;
     }
 
     /** Empty in interop pools, because extra heartbeats would change how quickly a joining xhad becomes master. */

@@ -223,7 +223,8 @@ final class StartCriteria {
             return RuleBranch.START_TAKEN_BY_LOWEST;
         }
         // Another starting host may be cut off for good. Only xhad lets it keep this host out.
-        if (HostSet.isSubset(besideXhad ? state.sfdomain : running, state.hbdomain) && running != 0) {
+        if (HostSet.isSubset(besideXhad ? state.sfdomain : running, state.hbdomain & ~state.unwelcome)
+                && running != 0) {
             stage = Stage.JOINING;
             propose(running);
         } else if (timeout) {

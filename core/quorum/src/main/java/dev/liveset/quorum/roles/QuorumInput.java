@@ -38,7 +38,10 @@ public interface QuorumInput {
      */
     boolean confirmOff(long nowNanos, int host);
 
-    /** Sets the hosts that a change is about to remove from the pool. Their requests to join are not accepted. */
+    /**
+     * Sets the hosts that a change is about to remove from the pool, or whose packets are mostly lost. Their requests to
+     * join are not accepted, and a starting host does not join them.
+     */
     void refuseJoins(long hosts);
 
     /** Sets the members without the statefile whose answer this host is waiting for as master. */
