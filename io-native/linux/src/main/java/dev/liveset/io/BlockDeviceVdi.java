@@ -44,7 +44,6 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
 
     private final Path name;
     private final SameDevice same;
-    private final long sizeBytes;
     private final BufferAddresses addresses = new BufferAddresses();
     private final String readText;
     private final String writeText;
@@ -53,6 +52,7 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
     private final Transfer writing;
     private final Runnable release;
     private final AtomicInteger state = new AtomicInteger(IDLE);
+    private long sizeBytes;
 
     BlockDeviceVdi(
             Path name,
@@ -171,8 +171,10 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
         }
     }
 
+    /** Returns the present size, because the disk may have been enlarged for more hosts. */
     @Override
     public long sizeBytes() {
+        sizeBytes = Math.max(sizeBytes, same.sizeBytes());
         return sizeBytes;
     }
 
@@ -223,7 +225,7 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
             throw new ClosedChannelException();
         }
         try {
-            if (offset > sizeBytes - buffer.remaining()) {
+            if (offset > sizeBytes - buffer.remaining() && offset > sizeBytes() - buffer.remaining()) {
                 throw new IOException(
                         name + " has " + sizeBytes + " bytes, too short for " + buffer.remaining() + " at " + offset);
             }

@@ -57,6 +57,12 @@ final class SameDevice {
         }
     }
 
+    /** Returns the present size of the opened disk, or 0 if the kernel does not tell it. */
+    long sizeBytes() {
+        String sectors = read(opened, "size");
+        return sectors.matches("[0-9]{1,15}") ? Long.parseLong(sectors) * 512 : 0; // Whatever the disk's own sectors.
+    }
+
     /** A missing path proves nothing: links are sometimes recreated, and I/O to a disk that is gone fails anyway. */
     private boolean pointsToOtherDisk() {
         String now = number(path);

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
@@ -156,6 +157,19 @@ class BlockDeviceVdiTest {
             } finally {
                 LoopDevice.run("blockdev", "--setrw", loop.path().toString()); // Or the next file would have it too.
             }
+        }
+    }
+
+    @Test
+    void shouldUseTheRoomOfADiskThatWasEnlarged() throws Exception {
+        Path backing = directory.resolve("disk");
+        try (LoopDevice loop = LoopDevice.create(backing, SIZE);
+                BlockDeviceVdi vdi = BlockDeviceVdi.open(loop.path())) {
+            Files.write(backing, new byte[SECTOR], StandardOpenOption.APPEND);
+            assertEquals(
+                    "", LoopDevice.run("losetup", "--set-capacity", loop.path().toString()));
+            vdi.write(SIZE, ByteBuffer.allocate(SECTOR));
+            assertEquals(SIZE + SECTOR, vdi.sizeBytes());
         }
     }
 
