@@ -2,8 +2,14 @@ package dev.liveset.examples.pool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.LivesetException;
+import dev.liveset.daemon.commands.Handover;
+import dev.liveset.daemon.config.PoolFile;
+import dev.liveset.daemon.control.ControlClient;
+import dev.liveset.daemon.control.Reply;
 import dev.liveset.examples.CliPool;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +65,18 @@ class HandoverIT {
         hosts.end();
     }
 
+    private void suspendAsASlowSuccessorWould(String host) {
+        Path state = directory.resolve(host);
+        String digest =
+                Handover.digest(PoolFile.read(directory.resolve("pool.conf")).pool());
+        Reply ready = ControlClient.ask(state, List.of("host", Handover.READY, digest));
+        assertEquals(0, ready.code(), ready::text);
+        // The process ends without an answer.
+        assertThrows(
+                LivesetException.class,
+                () -> ControlClient.ask(state, List.of("host", Handover.NOW, Handover.SUSPEND)));
+    }
+
     @Test
     void shouldLetTheVmRunOnWhateverHappensToTheAgents() throws Exception {
         List<String> first = hosts.instances();
@@ -69,6 +87,12 @@ class HandoverIT {
 
         hosts.done("liveset host restart --state-dir beta --by 'begin beta'");
         assertEquals(first, hosts.instances(), "after a restart");
+
+        suspendAsASlowSuccessorWould("beta");
+        hosts.await("liveset status --state-dir alpha", text -> text.matches("(?s).*beta +suspended.*"));
+        hosts.done("begin beta");
+        hosts.await("liveset status --state-dir beta", text -> text.contains("3 of 3 hosts online"));
+        assertEquals(first, hosts.instances(), "after a slow restart");
 
         CliPool.Answer misspelt =
                 hosts.type("liveset host --config pool.conf --name beta --state-dir beta --vm-program /no/such");

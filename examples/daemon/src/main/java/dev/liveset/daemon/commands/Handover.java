@@ -5,6 +5,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.member.Member;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,6 +17,9 @@ public final class Handover {
     public static final String READY = "hand-over";
 
     public static final String NOW = "end-now";
+
+    /** The argument of {@link #NOW} from a successor that may not take the watchdog over in time. */
+    public static final String SUSPEND = "suspend";
 
     /**
      * A request that the successor answers once its agent has joined or failed. The agent must start before the watchdog
@@ -49,8 +53,11 @@ public final class Handover {
             if (System.nanoTime() - readyUntilNanos >= 0) {
                 return Reply.refused("The handover was not prepared, or has expired.");
             }
-            return Replies.to(
-                    member.handOver().thenRun(() -> Runtime.getRuntime().halt(0)), any -> Reply.done(""));
+            // A watchdog that cannot be stopped leaves only the handover.
+            CompletableFuture<Void> ended = words.contains(SUSPEND)
+                    ? member.suspend().exceptionallyCompose(refusal -> member.handOver())
+                    : member.handOver();
+            return Replies.to(ended.thenRun(() -> Runtime.getRuntime().halt(0)), any -> Reply.done(""));
         }
         if (words.size() != 3 || !words.get(2).equals(digest(member.config()))) {
             return Reply.refused("The running daemon has a different configuration, so a new process cannot take over"

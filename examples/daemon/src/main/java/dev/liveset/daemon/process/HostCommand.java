@@ -344,7 +344,7 @@ public final class HostCommand implements Callable<Integer> {
     private HostRun.Options takeOver(HostRun.Options options) throws IOException, InterruptedException {
         PoolConfig current = options.file().pool();
         boolean tookOver = !inLab
-                && Predecessor.end(stateDirectory, current, () -> {
+                && Predecessor.end(stateDirectory, current, watchdog != null, () -> {
                     options.check();
                     HostProcess.inPool(Member.builder().directory(stateDirectory), options.file(), options.keys())
                             .checkTakeover();

@@ -3,6 +3,7 @@ package dev.liveset.daemon.process;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
+import dev.liveset.agent.ReplacementRule;
 import dev.liveset.daemon.commands.Handover;
 import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
@@ -23,14 +24,17 @@ final class Predecessor {
      * Ends the running process of this host, and leaves its VMs running. Returns whether there was such a process.
      * Throws {@link LivesetException} with the reason when that process does not end.
      *
+     * @param resetsMachine whether a late takeover would reset the machine
      * @param prepare runs first, so that the pause is short; if it fails, the running process is left alone
      */
-    static boolean end(Path stateDirectory, PoolConfig pool, Preparation prepare)
+    static boolean end(Path stateDirectory, PoolConfig pool, boolean resetsMachine, Preparation prepare)
             throws IOException, InterruptedException {
         if (!ControlClient.isAnswered(stateDirectory)) {
             return false;
         }
+        long preparedNanos = System.nanoTime();
         prepare.run();
+        boolean suspends = resetsMachine && isSlow(System.nanoTime() - preparedNanos, pool);
         Reply ready = ControlClient.ask(stateDirectory, List.of("host", Handover.READY, Handover.digest(pool)));
         if (ready.code() != 0) {
             throw new LivesetException(Code.INVALID_LOCALHOST_STATE, ready.text());
@@ -38,7 +42,9 @@ final class Predecessor {
         ProcessIdentity identity = ProcessIdentity.of(Long.parseLong(ready.text()));
         Reply refusal = null;
         try {
-            refusal = ControlClient.ask(stateDirectory, List.of("host", Handover.NOW));
+            refusal = ControlClient.ask(
+                    stateDirectory,
+                    suspends ? List.of("host", Handover.NOW, Handover.SUSPEND) : List.of("host", Handover.NOW));
         } catch (LivesetException e) {
             // The process has ended without an answer, as it should.
         }
@@ -54,6 +60,11 @@ final class Predecessor {
             Thread.sleep(POLL_MILLIS);
         }
         return true;
+    }
+
+    /** The takeover takes about as long as its preparation did, and the load may yet grow. */
+    private static boolean isSlow(long preparationNanos, PoolConfig pool) {
+        return preparationNanos > ReplacementRule.takeoverLimitNanos(pool.timings()) / 3;
     }
 
     /** Work to be done before the running process is ended. */

@@ -10,10 +10,11 @@ import java.util.List;
 /** Starts VMs as ordinary processes, without the daemon's priority or its protection from the OOM killer. */
 final class VmLauncher {
     /**
-     * Resets the OOM score, or a VM would inherit this process's protection from the OOM killer. The priority of the
-     * agent's thread is not inherited.
+     * Resets the OOM score and a negative nice value, which a VM would inherit from this process. The real-time priority of
+     * the agent's thread is not inherited.
      */
-    private static final String ORDINARY = "echo 0 2>/dev/null >/proc/self/oom_score_adj; exec ";
+    private static final String ORDINARY =
+            "echo 0 2>/dev/null >/proc/self/oom_score_adj; n=$(nice); exec nice -n $((n < 0 ? -n : 0)) ";
 
     private final String prefix;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
@@ -62,6 +63,22 @@ class ProgramHypervisorTest {
     private static String[] stat(long pid) throws IOException {
         String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
         return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // The nice value belongs to the thread.
+    void shouldNotPassTheDaemonsNiceValueOnToAVm() throws Exception {
+        String thread = Files.readSymbolicLink(Path.of("/proc/thread-self"))
+                .getFileName()
+                .toString();
+        assumeTrue(new ProcessBuilder("renice", "-5", "-p", thread).start().waitFor() == 0, "needs root");
+        Path log = directory.resolve("log");
+        assertEquals(
+                0,
+                new VmLauncher(false)
+                        .launch(List.of("nice"), "UNUSED", directory, log)
+                        .waitFor());
+        assertEquals("0\n", Files.readString(log));
     }
 
     @Test
