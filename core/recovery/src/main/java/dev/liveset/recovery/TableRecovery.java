@@ -149,7 +149,11 @@ public final class TableRecovery implements VmRecovery {
             check.advance(view, actions);
             rules.hit(follower.advance(view, actions));
             rules.hit(master.advance(view, actions));
-            ledger.converge(view, check.isVerified(), actions);
+            ledger.converge(
+                    view,
+                    check.isVerified(),
+                    drain.isShuttingDown(ledger.table().table(), view),
+                    actions);
             hostMonitor.advance(view, actions);
             drain.follow(ledger.table().table(), view, check.isVerified(), own.hasPoolVms());
         } else if (gate.advance(view, actions)) {

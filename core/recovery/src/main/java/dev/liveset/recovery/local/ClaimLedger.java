@@ -43,6 +43,7 @@ public final class ClaimLedger {
     private int lastOrder;
 
     private LocalClaim[] lastOrderOf;
+    private boolean mayStart;
 
     public ClaimLedger(
             RecoverySettings settings,
@@ -91,8 +92,10 @@ public final class ClaimLedger {
      * Runs one pass.
      *
      * @param verified whether this host's manifest on disk matches what it last wrote
+     * @param shutsDown whether the machine is about to shut down, so that no VM may start on it
      */
-    public void converge(RecoveryView view, boolean verified, RecoveryActions actions) {
+    public void converge(RecoveryView view, boolean verified, boolean shutsDown, RecoveryActions actions) {
+        mayStart = !shutsDown;
         if (view.leaves) {
             list.pollWhileLeaving(view, actions);
         }
@@ -118,7 +121,7 @@ public final class ClaimLedger {
         own.noteForeignMemory(foreignMib);
         if (usable) {
             for (int i = table.nextGiven(0); i >= 0; i = table.nextGiven(i + 1)) {
-                permits.takeUp(table.table().vms().get(i), mayClaim, view, actions);
+                permits.takeUp(table.table().vms().get(i), mayClaim && mayStart, view, actions);
             }
         }
     }
@@ -448,7 +451,7 @@ public final class ClaimLedger {
                 && mayClaim
                 && (claim.start().wasTried() || !list.isSilent())
                 && claim.permit().epoch() == own.promisedEpoch();
-        if (!restart && !first) {
+        if (!mayStart || !restart && !first) {
             if (usable) {
                 calls.stop(claim, VmStop.Reason.UNDO, -1, view, actions);
             }

@@ -15,11 +15,15 @@ public final class DrainWatch {
     /** How long an empty host stays so that a VM that cannot start on its new host can come back. */
     private static final long MOVES_NANOS = 180_000_000_000L;
 
+    /** How long a reboot that was announced on this host counts without the master. The member repeats its command. */
+    private static final long ANNOUNCED_NANOS = 35_000_000_000L;
+
     private final RecoverySettings settings;
     private final WakeTime wake;
     private boolean letIn;
     private long letInOnlineNanos = RecoveryView.NEVER;
     private boolean toLeave;
+    private long announcedNanos = RecoveryView.NEVER;
     private long hadVmsNanos = RecoveryView.NEVER;
 
     public DrainWatch(RecoverySettings settings, WakeTime wake) {
@@ -42,6 +46,21 @@ public final class DrainWatch {
         } else if (operation instanceof Operation.Maintenance maintenance && maintenance.host() == settings.self()) {
             letIn = false;
         }
+        if (operation instanceof Operation.LeaveForReboot reboot && reboot.host() == settings.self()) {
+            announcedNanos = view.nowNanos;
+        } else if (operation instanceof Operation.HostOn on && on.host() == settings.self()) {
+            announcedNanos = RecoveryView.NEVER;
+        }
+    }
+
+    /** Whether this machine is about to shut down, even if the master does not know that yet. */
+    public boolean isShuttingDown(PoolTable table, RecoveryView view) {
+        return isMarkedForReboot(table.intent(), view) || view.nowNanos - announcedNanos < ANNOUNCED_NANOS;
+    }
+
+    private boolean isMarkedForReboot(PoolIntent intent, RecoveryView view) {
+        return intent.isRebooting(settings.self())
+                && intent.rebootStamp() == PoolIntent.stamp(intent.rebooting(), view.incarnation);
     }
 
     /**
@@ -60,8 +79,8 @@ public final class DrainWatch {
             letIn = inMaintenance && view.nowNanos - letInOnlineNanos < LET_IN_NANOS;
             wake.at(letInOnlineNanos + LET_IN_NANOS);
         }
-        boolean reboots = intent.isRebooting(settings.self())
-                && intent.rebootStamp() == PoolIntent.stamp(intent.rebooting(), view.incarnation);
+        boolean reboots = isMarkedForReboot(intent, view);
+        announcedNanos = reboots ? RecoveryView.NEVER : announcedNanos; // From now on, the table decides.
         toLeave = view.online && view.statefileUsable && answered && (inMaintenance && !letIn || reboots);
         hadVmsNanos = hasVms ? view.nowNanos : hadVmsNanos;
         if (toLeave && view.nowNanos - hadVmsNanos < MOVES_NANOS && hasOpenMove(table)) {

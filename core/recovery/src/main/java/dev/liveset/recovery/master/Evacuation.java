@@ -43,6 +43,9 @@ final class Evacuation {
     private static final long RETRY_PLACE_NANOS = 5_000_000_000L;
     private static final long RETRY_MOVE_NANOS = 60_000_000_000L;
     private static final long DEGRADED_NANOS = 15_000_000_000L;
+    /** A UPS tells its hosts to shut down within about five seconds of each other. */
+    private static final long GATHER_NANOS = 6_000_000_000L;
+
     private static final int NOWHERE = PlannerVm.NO_HOST;
 
     private record Question(HostDrain drain, HostDrain accepted, Optional<Targets> targets)
@@ -78,6 +81,9 @@ final class Evacuation {
 
     private final long[] degradedNanos = new long[HostSet.MAX_HOSTS];
     private long wereDegraded;
+    private long wereRebooting;
+    /** Until then, no VM leaves a rebooting host, because its destination may be about to shut down too. */
+    private long gatheredNanos;
 
     Evacuation(
             RecoverySettings settings,
@@ -98,6 +104,7 @@ final class Evacuation {
 
     void clear() {
         wereDegraded = HostSet.EMPTY;
+        wereRebooting = HostSet.EMPTY;
         attempts.clear();
     }
 
@@ -117,6 +124,7 @@ final class Evacuation {
 
     void advance(RecoveryView view, RecoveryActions actions) {
         long hosts = table.intent().draining() & view.liveset | degraded(view);
+        noteReboots(view);
         boolean isBusy = false;
         for (int place = next(0, hosts); place >= 0; place = next(place + 1, hosts)) {
             VmRecord record = table.at(place);
@@ -152,6 +160,16 @@ final class Evacuation {
             }
             due.clear();
         }
+    }
+
+    /** Plans again when another host announces a reboot, because it may have been the only destination. */
+    private void noteReboots(RecoveryView view) {
+        long rebooting = table.intent().rebooting();
+        if (!HostSet.isSubset(rebooting, wereRebooting)) {
+            gatheredNanos = view.nowNanos + GATHER_NANOS;
+            attempts.values().forEach(attempt -> attempt.retryNanos = view.nowNanos);
+        }
+        wereRebooting = rebooting;
     }
 
     /** If a VM is left behind, lets the VMs go where they have failed before. Returns whether to plan again. */
@@ -269,6 +287,9 @@ final class Evacuation {
             attempt.cold = false;
             wake.at(attempt.retryNanos);
             stays(record);
+        } else if (table.intent().isRebooting(record.assignment().host()) && view.nowNanos - gatheredNanos < 0) {
+            attempt.retryNanos = gatheredNanos;
+            wake.at(gatheredNanos);
         } else {
             attempt.to = to;
             Hold hold = needsRescue(record, view) ? Hold.RESCUE : attempt.cold ? Hold.COLD_MOVE : Hold.NONE;

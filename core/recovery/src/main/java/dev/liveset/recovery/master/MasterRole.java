@@ -45,6 +45,7 @@ public final class MasterRole {
     private final Rearming rearming;
     private final MaintenanceFlags maintenanceFlags;
     private final Evacuation evacuation;
+    private final Homes homes;
     private final Failback failback;
     private final FailureRecords failures;
     private final OrderedStops stops;
@@ -78,6 +79,7 @@ public final class MasterRole {
         migrations = new MigrationWatch(settings, table, assignmentFacts);
         vacantSlots = new SlotClearing(table, assignmentFacts);
         moves = new MoveDriver(settings, rules, table, assignmentFacts, failures);
+        homes = new Homes(table, assignmentFacts);
         restarts = new RestartPlanner(
                 settings,
                 planning,
@@ -227,6 +229,7 @@ public final class MasterRole {
             commandQueue.apply(view, actions);
         }
         if (planning.enter(Stage.MOVES)) {
+            homes.advance(view);
             moves.advance(view);
             vacantSlots.advance(view);
         }

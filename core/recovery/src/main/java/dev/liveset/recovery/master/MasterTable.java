@@ -184,6 +184,17 @@ public final class MasterTable {
         return isCurrent ? Integer.parseInt(note.substring(0, note.indexOf(':'))) : -1;
     }
 
+    /** Returns the VM's home, or -1; see {@link Homes}. */
+    int homeOf(VmRecord record) {
+        String note = notes(VmNote.HOME).get(record.vm());
+        for (int host = 0; note != null && host < settings.hostCount(); host++) {
+            if (note.equals(Integer.toString(host))) {
+                return host;
+            }
+        }
+        return -1;
+    }
+
     private static String idOf(Permit move) {
         return ":" + move.epoch() + ":" + move.sequence();
     }

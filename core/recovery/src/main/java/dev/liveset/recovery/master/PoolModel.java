@@ -79,6 +79,8 @@ final class PoolModel {
             int last = record.assignment() == null
                     ? lastHosts.getOrDefault(record.vm(), PlannerVm.NO_HOST)
                     : own.lastHost();
+            int home = table.homeOf(record);
+            last = home < 0 ? last : home;
             preferences.add(new VmPreference(
                     own.hosts(), own.together(), last < settings.hostCount() ? last : PlannerVm.NO_HOST));
         }

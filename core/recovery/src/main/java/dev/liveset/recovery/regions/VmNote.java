@@ -8,7 +8,9 @@ public enum VmNote {
     /** Where the VM has failed. */
     FAILED("failed"),
     /** The source of a move, which the assignment no longer names once the move has turned. */
-    FROM("from");
+    FROM("from"),
+    /** The index of the host that the VM had to leave for a reboot, until that host is back. */
+    HOME("home");
 
     private final String prefix;
 
