@@ -113,7 +113,7 @@ final class PendingFutures {
 
     boolean hasReadTable() {
         PoolStatus own = status;
-        return own != null && own.table().epoch() > 0;
+        return own != null && (own.table().epoch() > 0 || own.table().sequence() > 0);
     }
 
     /** Returns the status for the embedder. It has the predecessor's VMs until this agent has read them. */

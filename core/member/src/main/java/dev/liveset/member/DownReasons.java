@@ -194,6 +194,12 @@ final class DownReasons {
                     host,
                     name + "'s hypervisor does not report whether it is running",
                     "Check whether the hypervisor on " + name + " is hung.");
+        } else if (picture.isSuspended(host)) {
+            return new Reason(
+                    Code.VM_ON_SUSPENDED_HOST,
+                    host,
+                    "it was running when " + name + " was suspended",
+                    "Start Liveset on " + name + ".");
         }
         return new Reason(
                 Code.VM_ON_UNFENCED_HOST,

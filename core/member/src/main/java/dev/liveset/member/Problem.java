@@ -162,7 +162,11 @@ public final class Problem {
         /** The observer's hypervisor gave a warning within the last hour. */
         HYPERVISOR_WARNING("hypervisor-warning", Severity.WARNING, Scope.LOCAL, ""),
         /** The application has reported it; see {@link Member.Builder#problems}. */
-        APPLICATION("application", Severity.WARNING, Scope.LOCAL, "");
+        APPLICATION("application", Severity.WARNING, Scope.LOCAL, ""),
+        /** A host's member has stopped on purpose, so the VMs that run there are not protected. */
+        HOST_SUSPENDED("suspended", Severity.WARNING, Scope.POOL, "LIVESET"),
+        /** A VM was running when its host was suspended. Only {@link VmView#whyNotRunning} reports this. */
+        VM_ON_SUSPENDED_HOST(VM_STOPPED);
 
         private final String kind;
         private final Severity severity;

@@ -80,7 +80,14 @@ final class ProblemSearch {
     }
 
     private void host(HostView host) {
-        if (host.isLive() && !host.isTakenOut()) {
+        if (host.state() == HostView.State.SUSPENDED) {
+            add(
+                    Code.HOST_SUSPENDED,
+                    host,
+                    seen.of(host).sinceMillis(),
+                    host.name() + " is suspended. Its VMs may be running, but are not restarted if it fails.",
+                    "Start Liveset on " + host.name() + ". If the machine is off, confirm that.");
+        } else if (host.isLive() && !host.isTakenOut()) {
             silence(host);
             fitness(host);
         } else if (!host.isTakenOut()) {
@@ -129,7 +136,10 @@ final class ProblemSearch {
     private void fitness(HostView host) {
         String name = host.name();
         Manifest manifest = picture.manifest(host.index());
-        if (manifest != null && !manifest.armed() && !manifest.haOff()) {
+        if (manifest != null
+                && !manifest.armed()
+                && !manifest.haOff()
+                && !picture.table().haOff()) {
             add(
                     Code.HOST_UNARMED,
                     host,
@@ -209,6 +219,7 @@ final class ProblemSearch {
             found.add(DownReasons.gone(vm));
         } else if (vm.shouldRun() && view.knowsVmStates()) {
             vm.whyNotRunning()
+                    .filter(why -> why.code() != Code.VM_ON_SUSPENDED_HOST)
                     .ifPresent(
                             why -> found.add(why.withSince(seen.failedStarts().getOrDefault(record.vm(), 0L))));
         } else if (vm.isUp() && !record.desiredRunning() && vm.claim().permit().epoch() == 0) {

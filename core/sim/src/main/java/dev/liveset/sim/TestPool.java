@@ -75,6 +75,7 @@ public final class TestPool implements AutoCloseable {
         for (SimHost machine : run.pool().hosts()) {
             ApplicationHost application = new ApplicationHost(
                     machine, member -> configure(hosts.get(machine.index()), member), this::awaitDone);
+            application.onShutdown(() -> evacuate(hosts.get(machine.index())));
             applications.add(application);
             hosts.add(new TestHost(this, machine, application));
         }
@@ -207,8 +208,8 @@ public final class TestPool implements AutoCloseable {
     }
 
     /**
-     * Sets how your own scheduler moves its VMs off a host. The {@linkplain #pairs matrix} calls this before it shuts the
-     * host down, because a host that still has VMs refuses to leave.
+     * Sets how your own scheduler moves its VMs off a host. It is called before {@code reboot} and {@code switch-off},
+     * also in the {@linkplain #pairs matrix}, because a host that still has VMs refuses to leave.
      */
     public TestPool beforeShutdown(Consumer<TestHost> evacuate) {
         evacuation = Objects.requireNonNull(evacuate, "evacuate");
