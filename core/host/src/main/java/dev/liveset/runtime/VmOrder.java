@@ -1,5 +1,6 @@
 package dev.liveset.runtime;
 
+import dev.liveset.Internal;
 import dev.liveset.recovery.CommandResult;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,17 @@ public final class VmOrder {
     VmOrder(CompletableFuture<CommandResult> written, Function<Duration, CompletableFuture<CommandResult>> end) {
         this.written = written;
         this.end = end;
+    }
+
+    /**
+     * Creates an order that another process carries out.
+     *
+     * @hidden
+     */
+    @Internal
+    public static VmOrder of(
+            CompletableFuture<CommandResult> written, Function<Duration, CompletableFuture<CommandResult>> end) {
+        return new VmOrder(written, end);
     }
 
     /**

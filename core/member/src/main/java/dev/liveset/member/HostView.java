@@ -13,8 +13,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A host in a {@link PoolView}. Immutable. Compare hosts of different views by their {@link #id}. */
 @NullMarked
@@ -43,13 +43,60 @@ public final class HostView {
         SUSPENDED
     }
 
-    private final PoolPicture picture;
-    private final int index;
+    /**
+     * All that a view says about a host, apart from its VMs.
+     *
+     * @param index the host's slot in the pool
+     * @param armed null if the host's record could not be read, and {@code memoryMib} is then -1
+     * @param heartbeatAgeMillis -1 for never, as is {@code statefileAgeMillis}
+     */
+    record Facts(
+            int index,
+            HostConfig config,
+            State state,
+            boolean isLive,
+            boolean isMaster,
+            boolean isTakenOut,
+            boolean isInMaintenance,
+            boolean isCordoned,
+            boolean isDegraded,
+            @Nullable Boolean armed,
+            String rack,
+            Map<String, String> settings,
+            long memoryMib,
+            int heartbeatAgeMillis,
+            int statefileAgeMillis,
+            boolean supportsMaintenance) {
+
+        static Facts of(PoolPicture picture, int index) {
+            Manifest manifest = picture.manifest(index);
+            return new Facts(
+                    index,
+                    picture.pool().host(index),
+                    stateOf(picture, index),
+                    picture.isIn(index),
+                    picture.status().master() == index,
+                    picture.isOff(index),
+                    picture.intent().isInMaintenance(index),
+                    picture.isCordoned(index),
+                    picture.fitness(index).degraded(),
+                    manifest == null ? null : manifest.armed(),
+                    picture.table().hostAttributes(index).get(Attribute.RACK),
+                    VmView.settings(picture.table().hostAttributes(index), picture.pool()),
+                    picture.memoryMib(index),
+                    picture.heartbeatAgeMillis(index),
+                    picture.statefileAgeMillis(index),
+                    !HostView.lacks(manifest, Capabilities::followsIntent));
+        }
+    }
+
+    private final PoolView pool;
+    private final Facts facts;
     private final List<VmView> vms;
 
-    HostView(PoolPicture picture, int index, List<VmView> vms) {
-        this.picture = picture;
-        this.index = index;
+    HostView(PoolView pool, Facts facts, List<VmView> vms) {
+        this.pool = pool;
+        this.facts = facts;
         this.vms = List.copyOf(vms);
     }
 
@@ -70,12 +117,16 @@ public final class HostView {
 
     /** Returns the host's state. */
     public State state() {
+        return facts.state;
+    }
+
+    private static State stateOf(PoolPicture picture, int index) {
         if (picture.isSuspended(index)) {
             return State.SUSPENDED;
-        } else if (isInMaintenance()) {
-            return isLive() ? State.ENTERING_MAINTENANCE : State.MAINTENANCE;
-        } else if (isTakenOut()) {
-            return isLive() ? State.LEAVING : State.SHUT_DOWN;
+        } else if (picture.intent().isInMaintenance(index)) {
+            return picture.isIn(index) ? State.ENTERING_MAINTENANCE : State.MAINTENANCE;
+        } else if (picture.isOff(index)) {
+            return picture.isIn(index) ? State.LEAVING : State.SHUT_DOWN;
         } else if (!picture.status().online() && index != picture.status().host()) {
             return State.UNKNOWN;
         }
@@ -88,52 +139,52 @@ public final class HostView {
 
     /** Returns whether the host is in the liveset. One that is not may still be running VMs. */
     public boolean isLive() {
-        return picture.isIn(index);
+        return facts.isLive;
     }
 
     /** Returns whether the host is the master. */
     public boolean isMaster() {
-        return picture.status().master() == index;
+        return facts.isMaster;
     }
 
     /** Returns whether the host has left the pool on purpose, or is leaving it. */
     public boolean isTakenOut() {
-        return picture.isOff(index);
+        return facts.isTakenOut;
     }
 
     /** Returns whether the host is in maintenance, or is entering it. */
     public boolean isInMaintenance() {
-        return picture.intent().isInMaintenance(index);
+        return facts.isInMaintenance;
     }
 
     /** Returns whether an operator has closed the host to new VMs. */
     public boolean isCordoned() {
-        return picture.isCordoned(index);
+        return facts.isCordoned;
     }
 
     /** Returns whether the host fails its health check. */
     public boolean isDegraded() {
-        return picture.fitness(index).degraded();
+        return facts.isDegraded;
     }
 
     /** Returns whether the host last recorded an armed watchdog. Empty if its record could not be read. */
     public Optional<Boolean> armed() {
-        return Optional.ofNullable(picture.manifest(index)).map(Manifest::armed);
+        return Optional.ofNullable(facts.armed);
     }
 
     /** Returns the name of the host's rack, or an empty string. */
     public String rack() {
-        return picture.table().hostAttributes(index).get(Attribute.RACK);
+        return facts.rack;
     }
 
     /** Returns the optional settings that are set, by their {@link Attribute#key}. */
     public Map<String, String> settings() {
-        return VmView.settings(picture.table().hostAttributes(index), picture);
+        return facts.settings;
     }
 
     /** Returns the memory that the host has for VMs. Empty if its record could not be read. */
     public OptionalLong memoryMib() {
-        return picture.manifest(index) == null ? OptionalLong.empty() : OptionalLong.of(picture.memoryMib(index));
+        return facts.memoryMib < 0 ? OptionalLong.empty() : OptionalLong.of(facts.memoryMib);
     }
 
     /** Returns the memory of the host's {@link #vms}. */
@@ -146,23 +197,23 @@ public final class HostView {
         return vms;
     }
 
-    /** Returns those of its VMs that the other hosts could not take, for lack of memory or because of a rule. */
+    /**
+     * Returns those of its VMs that the other hosts could not take, for lack of memory or because of a rule. This needs a
+     * plan of its own, so a {@link PoolClient}'s view asks its host again.
+     */
     public List<VmView> unmovableVms() {
-        Set<UUID> stuck = picture.placesWithout(index).entrySet().stream()
-                .filter(place -> place.getValue() < 0)
-                .map(place -> place.getKey().vm().uuid())
-                .collect(Collectors.toSet());
+        Set<UUID> stuck = pool.explanations().unmovable(this);
         return vms.stream().filter(vm -> stuck.contains(vm.id())).toList();
     }
 
     /** Returns the time since the observer last heard this host, if it ever has. */
     public Optional<Duration> heartbeatAge() {
-        return age(picture.heartbeatAgeMillis(index));
+        return age(facts.heartbeatAgeMillis);
     }
 
     /** Returns the time since the observer last saw this host write to the statefile, if it ever has. */
     public Optional<Duration> statefileAge() {
-        return age(picture.statefileAgeMillis(index));
+        return age(facts.statefileAgeMillis);
     }
 
     private static Optional<Duration> age(int millis) {
@@ -171,21 +222,28 @@ public final class HostView {
 
     /** Returns false for a host of release 0.1.0, which can be taken out of the pool only on its own machine. */
     public boolean supportsMaintenance() {
-        return !lacks(Capabilities::followsIntent);
+        return facts.supportsMaintenance;
     }
 
     /** False if the host's manifest is not known. */
     boolean lacks(Predicate<Capabilities> capability) {
-        Manifest manifest = picture.manifest(index);
+        return lacks(pool.picture().manifest(facts.index), capability);
+    }
+
+    private static boolean lacks(@Nullable Manifest manifest, Predicate<Capabilities> capability) {
         return manifest != null && manifest.incarnation() > 0 && !capability.test(Capabilities.of(manifest));
     }
 
+    Facts facts() {
+        return facts;
+    }
+
     int index() {
-        return index;
+        return facts.index;
     }
 
     HostConfig config() {
-        return picture.pool().host(index);
+        return facts.config;
     }
 
     @Override

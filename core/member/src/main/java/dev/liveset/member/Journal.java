@@ -1,26 +1,19 @@
 package dev.liveset.member;
 
-import dev.liveset.HostId;
 import dev.liveset.Internal;
-import dev.liveset.PoolConfig;
-import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalFiles;
 import dev.liveset.member.journal.JournalLog;
-import dev.liveset.member.journal.JournalStore;
-import dev.liveset.member.supervisor.PoolEditor;
-import dev.liveset.member.supervisor.RunningAgent;
-import dev.liveset.member.supervisor.Supervisor;
-import dev.liveset.member.support.Chore;
 import dev.liveset.member.support.LocalFiles;
 import dev.liveset.runtime.ToldVerdict;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -31,25 +24,43 @@ import org.jspecify.annotations.NullMarked;
  * {@linkplain Member.Builder#directory directory}. A reader that has missed events gets one of the type
  * {@link JournalEvent.Type#GAP}. The journal and its listeners stay valid across changes of the pool.
  *
- * <p>Thread-safe. The first call may wait for the local disk.
+ * <p>Thread-safe. The first call may wait for the local disk, and each call of a {@link PoolClient} waits for its host.
  */
 @NullMarked
 public final class Journal {
-    private final JournalStore store;
-    private final MemberWorld world;
-    private final Supervisor supervisor;
-    private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
+    /** Where the events come from: a member's own store, or a client's host. {@link Journal} documents the methods. */
+    interface Source {
+        List<JournalEvent> history();
 
-    Journal(JournalStore store, MemberWorld world, Supervisor supervisor) {
-        this.store = store;
-        this.world = world;
-        this.supervisor = supervisor;
-        store.watch(() -> subscriptions.forEach(subscription -> subscription.delivery.request()));
+        List<JournalEvent> history(UUID hostOrVm);
+
+        List<ToldVerdict> verdicts(UUID host);
+
+        List<Problem> openProblems();
+
+        List<JournalEvent> after(long position);
+
+        long position();
+
+        /**
+         * Passes the events after the position to the listener, on the executor and one at a time, while it is wanted.
+         *
+         * @param position empty for the events from now on
+         */
+        void follow(OptionalLong position, JournalListener listener, Executor executor, BooleanSupplier isWanted);
+    }
+
+    private final Source source;
+    /** Each listener that is added, with a mark of that addition. */
+    private final Map<Object, JournalListener> listeners = new ConcurrentHashMap<>();
+
+    Journal(Source source) {
+        this.source = source;
     }
 
     /** Returns all events, oldest first, in the order that all hosts agree on. If any is missing, a gap comes first. */
     public List<JournalEvent> history() {
-        return events(store.log().history());
+        return source.history();
     }
 
     /**
@@ -57,33 +68,17 @@ public final class Journal {
      * pool that were given there, and nothing about its VMs.
      */
     public List<JournalEvent> history(UUID hostOrVm) {
-        PoolConfig pool = supervisor.pool();
-        int index = pool == null ? -1 : PoolEditor.placeOf(pool, HostId.of(hostOrVm));
-        // Release 0.2.0 stored only a host's name.
-        return history().stream()
-                .filter(event -> event.vm()
-                        .or(event::host)
-                        .or(() -> event.recordedBy().filter(any -> event instanceof JournalEvent.CommandEvent))
-                        .map(hostOrVm::equals)
-                        .orElse(index >= 0
-                                && event.hostName().equals(pool.host(index).name())))
-                .toList();
+        return source.history(hostOrVm);
     }
 
     /** Returns the protocol's latest decisions about a host, newest first. This evidence is not copied between hosts. */
     public List<ToldVerdict> verdicts(UUID host) {
-        RunningAgent agent = supervisor.agent();
-        return agent == null || PoolEditor.placeOf(agent.pool(), HostId.of(host)) < 0
-                ? List.of()
-                : agent.host().why(HostId.of(host));
+        return source.verdicts(host);
     }
 
     /** Returns the problems that were raised and have not ended, including those that only another host can see. */
     public List<Problem> openProblems() {
-        return store.log().states().values().stream()
-                .filter(state -> state.type() == JournalEvent.Type.PROBLEM_RAISED)
-                .map(ProblemChanges::problemIn)
-                .toList();
+        return source.openProblems();
     }
 
     /** Returns the failures of hosts that were running VMs, oldest first. */
@@ -91,17 +86,8 @@ public final class Journal {
         return Failover.in(history());
     }
 
-    /** Returns the summary of a failover after which the host has not come back, or an empty string. */
-    String lastFailover(UUID host) {
-        JournalEntry state = store.log().state("host " + host);
-        if (state == null || state.type() != JournalEvent.Type.HOST_FAILED) {
-            return "";
-        }
-        return failovers().stream()
-                .filter(failover -> failover.failure().entry.equals(state))
-                .map(Failover::summary)
-                .findFirst()
-                .orElse("");
+    long position() {
+        return source.position();
     }
 
     /**
@@ -111,7 +97,7 @@ public final class Journal {
      * @param position 0 for the beginning, or the {@link JournalEvent#position} of the last event that you have handled
      */
     public List<JournalEvent> after(long position) {
-        return events(store.log().after(checked(position), world.wallClockMillis()));
+        return source.after(checked(position));
     }
 
     static List<JournalEvent> events(List<JournalLog.Positioned> entries) {
@@ -127,29 +113,31 @@ public final class Journal {
         return position;
     }
 
-    /** Adds a listener for the events from now on. It is called on a thread of the member. */
+    /** Adds a listener for the events from now on. It is called on a thread of the member or client. */
     public void addListener(JournalListener listener) {
         addListener(listener, Runnable::run);
     }
 
     /** Adds a listener that is called on your executor. Its calls never overlap, even in a pool of threads. */
     public void addListener(JournalListener listener, Executor executor) {
-        addListener(listener, executor, store.log().position());
+        add(listener, executor, OptionalLong.empty());
     }
 
     /** Adds a listener that first gets the events {@linkplain #after after a position}, such as one saved before a restart. */
     public void addListener(JournalListener listener, Executor executor, long position) {
-        Subscription added = new Subscription(
-                Objects.requireNonNull(listener, "listener"),
-                Objects.requireNonNull(executor, "executor"),
-                checked(position));
-        subscriptions.add(added);
-        added.delivery.request();
+        add(listener, executor, OptionalLong.of(checked(position)));
+    }
+
+    private void add(JournalListener listener, Executor executor, OptionalLong position) {
+        Objects.requireNonNull(executor, "executor");
+        Object mark = new Object();
+        listeners.put(mark, Objects.requireNonNull(listener, "listener"));
+        source.follow(position, listener, executor, () -> listeners.containsKey(mark));
     }
 
     /** Removes a listener, and returns whether it had been added. An event that is being delivered may still reach it. */
     public boolean removeListener(JournalListener listener) {
-        return subscriptions.removeIf(subscription -> subscription.listener.equals(listener));
+        return listeners.values().removeIf(listener::equals);
     }
 
     /**
@@ -160,33 +148,5 @@ public final class Journal {
     @Internal
     public static Map<UUID, String> vmNamesIn(Path directory) {
         return new JournalFiles(new LocalFiles(directory)).vmNames();
-    }
-
-    /** A listener has only a position and no queue, so a slow one cannot fill the memory. */
-    private final class Subscription {
-        final JournalListener listener;
-        final Chore delivery;
-        private long position;
-
-        Subscription(JournalListener listener, Executor executor, long position) {
-            this.listener = listener;
-            this.position = position;
-            delivery = new Chore(world, () -> 0, () -> CompletableFuture.runAsync(this::deliver, executor));
-        }
-
-        private void deliver() {
-            for (JournalEvent event : after(position)) {
-                if (!subscriptions.contains(this)) {
-                    return;
-                }
-                position = event.position();
-                try {
-                    listener.onEvent(event);
-                } catch (RuntimeException | Error e) {
-                    supervisor.remember("A journal listener threw", e);
-                    world.onFailure("A journal listener threw", e);
-                }
-            }
-        }
     }
 }

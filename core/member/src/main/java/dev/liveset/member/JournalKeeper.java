@@ -47,6 +47,7 @@ final class JournalKeeper {
     private final Supervisor supervisor;
     private final Views views;
     private final JournalStore store;
+    private final MemberJournal source;
     private final Journal journal;
     private final JournalLink link;
     private final Chore looking;
@@ -68,7 +69,8 @@ final class JournalKeeper {
         this.supervisor = supervisor;
         this.views = views;
         store = new JournalStore(world, settings.directory());
-        journal = new Journal(store, world, supervisor);
+        source = new MemberJournal(store, world, supervisor);
+        journal = new Journal(source);
         link = new JournalLink(store, world, this::online);
         looking = new Chore(world, () -> unlessEnded(lookPauseNanos()), this::look);
         scanning = new Chore(world, () -> unlessEnded(SCAN_NANOS), this::scan);
@@ -78,7 +80,7 @@ final class JournalKeeper {
     Journal journal() {
         if (isStarted.compareAndSet(false, true)) {
             store.watch(looking::request);
-            views.explainWith(journal::lastFailover);
+            views.explainWith(source::lastFailover);
             world.schedule(0, this::tick);
         }
         return journal;

@@ -18,6 +18,7 @@ import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.member.Contradictions.Setting;
+import dev.liveset.member.control.SocketServer;
 import dev.liveset.member.lifecycle.Drain;
 import dev.liveset.member.lifecycle.LeaveProcedure;
 import dev.liveset.member.lifecycle.PlannedRestart;
@@ -61,12 +62,14 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps this host in its pool for the life of the process. A member creates or joins the pool, tries again after a
@@ -80,7 +83,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>The member keeps the JVM alive until it has ended. See <a href="{@docRoot}/manual/EMBEDDING.html">EMBEDDING</a>.
  */
 @NullMarked
-public final class Member implements AutoCloseable {
+public final class Member implements Pool, AutoCloseable {
     private final MemberSettings settings;
     private final MemberWorld world;
     private final Tasks tasks;
@@ -92,6 +95,10 @@ public final class Member implements AutoCloseable {
     private final RegionReader disk;
     private final Views views;
     private final CurrentPool current;
+    private final PoolServer server;
+    /** Empty without {@link Builder#controlSocket}. */
+    private final AtomicReference<@Nullable SocketServer> socket;
+
     private final OrderWatch watch;
 
     private Member(
@@ -115,6 +122,8 @@ public final class Member implements AutoCloseable {
                 world,
                 new RecentRefusals(),
                 "the application");
+        server = new PoolServer(this, world);
+        socket = new AtomicReference<>();
     }
 
     private Member(Member same, String origin) {
@@ -130,6 +139,8 @@ public final class Member implements AutoCloseable {
         procedures = same.procedures;
         keeper = same.keeper;
         commands = same.commands.from(origin);
+        server = same.server;
+        socket = same.socket;
     }
 
     private void observe(LivesetHost.Builder agent, PoolConfig pool) {
@@ -148,6 +159,7 @@ public final class Member implements AutoCloseable {
     }
 
     /** Returns this host's id. */
+    @Override
     public UUID id() {
         return current.id();
     }
@@ -194,11 +206,13 @@ public final class Member implements AutoCloseable {
      * answer within a few seconds, or this host is out of the pool, the view is {@linkplain PoolView#isStale stale};
      * the future does not fail.
      */
+    @Override
     public CompletableFuture<PoolView> view() {
         return current.view();
     }
 
     /** Returns what has happened in the pool, and lets you listen to what happens next. */
+    @Override
     public Journal journal() {
         return keeper.journal();
     }
@@ -209,11 +223,32 @@ public final class Member implements AutoCloseable {
      *
      * @param origin who gives the commands, such as a user's name
      */
+    @Override
     public Member as(String origin) {
+        return new Member(this, checkedOrigin(origin));
+    }
+
+    static String checkedOrigin(String origin) {
         if (origin.isBlank()) {
             throw new IllegalArgumentException("the origin is empty; name a user or a program");
         }
-        return new Member(this, origin);
+        return origin;
+    }
+
+    @Override
+    public CompletableFuture<String> answer(String request) {
+        return tasks.publish(server.answer(Objects.requireNonNull(request, "request")));
+    }
+
+    private void listen() {
+        socket.set(SocketServer.open(
+                settings.directory(), request -> server.answer(request).join()));
+        var unused = supervisor.ended().whenComplete((end, failure) -> stopListening());
+    }
+
+    /** Also called before the application learns of the end, because its next member opens the same socket. */
+    private void stopListening() {
+        Optional.ofNullable(socket.get()).ifPresent(SocketServer::close);
     }
 
     /**
@@ -260,6 +295,7 @@ public final class Member implements AutoCloseable {
      * Returns the fate of a host's newest incarnation. It is {@code FENCED} only if none of the host's VMs is running,
      * and {@code UNKNOWN} while this host is not in the liveset.
      */
+    @Override
     public Fate fate(UUID host) {
         RunningAgent agent = supervisor.agent();
         return agent == null ? unknown(host, 0) : agent.host().fate(host);
@@ -271,6 +307,7 @@ public final class Member implements AutoCloseable {
      *
      * @param incarnation the {@link Fate#incarnation} of an answer from the time when the host was {@code ALIVE}
      */
+    @Override
     public Fate fate(UUID host, long incarnation) {
         RunningAgent agent = supervisor.agent();
         return agent == null ? unknown(host, incarnation) : agent.host().fate(host, incarnation);
@@ -281,6 +318,7 @@ public final class Member implements AutoCloseable {
      * {@code FENCED}. Your own scheduler records this number before it starts a VM here. It is empty in shadow mode,
      * while HA is off, and while the host is being emptied for maintenance.
      */
+    @Override
     public OptionalLong protectedIncarnation() {
         RunningAgent agent = supervisor.agent();
         PoolStatus status = agent == null ? null : agent.online();
@@ -296,8 +334,9 @@ public final class Member implements AutoCloseable {
     }
 
     /** Returns the operations on VMs, hosts and settings, which take the ids of the {@link #view}. */
+    @Override
     public PoolOperations operations() {
-        return new PoolOperations(current, commands, disk, watch, world);
+        return new PoolOperations(new MemberOperations(current, commands, disk, watch, world));
     }
 
     /**
@@ -347,6 +386,7 @@ public final class Member implements AutoCloseable {
      *
      * @param addresses where the host receives heartbeats, one for each of the pool's networks
      */
+    @Override
     public CompletableFuture<Void> admit(UUID id, String name, InetSocketAddress... addresses) {
         HostConfig host = hostConfig(id, name, addresses);
         return commands.runIfNeeded("admit " + name, id, onBegin -> editor.admit(host, onBegin));
@@ -379,6 +419,7 @@ public final class Member implements AutoCloseable {
      * first. It also fails until the {@link #fate} of a lost host is settled.
      * Ejecting a host that is not in the pool changes nothing.
      */
+    @Override
     public CompletableFuture<Void> eject(UUID host) {
         return commands.runIfNeeded("eject %s", host, onBegin -> editor.eject(HostId.of(host), onBegin));
     }
@@ -583,6 +624,7 @@ public final class Member implements AutoCloseable {
         } catch (CompletionException e) {
             throw Tasks.cause(e) instanceof RuntimeException cause ? cause : e;
         }
+        stopListening();
         if (state() != MemberState.HANDED_OVER) { // The next process has no time to lose.
             world.cleanUp();
         }
@@ -638,6 +680,7 @@ public final class Member implements AutoCloseable {
         private boolean shadow;
         private boolean knowsVms;
         private boolean suspendsOnClose;
+        private boolean hasSocket;
         private Function<PoolConfig, HeartbeatChannel> heartbeat;
         private BooleanSupplier hasVms = () -> false;
         private Consumer<LivesetHost.Builder> custom = host -> {};
@@ -839,6 +882,15 @@ public final class Member implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Lets processes of the same user reach this member with {@link PoolClient#connect}, through the socket
+         * {@code control.sock} in its {@link #directory}. {@link #start} throws if the socket cannot be opened.
+         */
+        public Builder controlSocket() {
+            hasSocket = true;
+            return this;
+        }
+
         /** Adds a listener to the {@link Member#journal} before the member starts, so that it misses no event. */
         public Builder journalListener(JournalListener listener) {
             journalListeners.add(Objects.requireNonNull(listener, "listener"));
@@ -977,6 +1029,14 @@ public final class Member implements AutoCloseable {
             }
             if (used.keepsJournal() || !journalListeners.isEmpty()) {
                 journalListeners.forEach(member.journal()::addListener);
+            }
+            if (hasSocket && world == null) { // A simulated machine has no sockets.
+                try {
+                    member.listen();
+                } catch (LivesetException e) {
+                    member.supervisor.finishIfIdle();
+                    throw e;
+                }
             }
             member.supervisor.start();
             if (joinDirectory != null && world == null) { // A simulated world has no shared directory.

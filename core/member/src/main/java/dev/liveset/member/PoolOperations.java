@@ -1,30 +1,21 @@
 package dev.liveset.member;
 
 import dev.liveset.LivesetException;
-import dev.liveset.VmId;
-import dev.liveset.answers.Refusal;
-import dev.liveset.member.support.RegionReader;
 import dev.liveset.recovery.Attribute;
-import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
-import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSpec;
-import dev.liveset.recovery.settings.Protect;
-import dev.liveset.runtime.PoolOrders;
 import dev.liveset.runtime.VmOrder;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The operations on a pool's VMs, hosts and settings, by the ids of the {@link PoolView}. They work on any member. Those
+ * The operations on a pool's VMs, hosts and settings, by the ids of the {@link PoolView}. They work on any member or
+ * client. Those
  * that take a host out of the pool or into it, such as {@link Member#enterMaintenance}, are methods of the member.
  *
  * <p>Thread-safe, and no method blocks. A future completes with {@code DONE} once the change is durable and this member
@@ -36,20 +27,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class PoolOperations {
-    private final CurrentPool current;
-    private final RecordedCommands commands;
-    private final RegionReader disk;
-    private final VmProcedures procedures;
-    private final PoolOrders orders;
+    private final Operations operations;
 
-    PoolOperations(
-            CurrentPool current, RecordedCommands commands, RegionReader disk, OrderWatch watch, MemberWorld world) {
-        this.current = current;
-        this.commands = commands;
-        this.disk = disk;
-        PoolOrders.Route route = commands.untilRead(watch);
-        orders = PoolOrders.via(route);
-        procedures = new VmProcedures(current, commands, route, world);
+    PoolOperations(Operations operations) {
+        this.operations = operations;
     }
 
     /**
@@ -57,11 +38,7 @@ public final class PoolOperations {
      * settings and even if it is stopped. To wait until a new VM runs, follow this with {@link #start}.
      */
     public CompletableFuture<CommandResult> protect(VmSpec vm) {
-        VmRecord record = vm.record(current.config());
-        if (procedures.table().find(vm.vm()) == null) {
-            requireOwnName(record);
-        }
-        return commands.submitAndRead(Protect.command(record));
+        return operations.protect(vm);
     }
 
     /**
@@ -69,15 +46,7 @@ public final class PoolOperations {
      * Concurrent changes to its other settings are preserved.
      */
     public CompletableFuture<CommandResult> update(UUID vm, Consumer<VmSpec.Builder> change) {
-        VmRecord known = procedures.table().find(VmId.of(vm));
-        VmSpec.Builder builder = (known == null
-                        ? VmSpec.builder(vm, vm.toString()).memoryMib(1).build()
-                        : VmSpec.of(known, current.config()))
-                .toBuilder();
-        change.accept(builder);
-        PoolCommand.DefineVm edit = builder.edit(current.config());
-        requireOwnName(edit.vm());
-        return procedures.edit(edit.vm(), edit.settings());
+        return operations.update(vm, change);
     }
 
     /**
@@ -86,65 +55,37 @@ public final class PoolOperations {
      * @param settings further {@link Setting}s by key, such as {@code Map.of("order", "1")}
      */
     public CompletableFuture<CommandResult> add(UUID vm, String name, long memoryMib, Map<String, String> settings) {
-        VmRecord record = record(vm, name, memoryMib, settings);
-        return commands.submitAndRead(
-                PoolCommand.add(record.withAttributes(Attributes.NONE.merge(record.attributes()))));
+        return operations.add(vm, name, memoryMib, settings);
     }
 
     /** Like {@link #update}, with the {@link Setting}s as text, for a command line or a form. */
     public CompletableFuture<CommandResult> setVm(UUID vm, Map<String, String> settings) {
-        VmRecord known = procedures.table().find(VmId.of(vm));
-        VmRecord values = record(vm, known == null ? vm.toString() : known.name(), 1, settings);
-        return procedures.edit(
-                values,
-                settings.keySet().stream()
-                        .map(key -> Setting.named(Attribute.Scope.VM, key).field())
-                        .collect(Collectors.toSet()));
-    }
-
-    private VmRecord record(UUID vm, String name, long memoryMib, Map<String, String> settings) {
-        Map<String, String> all = new LinkedHashMap<>(settings);
-        all.putIfAbsent("name", name);
-        all.putIfAbsent("memory", memoryMib + " MiB");
-        VmRecord record = SettingValues.vm(vm, all, current.config());
-        requireOwnName(record);
-        return record;
-    }
-
-    /** A VM may keep a name that it already shares, but not take that of another. */
-    private void requireOwnName(VmRecord record) {
-        List<VmId> named = procedures.table().vms().stream()
-                .filter(other -> other.name().equals(record.name()))
-                .map(VmRecord::vm)
-                .toList();
-        if (!named.isEmpty() && !named.contains(record.vm())) {
-            throw SettingValues.invalid(Refusal.NAME_TAKEN.of(record.name()));
-        }
+        return operations.setVm(vm, settings);
     }
 
     /** Removes a stopped VM from the pool. */
     public CompletableFuture<CommandResult> remove(UUID vm) {
-        return orders.remove(VmId.of(vm));
+        return operations.remove(vm);
     }
 
     /** Removes a VM from the pool without stopping it. After an {@code UNKNOWN} result, repeat the call or start the VM. */
     public CompletableFuture<CommandResult> release(UUID vm) {
-        return orders.release(VmId.of(vm));
+        return operations.release(vm);
     }
 
     /** Starts a VM on any host that has room. */
     public VmOrder start(UUID vm) {
-        return procedures.start(VmId.of(vm), -1);
+        return operations.start(vm);
     }
 
     /** Starts a VM on the preferred host if that has room, and otherwise on another. */
     public VmOrder start(UUID vm, UUID preferredHost) {
-        return procedures.start(VmId.of(vm), current.placeOf(preferredHost));
+        return operations.start(vm, preferredHost);
     }
 
     /** Shuts a VM down. It stays down until it is started again. */
     public VmOrder stop(UUID vm) {
-        return orders.stop(VmId.of(vm));
+        return operations.stop(vm);
     }
 
     /**
@@ -152,18 +93,17 @@ public final class PoolOperations {
      * If this member fails before the order is {@linkplain VmOrder#written written}, the VM may stay stopped.
      */
     public VmOrder restart(UUID vm) {
-        return procedures.restart(VmId.of(vm));
+        return operations.restart(vm);
     }
 
     /** Migrates a running VM, live if the hypervisor supports that. */
     public VmOrder migrate(UUID vm, UUID host) {
-        return orders.move(VmId.of(vm), current.idOf(host));
+        return operations.migrate(vm, host);
     }
 
     /** Changes these {@link Setting}s of a host, even one that is down. */
     public CompletableFuture<CommandResult> setHost(UUID host, Map<String, String> settings) {
-        return commands.submitAndRead(PoolCommand.editHost(
-                current.placeOf(host), SettingValues.attributes(Attribute.Scope.HOST, settings, current.config())));
+        return operations.setHost(host, settings);
     }
 
     /** Keeps new VMs off a host. Its own VMs keep running there. */
@@ -178,17 +118,17 @@ public final class PoolOperations {
 
     /** Migrates a host's VMs away, one at a time, and leaves the host in the pool. Refused if one has no other place. */
     public CompletableFuture<CommandResult> evacuate(UUID host) {
-        return procedures.evacuate(current.placeOf(host));
+        return operations.evacuate(host);
     }
 
     /** Like {@link Member#enterMaintenance(UUID)}, but completes as soon as the request is durable. */
     public CompletableFuture<CommandResult> beginMaintenance(UUID host) {
-        return orders.maintenance(current.idOf(host));
+        return operations.beginMaintenance(host);
     }
 
     /** Lets a host in maintenance or quarantine join again. On that host itself, call {@link Member#rejoin}. */
     public CompletableFuture<CommandResult> endMaintenance(UUID host) {
-        return orders.hostOn(current.idOf(host));
+        return operations.endMaintenance(host);
     }
 
     /** Confirms that a host is powered off. <b>If it is in fact running, its VMs will run twice.</b> */
@@ -198,27 +138,27 @@ public final class PoolOperations {
 
     /** Like {@link #confirmOff(UUID)} for one incarnation. Both also work while this member waits to form the pool. */
     public CompletableFuture<CommandResult> confirmOff(UUID host, long incarnation) {
-        return procedures.submitToAnyAgent(new PoolCommand.ConfirmHostDead(current.placeOf(host), incarnation));
+        return operations.confirmOff(host, incarnation);
     }
 
     /** Turns HA on or off. While it is on, the VMs of a failed host are restarted. */
     public CompletableFuture<CommandResult> enableHa(boolean enabled) {
-        return orders.enableHa(enabled);
+        return operations.enableHa(enabled);
     }
 
     /** Sets how many host failures the pool should tolerate. It raises a problem whenever it cannot. */
     public CompletableFuture<CommandResult> tolerate(int hostFailures) {
-        return orders.tolerate(hostFailures);
+        return operations.tolerate(hostFailures);
     }
 
     /** Sets whether the pool refuses a command that would break its targets, or start a VM for which it has no room. */
     public CompletableFuture<CommandResult> admissionControl(boolean enabled) {
-        return commands.submitAndRead(PoolCommand.editPool(Attributes.NONE.with(Attribute.ADMISSION_CONTROL, enabled)));
+        return operations.admissionControl(enabled);
     }
 
     /** Changes any {@link Setting} of the pool from its text, for a command line or a form. New timings take minutes. */
     public CompletableFuture<CommandResult> setPool(String key, String value) {
-        return SettingValues.forPool(key, value, current::config, commands).get();
+        return operations.setPool(key, value);
     }
 
     /**
@@ -226,32 +166,32 @@ public final class PoolOperations {
      * #poolOn}, or when the whole pool has rebooted.
      */
     public CompletableFuture<CommandResult> poolOff() {
-        return VmProcedures.then(orders.poolOff(), procedures::awaitAllStopped);
+        return operations.poolOff();
     }
 
     /** Returns whether the pool is off according to the statefile, which can be ahead of this member's view. */
     public CompletableFuture<Boolean> isPoolOff() {
-        return newestTable().thenApply(table -> table.intent().poolOff());
+        return operations.isPoolOff();
     }
 
     /** Starts the VMs that {@link #poolOff} has stopped, in their start order. */
     public CompletableFuture<CommandResult> poolOn() {
-        return orders.poolOn();
+        return operations.poolOn();
     }
 
     /** Plans a rebalancing, and changes nothing. The future fails while the pool is handling a fault. */
     public CompletableFuture<RebalancePlan> planRebalance() {
-        return current.view().thenApply(view -> new RebalancePlan(VmProcedures.settled(view)));
+        return operations.planRebalance();
     }
 
     /** Carries out a plan, one migration at a time, and stops at the first that fails. */
     public CompletableFuture<CommandResult> rebalance(RebalancePlan plan) {
-        return procedures.migrate(plan.moves());
+        return operations.rebalance(plan);
     }
 
     /** Returns all settings of the pool, its hosts and its VMs as text, and whether each VM should run. */
     public CompletableFuture<String> export() {
-        return newestTable().thenApply(table -> PoolExport.write(table, current.config()));
+        return operations.export();
     }
 
     /**
@@ -260,25 +200,6 @@ public final class PoolOperations {
      * {@link LivesetException} that has one line for each error.
      */
     public CompletableFuture<CommandResult> restore(List<String> lines) {
-        List<String> copy = List.copyOf(lines);
-        return disk.maxVms(current.config(), current.placeOf(current.id()))
-                .thenCompose(room -> newestTable()
-                        .thenCompose(table -> new PoolImport(commands, current.config(), table).run(copy, room)))
-                .thenCompose(result -> newestTable()
-                        .thenCompose(written -> procedures.await(table -> table.sequence() >= written.sequence()))
-                        .thenApply(any -> result));
-    }
-
-    /** An export must not lack what another host has just changed, and must work without the statefile too. */
-    private CompletableFuture<PoolTable> newestTable() {
-        return disk.table(current.config(), current.placeOf(current.id())).thenApply(stored -> {
-            if (stored == null && current.status().isEmpty()) {
-                throw new LivesetException(
-                        LivesetException.Code.CANNOT_ACCESS_STATEFILE,
-                        "This host is not in the pool and cannot read the statefile. Use another host.");
-            }
-            PoolTable known = procedures.table();
-            return stored == null || stored.sequence() < known.sequence() ? known : stored;
-        });
+        return operations.restore(lines);
     }
 }

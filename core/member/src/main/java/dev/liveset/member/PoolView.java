@@ -1,109 +1,184 @@
 package dev.liveset.member;
 
 import dev.liveset.HostSet;
-import dev.liveset.VmId;
+import dev.liveset.Internal;
+import dev.liveset.PoolConfig;
 import dev.liveset.Words;
 import dev.liveset.failover.PlannerPool;
-import dev.liveset.failover.RackTolerance;
 import dev.liveset.member.support.Lazy;
-import dev.liveset.recovery.PoolTable;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole pool at one moment, as one host sees it; see {@link Member#view}. Immutable and thread-safe.
+ * The whole pool at one moment, as one host sees it; see {@link Pool#view}. Immutable and thread-safe.
  *
- * <p>The capacity and the problems need the planner, so they are computed on the thread that first asks for them.
+ * <p>The capacity and the problems need the planner, so a member computes them on the thread that first asks for them.
  *
  * <p>A view is for display and for choosing commands. To know that a host runs no VMs, ask {@link Member#fate}.
  */
 @NullMarked
 public final class PoolView {
-    private final UUID observer;
-    private final Observations.Snapshot seen;
-    private final String whyStale;
+    /**
+     * What a view says about the pool as a whole.
+     *
+     * @param whyStale empty for a current view
+     */
+    record Facts(
+            String name,
+            UUID observer,
+            long timeMillis,
+            String whyStale,
+            boolean isOnline,
+            boolean hasStatefileAccess,
+            boolean knowsVmStates,
+            boolean isLivesetOnly,
+            boolean haEnabled,
+            boolean isOff,
+            int failuresToTolerate) {
 
-    /** Null until the member has found its pool. */
+        private static Facts of(UUID observer, @Nullable PoolPicture picture, long timeMillis, String whyStale) {
+            if (picture == null) {
+                return new Facts("", observer, timeMillis, whyStale, false, false, false, false, false, false, 0);
+            }
+            return new Facts(
+                    picture.pool().name(),
+                    observer,
+                    timeMillis,
+                    whyStale,
+                    picture.status().online(),
+                    picture.status().statefileAccess(),
+                    picture.hasDisk(),
+                    picture.isLivesetOnly(),
+                    picture.table().haEnabled(),
+                    picture.intent().poolOff(),
+                    picture.table().hostFailuresToTolerate());
+        }
+    }
+
+    /** What a member computes only when it is asked, and a client has been sent. {@link PoolView} documents it. */
+    interface Explanations {
+        /** The hosts in their slots, which translates the sets of hosts in a VM's settings. */
+        PoolConfig config();
+
+        Map<String, String> settings();
+
+        /** Negative if unknown. */
+        int failuresTolerated();
+
+        List<Problem> problems();
+
+        Optional<Boolean> toleratesRackLoss();
+
+        Optional<String> explainRackLoss();
+
+        Optional<Problem> whyNotRunning(VmView vm);
+
+        Optional<String> whyNotCovered(VmView vm);
+
+        Set<UUID> unmovable(HostView host);
+    }
+
+    private final Facts facts;
+    private final Explanations explanations;
+    /** Null in a client, and until the member has found its pool. */
     private final @Nullable PoolPicture picture;
 
     private final HostView[] slots = new HostView[HostSet.MAX_HOSTS];
     private final List<HostView> hosts;
     private final List<VmView> vms;
     private final Lazy<Map<UUID, VmView>> vmsById = new Lazy<>(this::indexVms);
-    private final Lazy<Map<VmId, String>> uncovered = new Lazy<>(() -> picture().uncovered());
-    private final Lazy<DownReasons> reasons = new Lazy<>(() -> new DownReasons(this));
-    private final Lazy<List<Problem>> problems = new Lazy<>(this::findProblems);
 
     /** @param whyStale empty for a current view */
     PoolView(UUID observer, @Nullable PoolPicture picture, Observations.Snapshot seen, String whyStale) {
-        this.observer = observer;
         this.picture = picture;
-        this.seen = seen;
-        this.whyStale = whyStale;
+        facts = Facts.of(observer, picture, seen.nowMillis(), whyStale);
+        explanations = new ComputedExplanations(this, seen);
         List<PoolPicture.Vm> placed = picture == null ? List.of() : picture.vms();
         vms = IntStream.range(0, placed.size())
                 .mapToObj(index -> new VmView(this, index, placed.get(index)))
                 .toList();
+        hosts = place(
+                picture == null
+                        ? List.of()
+                        : picture.hosts().stream()
+                                .map(host -> HostView.Facts.of(picture, host))
+                                .toList());
+    }
+
+    /** Creates a client's copy. */
+    PoolView(
+            Facts facts,
+            List<HostView.Facts> known,
+            Function<PoolView, List<VmView>> vmsOf,
+            Explanations explanations) {
+        this.facts = facts;
+        this.explanations = explanations;
+        picture = null;
+        vms = vmsOf.apply(this);
+        hosts = place(known);
+    }
+
+    private List<HostView> place(List<HostView.Facts> known) {
         Map<Integer, List<VmView>> byHost = vms.stream().collect(Collectors.groupingBy(VmView::hostIndex));
-        List<Integer> indexes = picture == null ? List.of() : picture.hosts();
-        indexes.forEach(host -> slots[host] = new HostView(picture(), host, byHost.getOrDefault(host, List.of())));
-        hosts = indexes.stream().map(host -> slots[host]).toList();
+        known.forEach(
+                host -> slots[host.index()] = new HostView(this, host, byHost.getOrDefault(host.index(), List.of())));
+        return known.stream().map(host -> slots[host.index()]).toList();
     }
 
     /** Returns the pool's name. It is empty until the member has found its pool. */
     public String name() {
-        return picture == null ? "" : picture.pool().name();
+        return facts.name;
     }
 
     /** Returns the id of the host that took this view. */
     public UUID observer() {
-        return observer;
+        return facts.observer;
     }
 
     /** Returns when this view was taken, by the observer's clock. */
     public Instant time() {
-        return Instant.ofEpochMilli(seen.nowMillis());
+        return Instant.ofEpochMilli(facts.timeMillis);
     }
 
     /** Returns whether this view may have been incomplete or out of date even when it was taken. */
     public boolean isStale() {
-        return !whyStale.isEmpty();
+        return !facts.whyStale.isEmpty();
     }
 
     /** Returns why this view is stale, for example because the observer is offline or cannot read the statefile. */
     public Optional<String> whyStale() {
-        return isStale() ? Optional.of(whyStale) : Optional.empty();
+        return isStale() ? Optional.of(facts.whyStale) : Optional.empty();
     }
 
     /** Returns whether the observer is in the liveset. */
     public boolean isOnline() {
-        return picture != null && picture.status().online();
+        return facts.isOnline;
     }
 
     /** Returns whether the observer's regular reads and writes of the statefile succeed. */
     public boolean hasStatefileAccess() {
-        return picture != null && picture.status().statefileAccess();
+        return facts.hasStatefileAccess;
     }
 
     /** Returns whether the hosts' records of their VMs could be read. If not, VMs show where they are assigned. */
     public boolean knowsVmStates() {
-        return picture != null && picture.hasDisk();
+        return facts.knowsVmStates;
     }
 
     /** Returns whether the application's own scheduler runs the VMs, so that this view has none. */
     public boolean isLivesetOnly() {
-        return picture != null && picture.isLivesetOnly();
+        return facts.isLivesetOnly;
     }
 
     /** Returns the master, or empty if there is none or the observer is offline. */
@@ -149,70 +224,67 @@ public final class PoolView {
 
     /** Returns whether the pool restarts VMs after a failure. */
     public boolean haEnabled() {
-        return table().haEnabled();
+        return facts.haEnabled;
     }
 
     /** Returns whether the pool was turned off, which stops all VMs until it is turned on. */
     public boolean isOff() {
-        return table().intent().poolOff();
+        return facts.isOff;
     }
 
     /** Returns how many host failures the pool should tolerate. */
     public int failuresToTolerate() {
-        return table().hostFailuresToTolerate();
+        return facts.failuresToTolerate;
     }
 
     /** Returns how many host failures the pool can tolerate now. Empty if unknown, or if VMs lack room even now. */
     public OptionalInt failuresTolerated() {
-        int tolerated = isOnline() ? picture().tolerates() : -1;
+        int tolerated = explanations.failuresTolerated();
         return tolerated < 0 ? OptionalInt.empty() : OptionalInt.of(tolerated);
     }
 
     /** Returns the problems of the pool and those that only the observer knows, most severe first. */
     public List<Problem> problems() {
-        return problems.get();
+        return explanations.problems();
     }
 
     /** Returns whether the pool survives the loss of any one rack. It is empty if that is unknown, or without racks. */
     public Optional<Boolean> toleratesRackLoss() {
-        return racks().map(RackTolerance::survives);
+        return explanations.toleratesRackLoss();
     }
 
     /** Returns {@link #toleratesRackLoss} as a sentence, with the rack and the VMs that break it. */
     public Optional<String> explainRackLoss() {
-        return racks().map(racks -> placements().sentence(racks));
+        return explanations.explainRackLoss();
     }
 
-    private Optional<RackTolerance> racks() {
-        boolean isKnown =
-                knowsVmStates() && hosts.stream().anyMatch(host -> !host.rack().isEmpty());
-        return isKnown
-                ? Optional.of(placements().racks())
-                        .filter(found -> !found.racks().isEmpty())
-                : Optional.empty();
-    }
-
-    private List<Problem> findProblems() {
-        List<Problem> ofPool = isOnline()
-                ? ProblemSearch.in(this, seen)
-                : List.of(Problem.of(
-                        Problem.Code.OBSERVER_OFFLINE,
-                        whyStale,
-                        "Ask another host about the pool, and check this one."));
-        return Stream.concat(ofPool.stream(), seen.local().stream())
-                .sorted(Comparator.comparing(Problem::severity))
-                .toList();
+    /**
+     * Returns the name of the host in a slot, by which the protocol's verdicts refer to it.
+     *
+     * @hidden
+     */
+    @Internal
+    public String nameInSlot(int index) {
+        return hostAt(index).map(HostView::name).orElse("a removed host");
     }
 
     private Map<UUID, VmView> indexVms() {
         return vms.stream().collect(Collectors.toMap(VmView::id, vm -> vm));
     }
 
-    private PoolTable table() {
-        return picture == null ? PoolTable.EMPTY : picture.table();
+    Facts facts() {
+        return facts;
     }
 
-    /** There is one whenever the view has hosts. */
+    Explanations explanations() {
+        return explanations;
+    }
+
+    PoolConfig config() {
+        return explanations.config();
+    }
+
+    /** There is one whenever a member's view has hosts. */
     PoolPicture picture() {
         return Objects.requireNonNull(picture);
     }
@@ -221,25 +293,17 @@ public final class PoolView {
         return picture().planned();
     }
 
-    Map<VmId, String> uncovered() {
-        return uncovered.get();
-    }
-
     Placements placements() {
         return new Placements(picture(), planned());
     }
 
-    DownReasons reasons() {
-        return reasons.get();
-    }
-
     Optional<HostView> hostAt(int index) {
-        return index < 0 ? Optional.empty() : Optional.ofNullable(slots[index]);
+        return index < 0 || index >= slots.length ? Optional.empty() : Optional.ofNullable(slots[index]);
     }
 
     @Override
     public String toString() {
         return "Pool " + name() + ": " + hosts + ", " + Words.count(vms.size(), "VM")
-                + (isStale() ? ". " + whyStale : "");
+                + (isStale() ? ". " + facts.whyStale : "");
     }
 }

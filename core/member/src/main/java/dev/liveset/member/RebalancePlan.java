@@ -11,13 +11,16 @@ public final class RebalancePlan {
     /** One migration, by the ids of the VM and of its present and next host. */
     public record Move(UUID vm, UUID from, UUID to) {}
 
-    private final Rebalancing result;
+    private final boolean isFewest;
+    private final boolean isPartial;
     private final List<Move> moves;
     private final List<String> stillBroken;
 
     RebalancePlan(PoolPicture picture) {
         Placements placements = new Placements(picture, picture.planned());
-        result = placements.rebalancing();
+        Rebalancing result = placements.rebalancing();
+        isFewest = result.isFewest();
+        isPartial = result.isPartial();
         stillBroken = placements.stillBroken(result);
         moves = result.moves().stream()
                 .map(move -> new Move(
@@ -27,6 +30,13 @@ public final class RebalancePlan {
                 .toList();
     }
 
+    RebalancePlan(List<Move> moves, boolean isFewest, boolean isPartial, List<String> stillBroken) {
+        this.moves = List.copyOf(moves);
+        this.isFewest = isFewest;
+        this.isPartial = isPartial;
+        this.stillBroken = List.copyOf(stillBroken);
+    }
+
     /** Returns the migrations in the order in which they must be made. */
     public List<Move> moves() {
         return moves;
@@ -34,12 +44,12 @@ public final class RebalancePlan {
 
     /** Returns whether it is proven that fewer migrations would not do. */
     public boolean isFewest() {
-        return result.isFewest();
+        return isFewest;
     }
 
     /** Returns whether a further plan may find more migrations after these. */
     public boolean isPartial() {
-        return result.isPartial();
+        return isPartial;
     }
 
     /** Returns a sentence for each placement rule that stays broken. */

@@ -5,6 +5,7 @@ import dev.liveset.NearestWord;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.VmSetting;
 import dev.liveset.recovery.settings.VmFields;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -77,17 +78,12 @@ public final class Setting {
 
     /** Returns all settings of a VM by key, in the form that {@link PoolOperations#setVm} takes. */
     public static Map<String, String> valuesOf(VmView vm) {
-        return SettingValues.ofVm(vm.record(), vm.picture().pool());
+        return SettingValues.ofVm(vm.record(), vm.config());
     }
 
     /** Returns all settings of the pool by key. Timings that have no name appear only in an export. */
     public static Map<String, String> valuesOf(PoolView pool) {
-        PoolPicture picture = pool.picture();
-        Map<String, String> values = SettingValues.ofPool(picture.table(), picture.pool());
-        if (TimingsText.nameOf(picture.pool().timings()).isEmpty()) {
-            values.remove(TIMINGS.key());
-        }
-        return values;
+        return new LinkedHashMap<>(pool.explanations().settings());
     }
 
     /** Returns the setting's name in operations and exports. */

@@ -1,6 +1,7 @@
 package dev.liveset.member;
 
 import dev.liveset.HostSet;
+import dev.liveset.PoolConfig;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Claim;
@@ -45,14 +46,27 @@ public final class VmView {
     private final int index;
     private final VmRecord record;
     private final int host;
+    private final int assignedHost;
     private final @Nullable Claim claim;
     private final State state;
+
+    /** Creates a client's copy, whose record has only the VM's settings and whether it should run. */
+    VmView(PoolView pool, int index, VmRecord record, State state, int host, int assignedHost) {
+        this.pool = pool;
+        this.index = index;
+        this.record = record;
+        this.state = state;
+        this.host = host;
+        this.assignedHost = assignedHost;
+        claim = null;
+    }
 
     VmView(PoolView pool, int index, PoolPicture.Vm placed) {
         this.pool = pool;
         this.index = index;
         record = placed.record();
         host = placed.host();
+        assignedHost = PoolPicture.assignedHost(record);
         claim = placed.claim();
         state = switch (placed.state()) {
             case RUNS ->
@@ -92,7 +106,7 @@ public final class VmView {
 
     /** Returns the host that the master last chose for the VM. The VM may not be there yet, or any more. */
     public Optional<HostView> assignedHost() {
-        return pool.hostAt(PoolPicture.assignedHost(record));
+        return pool.hostAt(assignedHost);
     }
 
     /** Returns whether the VM should be running. */
@@ -102,7 +116,7 @@ public final class VmView {
 
     /** Returns why the VM is stopped, down or not working. Empty if it works, or is starting or stopping normally. */
     public Optional<Problem> whyNotRunning() {
-        return Optional.ofNullable(pool.reasons().of(this));
+        return pool.explanations().whyNotRunning(this);
     }
 
     /**
@@ -110,12 +124,12 @@ public final class VmView {
      * only on h1". Empty if the VM is covered or not protected, or if the VMs' states are not known.
      */
     public Optional<String> whyNotCovered() {
-        return Optional.ofNullable(pool.uncovered().get(record.vm()));
+        return pool.explanations().whyNotCovered(this);
     }
 
     /** Returns all settings of the VM. It equals the one that they were made with, if that gave hosts by id. */
     public VmSpec spec() {
-        return VmSpec.of(record, pool.picture().pool());
+        return VmSpec.of(record, pool.config());
     }
 
     /** Returns the memory that the VM needs. */
@@ -173,12 +187,12 @@ public final class VmView {
 
     /** Returns the optional settings that are set, by their {@link Attribute#key}. Hosts appear by name. */
     public Map<String, String> settings() {
-        return settings(record.attributes(), pool.picture());
+        return settings(record.attributes(), pool.config());
     }
 
-    static Map<String, String> settings(Attributes attributes, PoolPicture picture) {
+    static Map<String, String> settings(Attributes attributes, PoolConfig pool) {
         Map<String, String> settings = new LinkedHashMap<>();
-        for (String pair : attributes.format(picture::name)) {
+        for (String pair : attributes.format(host -> pool.host(host).name())) {
             String[] parts = pair.split("=", 2);
             settings.put(parts[0], parts[1]);
         }
@@ -199,8 +213,8 @@ public final class VmView {
         return host;
     }
 
-    PoolPicture picture() {
-        return pool.picture();
+    PoolConfig config() {
+        return pool.config();
     }
 
     VmRecord record() {

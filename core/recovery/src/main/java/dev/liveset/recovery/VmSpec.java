@@ -325,6 +325,16 @@ public record VmSpec(
             return touch(VmSetting.ATTRIBUTES);
         }
 
+        /**
+         * Returns the settings that were set since {@link VmSpec#toBuilder}.
+         *
+         * @hidden
+         */
+        @Internal
+        public Set<VmSetting> touched() {
+            return EnumSet.copyOf(touched);
+        }
+
         private Builder touch(VmSetting setting) {
             touched.add(setting);
             return this;

@@ -152,7 +152,7 @@ public record JournalEntry(
         return field.getKey() == Field.KEY ? 0 : escape(field.getValue()).getBytes(StandardCharsets.UTF_8).length;
     }
 
-    String line() {
+    public String line() {
         StringBuilder line = new StringBuilder(author + "\t" + stamp + "\t" + previous + "\t" + type + "\t" + millis);
         fields.forEach(
                 (field, value) -> line.append('\t').append(field).append('=').append(escape(value)));
@@ -167,7 +167,7 @@ public record JournalEntry(
     }
 
     /** Throws {@link IllegalArgumentException} if the line is damaged. */
-    static JournalEntry parse(String line) {
+    public static JournalEntry parse(String line) {
         String[] parts = line.split("\t", -1);
         int author = Integer.parseInt(parts[0]);
         if (parts.length < HEAD_FIELDS || author < LOCAL || author >= HostSet.MAX_HOSTS) {

@@ -1,0 +1,209 @@
+package dev.liveset.member;
+
+import dev.liveset.member.control.Line;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.VmSpec;
+import dev.liveset.runtime.VmOrder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Turns the {@link PoolOperations} of a client into the requests that {@link PoolServer} answers. */
+final class ClientOperations implements Operations {
+    static final Duration LONGEST_WAIT = Duration.ofDays(365);
+
+    private final Connection connection;
+    private final String origin;
+
+    ClientOperations(Connection connection, String origin) {
+        this.connection = connection;
+        this.origin = origin;
+    }
+
+    private static Line.Builder vm(String kind, UUID vm) {
+        return Line.of(kind).with("vm", Objects.requireNonNull(vm, "vm"));
+    }
+
+    private static Line.Builder on(Line.Builder request, UUID host) {
+        return request.with("host", Objects.requireNonNull(host, "host"));
+    }
+
+    private CompletableFuture<CommandResult> command(Line.Builder request) {
+        return result(connection.command(request.with("as", origin)));
+    }
+
+    private static CompletableFuture<CommandResult> result(Connection.Sent sent) {
+        return sent.outcome(
+                lines -> ValueText.result(lines.get(0)),
+                failure -> new CommandResult(
+                        failure.isOutcomeUnknown() ? CommandResult.Status.UNKNOWN : CommandResult.Status.REFUSED,
+                        failure.getMessage()));
+    }
+
+    private VmOrder order(Line.Builder request) {
+        Connection.Sent sent = connection.command(request.with("as", origin));
+        return VmOrder.of(result(sent), limit -> done(sent.ticket.join(), limit));
+    }
+
+    /** The command is durable by now, so a wait that fails says nothing about it. */
+    private CompletableFuture<CommandResult> done(String ticket, Duration limit) {
+        long limitMillis = Math.max(0, (limit.compareTo(LONGEST_WAIT) > 0 ? LONGEST_WAIT : limit).toMillis());
+        return connection
+                .command(Line.of("vm done").with("ticket", ticket).with("limit", limitMillis))
+                .outcome(
+                        lines -> ValueText.result(lines.get(0)),
+                        failure -> new CommandResult(
+                                CommandResult.Status.UNKNOWN,
+                                "The command remains in effect, but the host has stopped reporting on it."));
+    }
+
+    private <T> CompletableFuture<T> question(String kind, Function<Line, T> reader) {
+        return connection.ask(PoolServer.call(Line.of(kind)), lines -> reader.apply(lines.get(0)), Connection.LIMIT);
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> protect(VmSpec vm) {
+        return command(ValueText.with(Line.of("vm protect"), vm));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> update(UUID vm, Consumer<VmSpec.Builder> change) {
+        VmSpec.Builder values = VmSpec.builder(vm, vm.toString()).memoryMib(1).build().toBuilder();
+        change.accept(values);
+        return command(ValueText.with(Line.of("vm update"), values.build()).all("changes", values.touched()));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> add(UUID vm, String name, long memoryMib, Map<String, String> settings) {
+        return command(
+                vm("vm add", vm).with("name", name).with("memory", memoryMib).pairs("setting", settings));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> setVm(UUID vm, Map<String, String> settings) {
+        return command(vm("vm set", vm).pairs("setting", settings));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> remove(UUID vm) {
+        return command(vm("vm remove", vm));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> release(UUID vm) {
+        return command(vm("vm release", vm));
+    }
+
+    @Override
+    public VmOrder start(UUID vm) {
+        return order(vm("vm start", vm));
+    }
+
+    @Override
+    public VmOrder start(UUID vm, UUID preferredHost) {
+        return order(on(vm("vm start", vm), preferredHost));
+    }
+
+    @Override
+    public VmOrder stop(UUID vm) {
+        return order(vm("vm stop", vm));
+    }
+
+    @Override
+    public VmOrder restart(UUID vm) {
+        return order(vm("vm restart", vm));
+    }
+
+    @Override
+    public VmOrder migrate(UUID vm, UUID host) {
+        return order(on(vm("vm migrate", vm), host));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> setHost(UUID host, Map<String, String> settings) {
+        return command(on(Line.of("host set"), host).pairs("setting", settings));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> evacuate(UUID host) {
+        return command(on(Line.of("host evacuate"), host));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> beginMaintenance(UUID host) {
+        return command(on(Line.of("host drain"), host));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> endMaintenance(UUID host) {
+        return command(on(Line.of("host on"), host));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> confirmOff(UUID host, long incarnation) {
+        return command(on(Line.of("confirm-dead"), host)
+                .unless(PoolCommand.ConfirmHostDead.NOT_SAID, "incarnation", incarnation));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> enableHa(boolean enabled) {
+        return command(Line.of(enabled ? "ha on" : "ha off"));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> tolerate(int hostFailures) {
+        return command(Line.of("ha tolerate").with("value", hostFailures));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> admissionControl(boolean enabled) {
+        return setPool(Attribute.ADMISSION_CONTROL.key(), enabled ? "yes" : "no");
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> setPool(String key, String value) {
+        return command(Line.of("ha set").with("key", key).with("value", value));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> poolOff() {
+        return command(Line.of("pool off"));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isPoolOff() {
+        return question("pool waiting", line -> line.flag("off"));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> poolOn() {
+        return command(Line.of("pool on"));
+    }
+
+    @Override
+    public CompletableFuture<RebalancePlan> planRebalance() {
+        return question("rebalance", ValueText::plan);
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> rebalance(RebalancePlan plan) {
+        return command(ValueText.with(Line.of("rebalance apply"), plan.moves()));
+    }
+
+    @Override
+    public CompletableFuture<String> export() {
+        return question("vm export", line -> line.text("text"));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> restore(List<String> lines) {
+        return command(Line.of("vm import-list").all("line", lines));
+    }
+}

@@ -1,0 +1,107 @@
+package dev.liveset.member;
+
+import dev.liveset.PoolConfig;
+import dev.liveset.VmId;
+import dev.liveset.failover.RackTolerance;
+import dev.liveset.member.support.Lazy;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The parts of a member's view that need the planner or a search. Each is computed once, when it is first asked for. */
+final class ComputedExplanations implements PoolView.Explanations {
+    private final PoolView view;
+    private final Observations.Snapshot seen;
+    private final Lazy<Map<VmId, String>> uncovered;
+    private final Lazy<DownReasons> reasons;
+    private final Lazy<List<Problem>> problems = new Lazy<>(this::findProblems);
+    private final Lazy<Optional<RackTolerance>> racks = new Lazy<>(this::findRacks);
+
+    ComputedExplanations(PoolView view, Observations.Snapshot seen) {
+        this.view = view;
+        this.seen = seen;
+        uncovered = new Lazy<>(() -> view.picture().uncovered());
+        reasons = new Lazy<>(() -> new DownReasons(view));
+    }
+
+    @Override
+    public PoolConfig config() {
+        return view.picture().pool();
+    }
+
+    @Override
+    public Map<String, String> settings() {
+        if (view.hosts().isEmpty()) {
+            return Map.of();
+        }
+        Map<String, String> values = SettingValues.ofPool(view.picture().table(), config());
+        if (TimingsText.nameOf(config().timings()).isEmpty()) {
+            values.remove(Setting.TIMINGS.key());
+        }
+        return values;
+    }
+
+    @Override
+    public int failuresTolerated() {
+        return view.isOnline() ? view.picture().tolerates() : -1;
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return problems.get();
+    }
+
+    private List<Problem> findProblems() {
+        List<Problem> ofPool = view.isOnline()
+                ? ProblemSearch.in(view, seen)
+                : List.of(Problem.of(
+                        Problem.Code.OBSERVER_OFFLINE,
+                        view.facts().whyStale(),
+                        "Ask another host about the pool, and check this one."));
+        return Stream.concat(ofPool.stream(), seen.local().stream())
+                .sorted(Comparator.comparing(Problem::severity))
+                .toList();
+    }
+
+    @Override
+    public Optional<Boolean> toleratesRackLoss() {
+        return racks.get().map(RackTolerance::survives);
+    }
+
+    @Override
+    public Optional<String> explainRackLoss() {
+        return racks.get().map(found -> view.placements().sentence(found));
+    }
+
+    private Optional<RackTolerance> findRacks() {
+        boolean isKnown = view.knowsVmStates()
+                && view.hosts().stream().anyMatch(host -> !host.rack().isEmpty());
+        return isKnown
+                ? Optional.of(view.placements().racks())
+                        .filter(found -> !found.racks().isEmpty())
+                : Optional.empty();
+    }
+
+    @Override
+    public Optional<Problem> whyNotRunning(VmView vm) {
+        return Optional.ofNullable(reasons.get().of(vm));
+    }
+
+    @Override
+    public Optional<String> whyNotCovered(VmView vm) {
+        return Optional.ofNullable(uncovered.get().get(vm.record().vm()));
+    }
+
+    @Override
+    public Set<UUID> unmovable(HostView host) {
+        return view.picture().placesWithout(host.index()).entrySet().stream()
+                .filter(place -> place.getValue() < 0)
+                .map(place -> place.getKey().vm().uuid())
+                .collect(Collectors.toSet());
+    }
+}

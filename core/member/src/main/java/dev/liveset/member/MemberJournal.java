@@ -1,0 +1,138 @@
+package dev.liveset.member;
+
+import dev.liveset.HostId;
+import dev.liveset.PoolConfig;
+import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalStore;
+import dev.liveset.member.supervisor.PoolEditor;
+import dev.liveset.member.supervisor.RunningAgent;
+import dev.liveset.member.supervisor.Supervisor;
+import dev.liveset.member.support.Chore;
+import dev.liveset.runtime.ToldVerdict;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/** The journal as a member keeps it. */
+final class MemberJournal implements Journal.Source {
+    private final JournalStore store;
+    private final MemberWorld world;
+    private final Supervisor supervisor;
+    private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
+
+    MemberJournal(JournalStore store, MemberWorld world, Supervisor supervisor) {
+        this.store = store;
+        this.world = world;
+        this.supervisor = supervisor;
+        store.watch(() -> subscriptions.forEach(subscription -> subscription.delivery.request()));
+    }
+
+    @Override
+    public List<JournalEvent> history() {
+        return Journal.events(store.log().history());
+    }
+
+    @Override
+    public List<JournalEvent> history(UUID hostOrVm) {
+        PoolConfig pool = supervisor.pool();
+        int index = pool == null ? -1 : PoolEditor.placeOf(pool, HostId.of(hostOrVm));
+        // Release 0.2.0 stored only a host's name.
+        return history().stream()
+                .filter(event -> event.vm()
+                        .or(event::host)
+                        .or(() -> event.recordedBy().filter(any -> event instanceof JournalEvent.CommandEvent))
+                        .map(hostOrVm::equals)
+                        .orElse(index >= 0
+                                && event.hostName().equals(pool.host(index).name())))
+                .toList();
+    }
+
+    @Override
+    public List<ToldVerdict> verdicts(UUID host) {
+        RunningAgent agent = supervisor.agent();
+        return agent == null || PoolEditor.placeOf(agent.pool(), HostId.of(host)) < 0
+                ? List.of()
+                : agent.host().why(HostId.of(host));
+    }
+
+    @Override
+    public List<Problem> openProblems() {
+        return store.log().states().values().stream()
+                .filter(state -> state.type() == JournalEvent.Type.PROBLEM_RAISED)
+                .map(ProblemChanges::problemIn)
+                .toList();
+    }
+
+    /** Returns the summary of a failover after which the host has not come back, or an empty string. */
+    String lastFailover(UUID host) {
+        JournalEntry state = store.log().state("host " + host);
+        if (state == null || state.type() != JournalEvent.Type.HOST_FAILED) {
+            return "";
+        }
+        return Failover.in(history()).stream()
+                .filter(failover -> failover.failure().entry.equals(state))
+                .map(Failover::summary)
+                .findFirst()
+                .orElse("");
+    }
+
+    @Override
+    public List<JournalEvent> after(long position) {
+        return Journal.events(store.log().after(position, world.wallClockMillis()));
+    }
+
+    @Override
+    public long position() {
+        return store.log().position();
+    }
+
+    @Override
+    public void follow(OptionalLong position, JournalListener listener, Executor executor, BooleanSupplier isWanted) {
+
+        Subscription added = new Subscription(listener, executor, isWanted, position.orElseGet(this::position));
+        subscriptions.add(added);
+        added.delivery.request();
+    }
+
+    /** A listener has only a position and no queue, so a slow one cannot fill the memory. */
+    private final class Subscription {
+        final Chore delivery;
+        private final BooleanSupplier isWanted;
+        private final JournalListener listener;
+        private long position;
+
+        Subscription(JournalListener listener, Executor executor, BooleanSupplier isWanted, long position) {
+            this.listener = listener;
+            this.isWanted = isWanted;
+            this.position = position;
+            delivery = new Chore(
+                    world,
+                    () -> 0,
+                    () -> isWanted.getAsBoolean() ? CompletableFuture.runAsync(this::deliver, executor) : end());
+        }
+
+        private CompletableFuture<Void> end() {
+            subscriptions.remove(this);
+            return CompletableFuture.completedFuture(null);
+        }
+
+        private void deliver() {
+            for (JournalEvent event : after(position)) {
+                if (!isWanted.getAsBoolean()) {
+                    return;
+                }
+                position = event.position();
+                try {
+                    listener.onEvent(event);
+                } catch (RuntimeException | Error e) {
+                    supervisor.remember("A journal listener threw", e);
+                    world.onFailure("A journal listener threw", e);
+                }
+            }
+        }
+    }
+}

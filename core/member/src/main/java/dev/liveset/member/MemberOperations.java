@@ -1,0 +1,237 @@
+package dev.liveset.member;
+
+import dev.liveset.LivesetException;
+import dev.liveset.VmId;
+import dev.liveset.answers.Refusal;
+import dev.liveset.member.support.RegionReader;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSpec;
+import dev.liveset.recovery.settings.Protect;
+import dev.liveset.runtime.PoolOrders;
+import dev.liveset.runtime.VmOrder;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Carries out the {@link PoolOperations} of a member. */
+final class MemberOperations implements Operations {
+    private final CurrentPool current;
+    private final RecordedCommands commands;
+    private final RegionReader disk;
+    private final VmProcedures procedures;
+    private final PoolOrders orders;
+
+    MemberOperations(
+            CurrentPool current, RecordedCommands commands, RegionReader disk, OrderWatch watch, MemberWorld world) {
+        this.current = current;
+        this.commands = commands;
+        this.disk = disk;
+        PoolOrders.Route route = commands.untilRead(watch);
+        orders = PoolOrders.via(route);
+        procedures = new VmProcedures(current, commands, route, world);
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> protect(VmSpec vm) {
+        VmRecord record = vm.record(current.config());
+        if (procedures.table().find(vm.vm()) == null) {
+            requireOwnName(record);
+        }
+        return commands.submitAndRead(Protect.command(record));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> update(UUID vm, Consumer<VmSpec.Builder> change) {
+        VmRecord known = procedures.table().find(VmId.of(vm));
+        VmSpec.Builder builder = (known == null
+                        ? VmSpec.builder(vm, vm.toString()).memoryMib(1).build()
+                        : VmSpec.of(known, current.config()))
+                .toBuilder();
+        change.accept(builder);
+        PoolCommand.DefineVm edit = builder.edit(current.config());
+        requireOwnName(edit.vm());
+        return procedures.edit(edit.vm(), edit.settings());
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> add(UUID vm, String name, long memoryMib, Map<String, String> settings) {
+        VmRecord record = record(vm, name, memoryMib, settings);
+        return commands.submitAndRead(
+                PoolCommand.add(record.withAttributes(Attributes.NONE.merge(record.attributes()))));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> setVm(UUID vm, Map<String, String> settings) {
+        VmRecord known = procedures.table().find(VmId.of(vm));
+        VmRecord values = record(vm, known == null ? vm.toString() : known.name(), 1, settings);
+        return procedures.edit(
+                values,
+                settings.keySet().stream()
+                        .map(key -> Setting.named(Attribute.Scope.VM, key).field())
+                        .collect(Collectors.toSet()));
+    }
+
+    private VmRecord record(UUID vm, String name, long memoryMib, Map<String, String> settings) {
+        Map<String, String> all = new LinkedHashMap<>(settings);
+        all.putIfAbsent("name", name);
+        all.putIfAbsent("memory", memoryMib + " MiB");
+        VmRecord record = SettingValues.vm(vm, all, current.config());
+        requireOwnName(record);
+        return record;
+    }
+
+    /** A VM may keep a name that it already shares, but not take that of another. */
+    private void requireOwnName(VmRecord record) {
+        List<VmId> named = procedures.table().vms().stream()
+                .filter(other -> other.name().equals(record.name()))
+                .map(VmRecord::vm)
+                .toList();
+        if (!named.isEmpty() && !named.contains(record.vm())) {
+            throw SettingValues.invalid(Refusal.NAME_TAKEN.of(record.name()));
+        }
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> remove(UUID vm) {
+        return orders.remove(VmId.of(vm));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> release(UUID vm) {
+        return orders.release(VmId.of(vm));
+    }
+
+    @Override
+    public VmOrder start(UUID vm) {
+        return procedures.start(VmId.of(vm), -1);
+    }
+
+    @Override
+    public VmOrder start(UUID vm, UUID preferredHost) {
+        return procedures.start(VmId.of(vm), current.placeOf(preferredHost));
+    }
+
+    @Override
+    public VmOrder stop(UUID vm) {
+        return orders.stop(VmId.of(vm));
+    }
+
+    @Override
+    public VmOrder restart(UUID vm) {
+        return procedures.restart(VmId.of(vm));
+    }
+
+    @Override
+    public VmOrder migrate(UUID vm, UUID host) {
+        return orders.move(VmId.of(vm), current.idOf(host));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> setHost(UUID host, Map<String, String> settings) {
+        return commands.submitAndRead(PoolCommand.editHost(
+                current.placeOf(host), SettingValues.attributes(Attribute.Scope.HOST, settings, current.config())));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> evacuate(UUID host) {
+        return procedures.evacuate(current.placeOf(host));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> beginMaintenance(UUID host) {
+        return orders.maintenance(current.idOf(host));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> endMaintenance(UUID host) {
+        return orders.hostOn(current.idOf(host));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> confirmOff(UUID host, long incarnation) {
+        return procedures.submitToAnyAgent(new PoolCommand.ConfirmHostDead(current.placeOf(host), incarnation));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> enableHa(boolean enabled) {
+        return orders.enableHa(enabled);
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> tolerate(int hostFailures) {
+        return orders.tolerate(hostFailures);
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> admissionControl(boolean enabled) {
+        return commands.submitAndRead(PoolCommand.editPool(Attributes.NONE.with(Attribute.ADMISSION_CONTROL, enabled)));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> setPool(String key, String value) {
+        return SettingValues.forPool(key, value, current::config, commands).get();
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> poolOff() {
+        return VmProcedures.then(orders.poolOff(), procedures::awaitAllStopped);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isPoolOff() {
+        return newestTable().thenApply(table -> table.intent().poolOff());
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> poolOn() {
+        return orders.poolOn();
+    }
+
+    @Override
+    public CompletableFuture<RebalancePlan> planRebalance() {
+        return current.view().thenApply(view -> new RebalancePlan(VmProcedures.settled(view)));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> rebalance(RebalancePlan plan) {
+        return procedures.migrate(plan.moves());
+    }
+
+    @Override
+    public CompletableFuture<String> export() {
+        return newestTable().thenApply(table -> PoolExport.write(table, current.config()));
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> restore(List<String> lines) {
+        List<String> copy = List.copyOf(lines);
+        return disk.maxVms(current.config(), current.placeOf(current.id()))
+                .thenCompose(room -> newestTable()
+                        .thenCompose(table -> new PoolImport(commands, current.config(), table).run(copy, room)))
+                .thenCompose(result -> newestTable()
+                        .thenCompose(written -> procedures.await(table -> table.sequence() >= written.sequence()))
+                        .thenApply(any -> result));
+    }
+
+    /** An export must not lack what another host has just changed, and must work without the statefile too. */
+    private CompletableFuture<PoolTable> newestTable() {
+        return disk.table(current.config(), current.placeOf(current.id())).thenApply(stored -> {
+            if (stored == null && current.status().isEmpty()) {
+                throw new LivesetException(
+                        LivesetException.Code.CANNOT_ACCESS_STATEFILE,
+                        "This host is not in the pool and cannot read the statefile. Use another host.");
+            }
+            PoolTable known = procedures.table();
+            return stored == null || stored.sequence() < known.sequence() ? known : stored;
+        });
+    }
+}

@@ -1,0 +1,67 @@
+package dev.liveset.member;
+
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.VmSpec;
+import dev.liveset.runtime.VmOrder;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** What a member and a client each do for {@link PoolOperations}, which documents the methods. */
+interface Operations {
+    CompletableFuture<CommandResult> protect(VmSpec vm);
+
+    CompletableFuture<CommandResult> update(UUID vm, Consumer<VmSpec.Builder> change);
+
+    CompletableFuture<CommandResult> add(UUID vm, String name, long memoryMib, Map<String, String> settings);
+
+    CompletableFuture<CommandResult> setVm(UUID vm, Map<String, String> settings);
+
+    CompletableFuture<CommandResult> remove(UUID vm);
+
+    CompletableFuture<CommandResult> release(UUID vm);
+
+    VmOrder start(UUID vm);
+
+    VmOrder start(UUID vm, UUID preferredHost);
+
+    VmOrder stop(UUID vm);
+
+    VmOrder restart(UUID vm);
+
+    VmOrder migrate(UUID vm, UUID host);
+
+    CompletableFuture<CommandResult> setHost(UUID host, Map<String, String> settings);
+
+    CompletableFuture<CommandResult> evacuate(UUID host);
+
+    CompletableFuture<CommandResult> beginMaintenance(UUID host);
+
+    CompletableFuture<CommandResult> endMaintenance(UUID host);
+
+    CompletableFuture<CommandResult> confirmOff(UUID host, long incarnation);
+
+    CompletableFuture<CommandResult> enableHa(boolean enabled);
+
+    CompletableFuture<CommandResult> tolerate(int hostFailures);
+
+    CompletableFuture<CommandResult> admissionControl(boolean enabled);
+
+    CompletableFuture<CommandResult> setPool(String key, String value);
+
+    CompletableFuture<CommandResult> poolOff();
+
+    CompletableFuture<Boolean> isPoolOff();
+
+    CompletableFuture<CommandResult> poolOn();
+
+    CompletableFuture<RebalancePlan> planRebalance();
+
+    CompletableFuture<CommandResult> rebalance(RebalancePlan plan);
+
+    CompletableFuture<String> export();
+
+    CompletableFuture<CommandResult> restore(List<String> lines);
+}

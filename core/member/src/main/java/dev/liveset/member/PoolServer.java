@@ -1,0 +1,350 @@
+package dev.liveset.member;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.liveset.LivesetException;
+import dev.liveset.member.control.Line;
+import dev.liveset.member.control.Replies;
+import dev.liveset.member.support.Tasks;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.VmSetting;
+import dev.liveset.recovery.VmSpec;
+import dev.liveset.runtime.VmOrder;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Answers the requests of {@link PoolClient}s with the methods of a member (FORMATS.md, "Client requests"). */
+final class PoolServer {
+    static final String VIEW = "view";
+    static final String RESULT = "result";
+
+    private static final String CALL = "call\t";
+    private static final Pattern JOURNAL = Pattern.compile("(--wait\t)?journal\t(.*)");
+    private static final Line PENDING = Line.parse("pending");
+    /** The oldest result is forgotten beyond this number, which exceeds what a member lets wait. */
+    private static final int MAX_TICKETS = 16_384;
+
+    private static final int MAX_REQUEST_CHARS = 32 << 20;
+    private static final int MAX_ORIGIN_CHARS = 200;
+    /** Further requests get an empty answer at once, so that waiting clients cannot take all connections. */
+    private static final int MAX_WAITS = 128;
+
+    private static final long WAIT_NANOS = 5_000_000_000L;
+
+    /** @param order null unless the command is for a VM */
+    private record Ticket(CompletableFuture<List<Line>> result, VmOrder order) {}
+
+    private final Member member;
+    private final Tasks tasks;
+    private final Map<String, Ticket> tickets = new LinkedHashMap<>();
+    private final Semaphore waits = new Semaphore(MAX_WAITS);
+    /** Tells the tickets of this process from those of an earlier one. */
+    private final String series;
+
+    private long lastTicket;
+    /** The view that is being taken, and the one that later requests share. Either may be null. */
+    private CompletableFuture<String> viewing;
+
+    private CompletableFuture<String> nextView;
+
+    PoolServer(Member member, MemberWorld world) {
+        this.member = member;
+        tasks = new Tasks(world);
+        series = Long.toHexString(world.wallClockMillis()) + "-" + Long.toHexString(world.nanoTime()) + "-";
+    }
+
+    static String call(Line.Builder request) {
+        return CALL + request.build();
+    }
+
+    static String journal(long position, boolean waits) {
+        return (waits ? "--wait\t" : "") + "journal\t" + position;
+    }
+
+    static boolean isPending(List<Line> lines) {
+        return !lines.isEmpty() && lines.get(0).kind().equals(PENDING.kind());
+    }
+
+    static boolean takes(String request) {
+        return request.indexOf('\n') < 0
+                && request.length() <= MAX_REQUEST_CHARS
+                && (request.equals(VIEW)
+                        || request.startsWith(CALL)
+                        || JOURNAL.matcher(request).matches());
+    }
+
+    static String unknown() {
+        return Replies.of(unknownRequest());
+    }
+
+    private static LivesetException unknownRequest() {
+        return SettingValues.invalid("This host does not know the request. It may run an older release.");
+    }
+
+    /** Never fails. A command is given to the member before this returns, so commands keep their order. */
+    CompletableFuture<String> answer(String request) {
+        try {
+            return dispatch(request).exceptionally(PoolServer::failed);
+        } catch (IllegalArgumentException e) {
+            return completedFuture(
+                    Replies.of(SettingValues.invalid("The request is invalid: " + e.getMessage() + ".")));
+        } catch (RuntimeException e) {
+            return completedFuture(failed(e));
+        }
+    }
+
+    private static String failed(Throwable failure) {
+        Throwable cause = Tasks.cause(failure);
+        return Replies.of(
+                cause instanceof LivesetException e
+                        ? e
+                        : LivesetException.outcomeUnknown("The host has failed: " + cause));
+    }
+
+    private CompletableFuture<String> dispatch(String request) {
+        Matcher journal = JOURNAL.matcher(request);
+        if (!takes(request)) {
+            throw unknownRequest();
+        } else if (request.equals(VIEW)) {
+            return view();
+        } else if (journal.matches()) {
+            return events(Long.parseLong(journal.group(2)), journal.group(1) != null)
+                    .thenApply(Replies::of);
+        }
+        return call(Line.parse(request.substring(CALL.length()))).thenApply(Replies::of);
+    }
+
+    /** However many clients ask, one view is taken at a time, and none gets a view that began before its request. */
+    private synchronized CompletableFuture<String> view() {
+        if (viewing == null || viewing.isDone() && nextView == null) {
+            viewing = takeView();
+            return viewing;
+        } else if (nextView == null) {
+            nextView = viewing.handle((text, failure) -> null).thenCompose(any -> tasks.begin(this::beginNextView));
+        }
+        return nextView;
+    }
+
+    private synchronized CompletableFuture<String> beginNextView() {
+        nextView = null;
+        viewing = takeView();
+        return viewing;
+    }
+
+    private CompletableFuture<String> takeView() {
+        return member.view().thenCompose(view -> tasks.call(() -> Replies.of(ViewText.write(view))));
+    }
+
+    private CompletableFuture<List<Line>> events(long position, boolean isWaiting) {
+        Journal journal = member.journal();
+        // A gap that does not advance the position comes with the next event, or a listener would get it without end.
+        BooleanSupplier hasNews = () -> journal.after(position).stream().anyMatch(event -> event.position() > position);
+        if (!isWaiting || hasNews.getAsBoolean()) {
+            return completedFuture(ValueText.ofEvents(journal.after(position)));
+        }
+        return waiting(() -> tasks.until(hasNews, WAIT_NANOS), false)
+                .thenApply(has -> has ? ValueText.ofEvents(journal.after(position)) : List.of());
+    }
+
+    private <T> CompletableFuture<T> waiting(Supplier<CompletableFuture<T>> wait, T otherwise) {
+        return waits.tryAcquire()
+                ? wait.get().whenComplete((value, failure) -> waits.release())
+                : completedFuture(otherwise);
+    }
+
+    private CompletableFuture<List<Line>> call(Line request) {
+        return switch (request.kind()) {
+            case "host id" -> one(Line.of("host").with("id", member.id()).build());
+            case "host protected" ->
+                one(Line.of("host")
+                        .with("protected", member.protectedIncarnation().orElse(0))
+                        .build());
+            case "fate" ->
+                one(ValueText.of(
+                        request.has("incarnation")
+                                ? member.fate(request.id("host"), request.number("incarnation", 0))
+                                : member.fate(request.id("host"))));
+            case "host unmovable" -> unmovable(request.id("host"));
+            case "journal position" ->
+                one(Line.of("journal")
+                        .with("position", member.journal().position())
+                        .build());
+            case "journal history" ->
+                completedFuture(ValueText.ofEvents(
+                        request.has("about")
+                                ? member.journal().history(request.id("about"))
+                                : member.journal().history()));
+            case "journal verdicts" ->
+                completedFuture(ValueText.ofVerdicts(member.journal().verdicts(request.id("host"))));
+            case "journal problems" ->
+                completedFuture(member.journal().openProblems().stream()
+                        .map(problem -> ValueText.of("problem", problem))
+                        .toList());
+            case "vm export" ->
+                member.operations()
+                        .export()
+                        .thenApply(text ->
+                                List.of(Line.of("export").with("text", text).build()));
+            case "pool waiting" ->
+                member.operations()
+                        .isPoolOff()
+                        .thenApply(isOff ->
+                                List.of(Line.of("pool").flag("off", isOff).build()));
+            case "rebalance" -> member.operations().planRebalance().thenApply(ValueText::of);
+            case RESULT -> result(request);
+            default ->
+                one(Line.of("accepted").with("ticket", keep(command(request))).build());
+        };
+    }
+
+    private static CompletableFuture<List<Line>> one(Line line) {
+        return completedFuture(List.of(line));
+    }
+
+    private CompletableFuture<List<Line>> unmovable(UUID host) {
+        return member.view()
+                .thenApply(view -> view.host(host).stream()
+                        .flatMap(found -> found.unmovableVms().stream())
+                        .map(vm -> Line.of("vm").with("id", vm.id()).build())
+                        .toList());
+    }
+
+    private CompletableFuture<List<Line>> result(Line request) {
+        CompletableFuture<List<Line>> result = ticket(request).result;
+        List<Line> pending = List.of(PENDING);
+        if (result.isDone() || !request.flag("wait")) {
+            return result.isDone() ? result : completedFuture(pending);
+        }
+        return waiting(() -> tasks.within(result, WAIT_NANOS, pending), pending);
+    }
+
+    private synchronized String keep(Ticket ticket) {
+        if (tickets.size() >= MAX_TICKETS) {
+            tickets.remove(tickets.keySet().iterator().next());
+        }
+        String number = series + ++lastTicket;
+        tickets.put(number, ticket);
+        return number;
+    }
+
+    private synchronized Ticket ticket(Line request) {
+        Ticket ticket = tickets.remove(request.required("ticket"));
+        if (ticket == null) {
+            throw LivesetException.outcomeUnknown(
+                    "The host's process has restarted, and does not know the command's result. Check the pool before you repeat it.");
+        }
+        tickets.put(request.required("ticket"), ticket); // One that is still asked for is forgotten last.
+        return ticket;
+    }
+
+    private Ticket command(Line request) {
+        String origin = request.optional("as").orElse("a client");
+        if (origin.length() > MAX_ORIGIN_CHARS) {
+            throw new IllegalArgumentException("the origin has more than " + MAX_ORIGIN_CHARS + " characters");
+        }
+        Member sender = member.as(origin);
+        PoolOperations pool = sender.operations();
+        return switch (request.kind()) {
+            case "vm protect" -> of(pool.protect(ValueText.spec(request)));
+            case "vm update" -> of(update(pool, ValueText.spec(request), request.all("changes")));
+            case "vm add" ->
+                of(pool.add(
+                        request.id("vm"),
+                        request.required("name"),
+                        request.number("memory", 0),
+                        request.pairs("setting")));
+            case "vm set" -> of(pool.setVm(request.id("vm"), request.pairs("setting")));
+            case "vm remove" -> of(pool.remove(request.id("vm")));
+            case "vm release" -> of(pool.release(request.id("vm")));
+            case "vm start" ->
+                of(
+                        request.has("host")
+                                ? pool.start(request.id("vm"), request.id("host"))
+                                : pool.start(request.id("vm")));
+            case "vm stop" -> of(pool.stop(request.id("vm")));
+            case "vm restart" -> of(pool.restart(request.id("vm")));
+            case "vm migrate" -> of(pool.migrate(request.id("vm"), request.id("host")));
+            case "vm done" -> of(done(request));
+
+            case "vm import-list" -> of(pool.restore(request.all("line")));
+            case "host add" ->
+                of(
+                        sender.admit(
+                                request.id("host"),
+                                request.required("name"),
+                                request.all("address").stream()
+                                        .map(ValueText::address)
+                                        .toArray(InetSocketAddress[]::new)),
+                        any -> List.of());
+            case "host remove" -> of(sender.eject(request.id("host")), any -> List.of());
+            case "host set" -> of(pool.setHost(request.id("host"), request.pairs("setting")));
+            case "host evacuate" -> of(pool.evacuate(request.id("host")));
+            case "host drain" -> of(pool.beginMaintenance(request.id("host")));
+            case "host on" -> of(pool.endMaintenance(request.id("host")));
+            case "confirm-dead" ->
+                of(
+                        request.has("incarnation")
+                                ? pool.confirmOff(request.id("host"), request.number("incarnation", 0))
+                                : pool.confirmOff(request.id("host")));
+            case "ha on" -> of(pool.enableHa(true));
+            case "ha off" -> of(pool.enableHa(false));
+            case "ha tolerate" -> of(pool.tolerate(Integer.parseInt(request.required("value"))));
+            case "ha set" -> of(pool.setPool(request.required("key"), request.required("value")));
+            case "pool off" -> of(pool.poolOff());
+            case "pool on" -> of(pool.poolOn());
+            case "rebalance apply" -> of(pool.rebalance(ValueText.plan(request)));
+            default -> throw unknownRequest();
+        };
+    }
+
+    private CompletableFuture<CommandResult> done(Line request) {
+        VmOrder order = ticket(request).order;
+        long limitMillis = request.number("limit", -1);
+        if (order == null || limitMillis < 0 || limitMillis > ClientOperations.LONGEST_WAIT.toMillis()) {
+            throw new IllegalArgumentException("it needs the ticket of a command for a VM, and a limit in ms");
+        }
+        return order.done(Duration.ofMillis(limitMillis));
+    }
+
+    private static CompletableFuture<CommandResult> update(PoolOperations pool, VmSpec values, List<String> changes) {
+        return pool.update(values.vm().uuid(), vm -> {
+            for (String change : changes) {
+                var unused = switch (VmSetting.valueOf(change)) {
+                    case NAME -> vm.name(values.name());
+                    case MEMORY -> vm.memoryMib(values.memoryMib());
+                    case PROTECTION -> vm.protection(values.protection());
+                    case ORDER -> vm.order(values.order());
+                    case START_DELAY -> vm.startDelay(values.startDelay());
+                    case ALLOWED_HOSTS -> vm.allowedHosts(values.allowedHosts());
+                    case GROUP, HARD_GROUP -> vm.apartFrom(values.group(), values.hardGroup());
+                    case HALTED_STAYS_DOWN -> vm.haltedStaysDown(values.haltedStaysDown());
+                    case ATTRIBUTES -> vm;
+                };
+            }
+            values.attributes().forEach(vm::attribute);
+        });
+    }
+
+    private static Ticket of(CompletableFuture<CommandResult> result) {
+        return of(result, value -> List.of(ValueText.of(value)));
+    }
+
+    private static Ticket of(VmOrder order) {
+        return new Ticket(of(order.written()).result, order);
+    }
+
+    private static <T> Ticket of(CompletableFuture<T> result, Function<T, List<Line>> writer) {
+        return new Ticket(result.thenApply(writer), null);
+    }
+}

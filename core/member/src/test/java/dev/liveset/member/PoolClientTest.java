@@ -1,0 +1,175 @@
+package dev.liveset.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.HostId;
+import dev.liveset.LivesetException;
+import dev.liveset.member.control.Replies;
+import dev.liveset.member.control.SocketClient;
+import dev.liveset.observer.Fate;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.VmSpec;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client whose host is away, of another release, or surrounded by bad clients. */
+@Timeout(90)
+class PoolClientTest {
+    private static final UUID HOST = new UUID(1, 1);
+    private static final UUID VM = new UUID(0, 7);
+
+    @TempDir
+    Path root;
+
+    @Test
+    void shouldPromiseNothingWithoutAHost() {
+        try (PoolClient pool = PoolClient.connect(root)) {
+            assertEquals(Fate.Kind.UNKNOWN, pool.fate(HOST, 5).kind());
+            assertEquals(OptionalLong.empty(), pool.protectedIncarnation());
+            assertEquals(
+                    CommandResult.Status.REFUSED,
+                    pool.operations().start(VM).done().join().status());
+            assertInstanceOf(
+                    LivesetException.class,
+                    assertThrows(CompletionException.class, pool.view()::join).getCause());
+            assertThrows(LivesetException.class, pool.journal()::history);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "0", "0\naccepted\tticket=1", "0\nend", "<html>"})
+    void shouldNeverRepeatACommandWhoseAnswerIsLost(String reply) {
+        AtomicInteger sent = new AtomicInteger();
+        try (PoolClient pool = PoolClient.over(request -> {
+            sent.incrementAndGet();
+            return reply;
+        })) {
+            assertEquals(
+                    CommandResult.Status.UNKNOWN,
+                    pool.operations().stop(VM).done().join().status());
+            assertEquals(1, sent.get());
+        }
+    }
+
+    @Test
+    void shouldEndAWaitWhenItIsClosed() throws InterruptedException {
+        CountDownLatch sent = new CountDownLatch(1);
+        PoolClient pool = PoolClient.over(request -> {
+            sent.countDown();
+            return new LinkedBlockingQueue<String>().take();
+        });
+        CompletableFuture<CommandResult> underWay = pool.operations().poolOn();
+        CompletableFuture<CommandResult> waiting = pool.operations().poolOff();
+        sent.await();
+        assertFalse(underWay.cancel(false));
+        pool.close();
+        assertEquals(CommandResult.Status.UNKNOWN, underWay.join().status());
+        assertEquals(CommandResult.Status.REFUSED, waiting.join().status());
+    }
+
+    @Test
+    void shouldNotTakeTheFateOfAnotherIncarnation() {
+        String fenced = Replies.of(List.of(ValueText.of(new Fate(HOST, 4, Fate.Kind.FENCED, ""))));
+        try (PoolClient pool = PoolClient.over(request -> fenced)) {
+            assertEquals(Fate.Kind.FENCED, pool.fate(HOST, 4).kind());
+            assertEquals(Fate.Kind.UNKNOWN, pool.fate(HOST, 5).kind());
+            assertEquals(Fate.Kind.UNKNOWN, pool.fate(VM).kind());
+        }
+    }
+
+    @Test
+    void shouldReadTheViewOfALaterRelease() {
+        String reply = "0\npool\tname=p\tobserver=" + HOST + "\tcolour=red\nweather\tsun=true\nhost\tid="
+                + HostId.of(HOST).value() + "\tslot=3\tname=h\tstate=ASLEEP\nvm\tid=" + VM
+                + "\tname=db\tmemory=1\tstate=FLYING\thost=3\tattributes=wings=2\nproblem\tcode=NEW\tmessage=Hello.\nend";
+        try (PoolClient pool = PoolClient.over(request -> reply)) {
+            PoolView view = pool.view().join();
+            assertEquals("[db UNKNOWN on h]", view.vms().toString());
+            assertEquals(HostView.State.UNKNOWN, view.hosts().get(0).state());
+            assertEquals("Hello.", view.problems().get(0).message());
+        }
+    }
+
+    @Test
+    void shouldSayThatADaemonIsTooOld() {
+        try (PoolClient pool = PoolClient.over(request -> "2\nThere is no command 'call'.\n")) {
+            Throwable failure =
+                    assertThrows(CompletionException.class, pool.operations().poolOn()::join);
+            assertTrue(failure.getMessage().contains("before 0.4.0"), failure::toString);
+        }
+    }
+
+    @Test
+    void shouldRelayOnlyTheRequestsOfClients() {
+        try (PoolClient pool = PoolClient.over(request -> "0\nend")) {
+            assertTrue(pool.answer("host\tend-now").join().startsWith("2\n"));
+            assertTrue(pool.answer("call\tx\nhost\tend-now").join().startsWith("2\n"));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldOutliveItsHostsProcessAndSilentClients() throws Exception {
+        TestMachine machine = new TestMachine(root, "h1", HOST);
+        Supplier<Member> start = () -> machine.builder()
+                .createIfMissing("p", TestMachine.TIMINGS, 10)
+                .controlSocket()
+                .suspendOnClose()
+                .join()
+                .join();
+        BlockingQueue<JournalEvent> events = new LinkedBlockingQueue<>();
+        List<SocketChannel> silent = new ArrayList<>();
+        try (PoolClient pool = PoolClient.connect(root.resolve("h1"))) {
+            pool.journal().addListener(events::add, Runnable::run, 0);
+            try (Member member = start.get()) {
+                for (int count = 0; count < 400; count++) {
+                    silent.add(
+                            SocketChannel.open(UnixDomainSocketAddress.of(SocketClient.socketIn(root.resolve("h1")))));
+                }
+                assertEquals(member.id(), pool.id());
+                pool.operations()
+                        .protect(VmSpec.builder(VM, "db").memoryMib(64).build())
+                        .join()
+                        .orThrow();
+                pool.operations().start(VM).done().join().orThrow();
+            }
+            assertEquals(Fate.Kind.UNKNOWN, pool.fate(HOST).kind());
+            assertFalse(machine.armed);
+            try (Member member = start.get()) {
+                pool.operations().stop(VM).done().join().orThrow();
+                List<JournalEvent> seen = new ArrayList<>();
+                do {
+                    seen.add(events.take());
+                } while (seen.get(seen.size() - 1).type() != JournalEvent.Type.VM_STOPPED);
+                assertEquals(member.journal().after(0).subList(0, seen.size()), seen);
+                assertEquals(List.of("start", "disarm", "stop"), machine.history);
+            }
+        } finally {
+            for (SocketChannel channel : silent) {
+                channel.close();
+            }
+        }
+    }
+}
