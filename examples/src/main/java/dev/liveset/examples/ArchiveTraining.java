@@ -27,6 +27,11 @@ final class ArchiveTraining {
             key-file   = %1$s/key
             """;
 
+    private static final String VIEW = """
+            pool\tname=Training\tobserver=00000000-0000-4000-8000-000000000002\tonline=true
+            host\tid=00000000000040008000000000000002\tslot=0\tname=alpha\taddress=127.0.0.1 21694
+            vm\tid=00000000-0000-4000-8000-000000000003\tname=test\thost=0
+            end""";
     private static final List<String> COMMANDS = List.of(
             "status",
             "status --json",
@@ -54,7 +59,7 @@ final class ArchiveTraining {
                 .toString();
         Liveset.execute("--help");
         Liveset.execute("format", "--pool", config);
-        try (ControlSocket unused = ControlSocket.open(directory, words -> Reply.done("alpha"))) {
+        try (ControlSocket unused = ControlSocket.open(directory, words -> Reply.done(words.equals(List.of("view")) ? VIEW : "alpha"))) {
             for (String command : COMMANDS) {
                 List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
                 words.addAll(List.of("--config", config));

@@ -259,11 +259,7 @@ public final class PoolView {
     }
 
     /**
-     * Returns the name of the host in a slot, by which the protocol's verdicts refer to it.
-     *
-     * @hidden
-     */
-    @Internal
+     * Returns the name of the host with this index, by which a {@linkplain Journal#verdicts verdict} refers to it. */
     public String nameInSlot(int index) {
         return hostAt(index).map(HostView::name).orElse("a removed host");
     }

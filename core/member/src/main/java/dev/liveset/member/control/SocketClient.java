@@ -53,7 +53,7 @@ public final class SocketClient {
             return server;
         } catch (IOException e) {
             server.close();
-            throw new NotSent(socketIn(directory) + ": " + e.getMessage(), e);
+            throw new NotSent(e.getMessage(), e);
         }
     }
 

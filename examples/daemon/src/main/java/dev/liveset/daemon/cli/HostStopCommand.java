@@ -1,5 +1,8 @@
 package dev.liveset.daemon.cli;
 
+import java.util.List;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.PoolClient;
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.commands.Handover;
 import dev.liveset.daemon.control.ControlClient;
@@ -22,7 +25,8 @@ import picocli.CommandLine.Option;
             "Stops the host on this machine. Meant to be called by its systemd unit.",
             "When the unit restarts, the VMs keep running: an interim process of the installed version"
                     + " runs the host until the unit's new process takes over.",
-            "When the unit stops or the machine shuts down, this is the same as 'liveset host off --for-reboot'."
+            "When the unit stops or the machine shuts down, this is the same as 'liveset host off --for-reboot'.",
+            "With liveset-only, a host that still has VMs is suspended instead."
         },
         mixinStandardHelpOptions = true)
 public final class HostStopCommand implements Callable<Integer> {
@@ -76,7 +80,21 @@ public final class HostStopCommand implements Callable<Integer> {
     }
 
     private int leave() {
-        return host.ask("host", "off", "reboot");
+        Reply left = host.exchange(List.of("host", "off", "reboot"));
+        return left.code() != 0 && suspend() ? host.say("The host is suspended, and its VMs keep running.") : host.print(left);
+    }
+
+    /** A daemon that leaves the VMs to other software suspends its host on a signal. Returns whether it has. */
+    private boolean suspend() {
+        try (PoolClient pool = PoolClient.connect(host.directory())) {
+            if (!pool.view().thenApply(PoolView::isLivesetOnly).exceptionally(older -> false).join()) {
+                return false;
+            }
+        }
+        ProcessHandle daemon = ProcessHandle.of(host.processId()).orElse(null);
+        return daemon != null
+                && daemon.destroy()
+                && daemon.onExit().completeOnTimeout(null, START_NANOS / 4, TimeUnit.NANOSECONDS).join() != null;
     }
 
     /**

@@ -1,5 +1,11 @@
 package dev.liveset.daemon.cli;
 
+import dev.liveset.member.PoolView;
+import dev.liveset.member.PoolClient;
+import java.util.Optional;
+import dev.liveset.daemon.control.Request;
+import dev.liveset.daemon.control.Verb;
+import dev.liveset.daemon.status.Reports;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.TimingPresets;
@@ -79,8 +85,25 @@ public final class RunningHost {
 
     /** Sends the request and returns the reply without printing it. */
     Reply exchange(List<String> words) {
-        return withProgress(
-                json ? Stream.concat(Stream.of("--json"), words.stream()).toList() : words);
+        List<String> all = json ? Stream.concat(Stream.of("--json"), words.stream()).toList() : words;
+        Request request = Request.of(all);
+        return Verb.of(request.words()).filter(Reports::has).flatMap(verb -> report(verb, request)).orElseGet(() -> withProgress(all));
+    }
+
+    /** Renders here, so that it works with any member. Returns empty if the host should answer in its own words. */
+    private Optional<Reply> report(Verb verb, Request request) {
+        try (PoolClient pool = PoolClient.connect(directory())) {
+            PoolView view = pool.view().exceptionally(olderOrAway -> null).join();
+            // The daemon knows why it is offline, and waits while its agent is replaced.
+            if (view == null || view.isStale() && reply("host", "process").code() == 0) {
+                return Optional.empty();
+            }
+            try {
+                return Optional.of(Reports.of(verb, request, pool, view));
+            } catch (LivesetException e) {
+                return Optional.of(request.refuse(e));
+            }
+        }
     }
 
     /** Sends the request, and reports on standard error what the pool is doing while it takes long. */

@@ -1,5 +1,9 @@
 package dev.liveset.daemon.commands;
 
+import dev.liveset.daemon.compat.EarlierRequests;
+import dev.liveset.daemon.control.ControlClient;
+import java.util.Optional;
+import dev.liveset.daemon.status.Reports;
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.compat.LegacyStartList;
 import dev.liveset.daemon.control.Flag;
@@ -65,6 +69,13 @@ public final class ControlHandler {
     public Reply answer(Member member, List<String> words) {
         Request request = Request.of(words);
         try {
+            if (isOfClient(words)) {
+                return ControlClient.reply(member.answer(String.join("\t", words)).join());
+            }
+            Optional<Reply> earlier = EarlierRequests.answer(request, member, today -> answer(member, today));
+            if (earlier.isPresent()) {
+                return earlier.get();
+            }
             Verb verb = request.verb();
             Call call = new Call(request, request.arguments(), member);
             BooleanSupplier lacksVms =
@@ -85,7 +96,7 @@ public final class ControlHandler {
             }
             return dispatch(verb, call);
         } catch (LivesetException e) {
-            return request.formatted(new Reply(2, request.json() ? e.getMessage() : PlainText.of(e.getMessage())));
+            return request.refuse(e);
         } catch (CompletionException e) {
             return request.formatted(Replies.refusal(e));
         } catch (IOException e) {
@@ -97,10 +108,12 @@ public final class ControlHandler {
         }
     }
 
-    private static Reply why(Call call) {
-        WhyText why = new WhyText(call.member, call.view(), call.arguments.isEmpty() ? null : call.last());
-        Request request = call.request;
-        return Reply.done(request.json() ? why.json() : why.text(request.has(Flag.ALL), request.has(Flag.VERBOSE)));
+    
+
+    /** Whether the library answers the request. */
+    private static boolean isOfClient(List<String> words) {
+        List<String> command = Request.of(words).words();
+        return !command.isEmpty() && List.of("view", "journal", "call").contains(command.get(0));
     }
 
     private Reply dispatch(Verb verb, Call call) throws IOException, InterruptedException {
@@ -108,8 +121,7 @@ public final class ControlHandler {
         boolean isBare = call.arguments.isEmpty();
         boolean isOut = staysOut(member) || !joinFailure.get().isEmpty();
         return switch (verb) {
-            case STATUS, VM_LIST, HOST_LIST, HA_MAX -> show(verb, call);
-            case WHY -> why(call);
+            case STATUS, WHY, VM_LIST, HOST_LIST, HA_MAX -> show(verb, call);
             case ALERT_TEST, HOST_TIMES, HOST_AWAIT -> process.apply(verb, call.request);
             case FATE, EVENTS -> FateRequests.of(() -> member).answer(call.request);
             case REBALANCE -> PoolVerbs.rebalance(call);
@@ -176,15 +188,7 @@ public final class ControlHandler {
     }
 
     private static Reply show(Verb verb, Call call) {
-        StatusFormatter pool = new StatusFormatter(call.view());
-        boolean json = call.request.json();
-        String text = switch (verb) {
-            case VM_LIST -> json ? pool.vmsJson() : pool.vms();
-            case HOST_LIST -> json ? pool.hostsJson() : pool.hosts();
-            case HA_MAX -> pool.max(json);
-            default -> json ? pool.statusJson() : pool.status(call.request.has(Flag.VERBOSE));
-        };
-        return Reply.done(text.stripTrailing());
+        return Reports.of(verb, call.request, call.member, call.view());
     }
 
     static void await(long seconds, BooleanSupplier condition) throws InterruptedException {

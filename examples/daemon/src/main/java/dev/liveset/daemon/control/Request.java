@@ -1,5 +1,6 @@
 package dev.liveset.daemon.control;
 
+import dev.liveset.daemon.support.PlainText;
 import dev.liveset.LivesetException;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,11 @@ public record Request(List<String> options, List<String> words) {
 
     public boolean has(Flag flag) {
         return (flag.word().startsWith("--") ? options : words).contains(flag.word());
+    }
+
+    /** Returns the reply to a request that is invalid for this reason. */
+    public Reply refuse(LivesetException invalid) {
+        return formatted(new Reply(2, json() ? invalid.getMessage() : PlainText.of(invalid.getMessage())));
     }
 
     /** Converts a plain-text reply to JSON if the request asked for JSON. */

@@ -1,5 +1,7 @@
 package dev.liveset.daemon.page;
 
+import java.util.function.Supplier;
+import dev.liveset.member.Pool;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.daemon.control.Reply;
@@ -15,7 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Supplies the page and the metrics from the agent that runs in this process. */
+/** Supplies the page and the metrics from a pool. */
 public final class HostPage implements PageSource {
     /** A view reads the statefile, so all clients share one for this long. */
     private static final long FRESH_NANOS = 400_000_000;
@@ -26,7 +28,8 @@ public final class HostPage implements PageSource {
     private static final int FAILOVERS = 3;
     private static final int EVENTS = 50;
 
-    private final Member member;
+    private final Pool source;
+ private final Supplier<String> metrics;
     private final PoolConfig pool;
     private final String statefile;
     private final Function<List<String>, Reply> commands;
@@ -34,10 +37,11 @@ public final class HostPage implements PageSource {
     private long dueNanos;
 
     /** @param statefile its location, as an operator would write it */
-    public HostPage(Member member, PoolConfig pool, String statefile, Function<List<String>, Reply> commands) {
+    public HostPage(Pool source, Supplier<String> metrics, PoolConfig pool, String statefile, Function<List<String>, Reply> commands) {
 
         this.commands = commands;
-        this.member = member;
+        this.source = source;
+ this.metrics = metrics;
         this.pool = pool;
         this.statefile = statefile;
     }
@@ -50,7 +54,7 @@ public final class HostPage implements PageSource {
     @Override
     public synchronized String picture(String knownVms) {
         if (last == null || System.nanoTime() - dueNanos >= 0) {
-            PoolView view = member.view().join();
+            PoolView view = source.view().join();
             long begun = System.nanoTime();
             last = new PageJson(view, pool, statefile, failovers(), events());
             dueNanos = begun + Math.max(FRESH_NANOS, IDLE_FACTOR * (System.nanoTime() - begun));
@@ -61,14 +65,14 @@ public final class HostPage implements PageSource {
     private List<PageJson.Item> failovers() {
         return newest(
                 FAILOVERS,
-                member.journal().failovers().stream()
+                source.journal().failovers().stream()
                         .map(one ->
                                 item(one.failure(), one.failure().message() + " " + one.summary(), one.placements())));
     }
 
     /** Problems have their own list. */
     private List<PageJson.Item> events() {
-        Map<Boolean, List<PageJson.Item>> byVm = member.journal().history().stream()
+        Map<Boolean, List<PageJson.Item>> byVm = source.journal().history().stream()
                 .filter(event -> !(event instanceof JournalEvent.ProblemEvent))
                 .collect(Collectors.partitioningBy(
                         event -> event.vm().isPresent(),
@@ -90,7 +94,7 @@ public final class HostPage implements PageSource {
 
     @Override
     public String metrics() {
-        return member.metrics().join();
+        return metrics.get();
     }
 
     @Override

@@ -116,7 +116,7 @@ final class PageJson {
 
     static List<Alert> alerts(PoolView view) {
         List<Alert> alerts = new ArrayList<>();
-        if (view.isOnline() && !view.haEnabled() && !view.isLivesetOnly()) {
+        if (view.isOnline() && !view.haEnabled()) {
             alerts.add(new Alert(Severity.WARNING, StatusFormatter.HA_OFF));
         }
         if (view.problems().isEmpty()) {
@@ -142,7 +142,7 @@ final class PageJson {
             case ONLINE, LEAVING, ENTERING_MAINTENANCE -> "online";
             case NOT_RESPONDING -> "silent";
             case JOINING -> "starting";
-            case SHUT_DOWN, MAINTENANCE -> "excluded";
+            case SHUT_DOWN, MAINTENANCE, SUSPENDED -> "excluded";
             case OFFLINE -> "absent";
             case UNKNOWN -> "unknown";
         };

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.process;
 
+import picocli.CommandLine;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
@@ -172,6 +173,12 @@ public final class HostCommand implements Callable<Integer> {
                     + " as a fence. Never use it with real VMs.")
     private boolean trustKeeper;
 
+    @Option(
+            names = "--join-dir",
+            paramLabel = "DIR",
+            description = "A shared directory in which new machines ask to join; that of --domains by default.")
+    private Path joinDirectory;
+
     @Option(names = "--vm-program", paramLabel = "PROGRAM", description = "The program that runs a VM; see below.")
     private Path vmProgram;
 
@@ -268,6 +275,37 @@ public final class HostCommand implements Callable<Integer> {
         PoolFile given = HostNames.complete(written, stateDirectory);
         log.apply();
         PoolKeys keys = keyFile == null ? PoolKeys.none() : PoolKeys.read(keyFile);
+        checkOptions();
+        if (livesetOnly && watchdog == null) {
+            System.err.println(
+                    trustKeeper
+                            ? "This is a trial: the host counts as fenced when this daemon dies, even if its VMs run."
+                            : "Without --watchdog, this host can never be proven fenced.");
+        }
+        Member.Builder member = WatchdogSetup.member(stateDirectory, hardware());
+        if (keys.isPresent() && (joinDirectory != null || libvirt.given())) {
+            member.acceptJoins(joinDirectory == null ? libvirt.domains() : joinDirectory);
+        }
+        if (livesetOnly) {
+            member.livesetOnly(libvirt::mayRunAny);
+        }
+        OutputQueue outbox = new OutputQueue(System.out);
+        Function<PoolConfig, HostOutput> outputs =
+                current -> plain ? new PlainOutput(current, outbox, startNanos) : new MessageOutput(outbox);
+        return new HostProcess(given, keys, inLab, faults(), outbox, outputs)
+                .run(member, file -> takeOver(options(file, self(file.pool(), given.pool()), keys)));
+    }
+
+    /** Reads a configuration file as the daemon would, and throws {@link LivesetException} if that would refuse it. */
+    public static PoolFile check(Path file) {
+        HostCommand command = new HostCommand();
+        new CommandLine(command).setExpandAtFiles(false).parseArgs("--config", file.toString());
+        PoolFile pool = command.settings();
+        command.checkOptions();
+        return pool;
+    }
+
+    private void checkOptions() {
         if (watchdog == null && watchdogOptions.given()) {
             throw new LivesetException(
                     Code.INVALID_CONFIG,
@@ -287,21 +325,6 @@ public final class HostCommand implements Callable<Integer> {
             throw new LivesetException(
                     Code.INVALID_CONFIG, "Use --trust-keeper only with --liveset-only, and without --watchdog.");
         }
-        if (livesetOnly && watchdog == null) {
-            System.err.println(
-                    trustKeeper
-                            ? "This is a trial: the host counts as fenced when this daemon dies, even if its VMs run."
-                            : "Without --watchdog, this host can never be proven fenced.");
-        }
-        Member.Builder member = WatchdogSetup.member(stateDirectory, hardware());
-        if (keys.isPresent() && libvirt.given()) {
-            member.acceptJoins(libvirt.domains());
-        }
-        OutputQueue outbox = new OutputQueue(System.out);
-        Function<PoolConfig, HostOutput> outputs =
-                current -> plain ? new PlainOutput(current, outbox, startNanos) : new MessageOutput(outbox);
-        return new HostProcess(given, keys, inLab, faults(), outbox, outputs)
-                .run(member, file -> takeOver(options(file, self(file.pool(), given.pool()), keys)));
     }
 
     /** Returns null for the keeper. */

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.process;
 
+import dev.liveset.daemon.control.ControlSocket;
 import dev.liveset.HostId;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
@@ -38,6 +39,8 @@ final class HostProcess implements MemberHooks {
     private HostRun.Options options;
     /** Null until the pool's configuration is known. */
     private volatile HostRun run;
+    /** Null until the first run, and in the lab. */
+    private volatile ControlSocket socket;
     /** The last agent of any configuration; null before the first. */
     private volatile LivesetHost host;
 
@@ -93,8 +96,8 @@ final class HostProcess implements MemberHooks {
             return run.finish();
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
-        } finally {
-            if (run != null) {
+        } finally { if (socket != null) { socket.close(); }
+ if (run != null) {
                 run.close();
             }
         }
@@ -132,6 +135,9 @@ final class HostProcess implements MemberHooks {
                     previous);
             if (previous == null) {
                 run.begin(() -> host);
+            }
+            if (socket == null && !inLab) {
+                socket = ControlSocket.open(options.stateDirectory(), words -> run.answer(words));
             }
             run.open();
         });

@@ -57,7 +57,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The daemon's side of a host under one version of the pool's configuration: its control socket, page and output, and
+ * The daemon's side of a host under one version of the pool's configuration: its commands, page and output, and
  * the settings of its agents.
  */
 final class HostRun {
@@ -196,7 +196,7 @@ final class HostRun {
         alertProgram = previous == null
                 ? new AlertProgram(options.reporting().alertProgram(), output::warning)
                 : previous.alertProgram;
-        pageSource = new HostPage(member, file.pool(), StatefileDisk.words(file.statefile()), terse("the page"));
+        pageSource = new HostPage(member, () -> member.metrics().join(), file.pool(), StatefileDisk.words(file.statefile()), terse("the page"));
         pendingStarts = new LegacyStartList(file.pool(), options.stateDirectory());
         changes = previous == null ? new ConfigChanges(given, options.keys()) : previous.changes;
         VmVerbs vms =
@@ -244,13 +244,15 @@ final class HostRun {
         });
     }
 
-    /** Opens the control socket and the page. */
+    /** Answers a request of the control socket. */
+    Reply answer(List<String> words) {
+        return handler.answer(member.as("the command line"), words);
+    }
+
+    /** Opens the page. */
     void open() throws IOException {
         Signals.onTermination(this::onSignal);
-        if (!options.inLab()) {
-            open.add(ControlSocket.open(
-                    options.stateDirectory(), words -> handler.answer(member.as("the command line"), words))::close);
-        }
+        
         if (options.reporting().page() != null) {
             page().ifPresent(page -> open.add(page::close));
         }
@@ -482,9 +484,7 @@ final class HostRun {
                 .recorder(options.reporting().recorder())
                 .dryRun(next -> options.check())
                 .listener(output);
-        if (hypervisor == null) {
-            builder.livesetOnly();
-        } else {
+        if (hypervisor != null) {
             builder.hypervisor(
                     new ReportingHypervisor(hypervisor, output), options.vms().memoryMib());
         }
@@ -510,7 +510,9 @@ final class HostRun {
             var unused = host.submit(new Command.Leave(true));
         }
         wasSignalled = true;
-        var unused = member.leave().exceptionally(refusal -> {
+        CompletableFuture<Void> left = member.leave();
+        // Other software's VMs cannot be moved from here, and an armed watchdog would reset them.
+        var unused = (hypervisor == null ? left.exceptionallyCompose(refusal -> member.suspend()) : left).exceptionally(refusal -> {
             boolean mayFence = member.status()
                     .filter(status -> status.armed() && !status.claims().isEmpty())
                     .isPresent();

@@ -73,6 +73,9 @@ public final class Checkup {
             }
             vms.await(); // It lists the storage that must come back at boot.
         }
+        if (settings.isLivesetOnly()) {
+            checks.add(check("the other software's VMs", this::foreignVms));
+        }
         checks.add(check("the failover time", this::failover));
         checks.add(check("the start at boot", this::boot));
         checks.add(check("the alert program", this::alerts));
@@ -169,7 +172,7 @@ public final class Checkup {
             findings.add(Finding.problem("This host is not online.", online.text()));
         } else if (ask("pool", "get", "ha-enabled").text().equals("false")) {
             findings.add(Finding.problem("HA is off.", "Turn it on: liveset ha on"));
-        } else if (ask("--json", "ha", "max").text().contains("\"ha_plan_exists_for\":0")) {
+        } else if (!settings.isLivesetOnly() && ask("--json", "ha", "max").text().contains("\"ha_plan_exists_for\":0")) {
             // 'pool get' would not do: it also says 0 when the statefile is too slow to answer.
             findings.add(Finding.problem(
                     "The pool could not restart all protected VMs after a host failure.",
@@ -193,6 +196,20 @@ public final class Checkup {
                                 + " is not used, because it has passed no drill with that machine.",
                         "Run it: " + ShellWords.command("power-drill", host.name())));
             }
+        }
+    }
+
+    private void foreignVms(List<Finding> findings) throws InterruptedException {
+        if (settings.get("libvirt").isEmpty()) {
+            findings.add(Finding.warning(
+                    "The daemon cannot see the VMs, so it leaves the pool when it is stopped, even while they run.",
+                    "If they run in libvirt, set libvirt = qemu:///system."));
+            return;
+        }
+        try (LibvirtDomains libvirt = new LibvirtDomains(root, settings.libvirt(), patience().multipliedBy(2))) {
+            findings.add(Finding.ok("libvirt answers, and runs " + (libvirt.runsAny() ? "VMs" : "no VM") + " here."));
+        } catch (IOException e) {
+            findings.add(Finding.warning(e.getMessage() + ", so this host cannot enter maintenance.", "Start libvirt."));
         }
     }
 

@@ -37,8 +37,10 @@ final class HostSetup {
     private static final Path ROOT = Path.of("/");
 
     /** libvirt-guests is not stopped, because that would shut down the VMs that are running. */
+    private static final String NO_GUESTS = "systemctl --quiet disable libvirt-guests 2>/dev/null; ";
+
     private static final String BY_SYSTEMD =
-            "systemctl --quiet disable libvirt-guests 2>/dev/null; systemctl daemon-reload && systemctl enable --now liveset";
+            "systemctl daemon-reload && systemctl enable --now liveset";
 
     private static final Duration LEAST_PATIENCE = Duration.ofSeconds(45);
 
@@ -86,6 +88,12 @@ final class HostSetup {
 
     Path config() {
         return config;
+    }
+
+    boolean isLivesetOnly() {
+        Settings given = new Settings();
+        more.forEach(given::set);
+        return given.isLivesetOnly();
     }
 
     String name() throws IOException {
@@ -139,9 +147,20 @@ final class HostSetup {
                         + address.getPort() + " (" + e.getMessage() + "). Choose another one with --address.");
             }
         }
-        XenHost xen = XenHost.find(ROOT).orElse(null);
+        if (!settings.isLivesetOnly() || settings.get("libvirt").isPresent()) {
+            checkLibvirt(settings, pool);
+        }
+        Optional<Finding> watchdog = settings.path("watchdog-device")
+                .flatMap(device -> WatchdogCheck.beforeUse(settings, pool.timings(), ROOT));
+        if (watchdog.isPresent()) {
+            throw Settings.invalid("Nothing was changed. " + watchdog.get().text());
+        }
+    }
+
+    private static void checkLibvirt(Settings settings, PoolConfig pool) throws InterruptedException {
+        XenHost xen = settings.isLivesetOnly() ? null : XenHost.find(ROOT).orElse(null);
         try (LibvirtDomains libvirt =
-                new LibvirtDomains(settings.domains(), settings.libvirt(), patience(pool.timings()))) {
+                new LibvirtDomains(settings.joinDirectory(), settings.libvirt(), patience(pool.timings()))) {
             libvirt.connect();
             if (xen != null) {
                 warnOfXen(xen, settings, libvirt);
@@ -149,11 +168,6 @@ final class HostSetup {
         } catch (IOException e) {
             throw Settings.invalid(e.getMessage() + ". Install and start it: apt-get install libvirt-daemon-system"
                     + (xen == null ? "" : " libvirt-daemon-driver-xen"));
-        }
-        Optional<Finding> watchdog = settings.path("watchdog-device")
-                .flatMap(device -> WatchdogCheck.beforeUse(settings, pool.timings(), ROOT));
-        if (watchdog.isPresent()) {
-            throw Settings.invalid("Nothing was changed. " + watchdog.get().text());
         }
     }
 
@@ -171,11 +185,11 @@ final class HostSetup {
 
     /** Starts the daemon and waits until the host is online. Returns false if this host's daemon must be started by hand. */
     boolean start(Settings settings, PoolConfig pool) throws IOException, InterruptedException {
-        installHook(settings);
-        if (startBy == null && !config.equals(Path.of(CONFIG))) {
+        if (!settings.isLivesetOnly()) { installHook(settings); }
+ if (startBy == null && !config.equals(Path.of(CONFIG))) {
             return false;
         }
-        String command = startBy == null ? BY_SYSTEMD : startBy;
+        String command = startBy == null ? (settings.isLivesetOnly() ? "" : NO_GUESTS) + BY_SYSTEMD : startBy;
         if (new ProcessBuilder("/bin/sh", "-c", command).inheritIO().start().waitFor() != 0) {
             throw failed(
                     "This host is configured, but its daemon did not start. Fix the error above, and run: " + command);

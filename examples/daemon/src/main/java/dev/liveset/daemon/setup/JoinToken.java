@@ -41,7 +41,8 @@ record JoinToken(Settings shared, Invitation invitation) {
     static Settings shared(Settings own, Path file) {
         Settings settings = new Settings();
         own.entries().forEach(settings::set);
-        settings.set("domains", settings.domains().toAbsolutePath().toString());
+        String joins = settings.get("join-dir").isPresent() ? "join-dir" : "domains";
+        settings.set(joins, settings.joinDirectory().toAbsolutePath().toString());
         settings.set(
                 "statefile",
                 StatefileDisk.words(

@@ -97,7 +97,7 @@ public final class PoolCreateCommand implements Callable<Integer> {
         boolean hasKey = Files.exists(settings.keyFile());
         PoolKeys keys = hasKey ? settings.keys() : PoolKeys.random();
         String instructions = token.instructions(JoinToken.shared(settings, host.config()), keys, 2);
-        Files.createDirectories(settings.domains());
+        Files.createDirectories(settings.joinDirectory());
         StatefileFormatter.formatNew(disk, file.pool(), file.maxVms(), keys);
         if (!hasKey) {
             Settings.write(settings.keyFile(), keys);
@@ -158,9 +158,14 @@ public final class PoolCreateCommand implements Callable<Integer> {
                 .set("vms", isSmall(StatefileDisk.locate(disk)) ? "100" : "1000")
                 .set("timings", timings == null ? timingsFor(disk) : timings)
                 .set("policy", stalls ? "majority" : "xenserver")
-                .set("host." + host.name(), id + " " + String.join(" ", addresses))
-                .set("domains", shared.resolve("domains").toString());
-        ThisMachine.setHypervisor(settings, Path.of("/"));
+                .set("host." + host.name(), id + " " + String.join(" ", addresses));
+        if (host.isLivesetOnly()) {
+            settings.set("join-dir", shared.toString());
+            ThisMachine.libvirt(Path.of("/")).ifPresent(uri -> settings.set("libvirt", uri));
+        } else {
+            settings.set("domains", shared.resolve("domains").toString());
+            ThisMachine.setHypervisor(settings, Path.of("/"));
+        }
         host.complete(settings, id);
         return settings;
     }

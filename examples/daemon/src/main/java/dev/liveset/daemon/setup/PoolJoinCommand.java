@@ -60,8 +60,8 @@ public final class PoolJoinCommand implements Callable<Integer> {
         if (!isAgain) {
             host.complete(settings, UUID.randomUUID());
         }
-        if (!Files.isDirectory(settings.domains())) {
-            throw Settings.invalid("There is no directory " + settings.domains()
+        if (!Files.isDirectory(settings.joinDirectory())) {
+            throw Settings.invalid("There is no directory " + settings.joinDirectory()
                     + ". Mount the shared storage as on the other hosts.");
         }
         // Without the key, this only guides the checks of the machine. The daemon verifies what it reads.
@@ -137,7 +137,7 @@ public final class PoolJoinCommand implements Callable<Integer> {
         System.err.println("Asking the pool to add " + name + " with " + String.join(", ", addresses) + " ...");
         Invitation.Welcome welcome;
         try {
-            welcome = invitation.join(settings.domains(), receipt, HostSetup.patience(pool.timings()), id, name, own);
+            welcome = invitation.join(settings.joinDirectory(), receipt, HostSetup.patience(pool.timings()), id, name, own);
         } catch (LivesetException e) {
             throw HostSetup.failed("This host has not joined. " + PlainText.of(e.getMessage())
                     + " You can run the same command again, or get a new token on a host of the pool:"

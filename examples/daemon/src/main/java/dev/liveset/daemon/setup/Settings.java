@@ -1,5 +1,7 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.recovery.settings.Spellings;
+import dev.liveset.daemon.process.HostCommand;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.codec.PoolKeys;
@@ -88,6 +90,16 @@ public final class Settings {
         return (libvirt().startsWith("xen") ? "xen" : "qemu") + "+ssh://{host}/system";
     }
 
+    boolean isLivesetOnly() {
+        return get("liveset-only").flatMap(Spellings::flag).orElse(false);
+    }
+
+    /** Returns the shared directory in which machines ask to join, or throws if the pool has none. */
+    Path joinDirectory() {
+        return path("join-dir").or(() -> path("domains"))
+                .orElseThrow(() -> invalid("This command needs a shared directory. Set 'join-dir' on all hosts."));
+    }
+
     /** Returns the shared directory of VM definitions, or throws if the pool does not use libvirt. */
     Path domains() {
         return path("domains")
@@ -114,7 +126,7 @@ public final class Settings {
         Path draft = Files.createTempFile(file.toAbsolutePath().getParent(), ".liveset", ".conf");
         try {
             Files.writeString(draft, text());
-            return HostFile.read(draft, (option, value) -> Optional.empty()).pool();
+            return HostCommand.check(draft);
         } catch (LivesetException e) {
             throw invalid(e.getMessage().replace(draft + ", ", "The new configuration is not valid in "));
         } finally {

@@ -1,5 +1,7 @@
 package dev.liveset.daemon.setup;
 
+import java.util.Optional;
+import java.util.stream.Stream;
 import dev.liveset.io.XenHost;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +30,13 @@ final class ThisMachine {
     static void setHypervisor(Settings settings, Path root) {
         XenHost.find(root).ifPresent(xen -> settings.set("libvirt", XenHost.LIBVIRT));
         settings.set("move-to", settings.moveBySsh());
+    }
+
+    /** Returns the URI of this machine's libvirtd, if one is running. */
+    static Optional<String> libvirt(Path root) {
+        return Optional.of(XenHost.find(root).isPresent() ? XenHost.LIBVIRT : "qemu:///system")
+                .filter(uri -> Stream.of("libvirt-sock", "virtqemud-sock", "virtxend-sock")
+                        .anyMatch(socket -> Files.exists(root.resolve("run/libvirt/" + socket))));
     }
 
     /** The host keeps a sixteenth of its memory and at least 2 GiB, but never more than half. */

@@ -11,7 +11,7 @@ import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.HostView;
 import dev.liveset.member.Journal;
 import dev.liveset.member.JournalEvent;
-import dev.liveset.member.Member;
+import dev.liveset.member.Pool;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
@@ -45,15 +45,15 @@ public final class WhyText {
      *
      * @param name null for the whole pool
      */
-    public WhyText(Member member, PoolView view, String name) {
-        Journal journal = member.journal();
+    public WhyText(Pool pool, PoolView view, String name) {
+        Journal journal = pool.journal();
         List<JournalEvent> history = journal.history();
         if (name == null) {
             now.add("Pool " + view.name() + " has "
                     + Words.count(view.problems().size(), "problem") + ".");
         } else {
             // Only "now" shows problems, because they would repeat the events that caused them.
-            history = journal.history(describe(member, view, name)).stream()
+            history = journal.history(describe(pool, view, name)).stream()
                     .filter(event -> !(event instanceof JournalEvent.ProblemEvent))
                     .toList();
         }
@@ -65,18 +65,18 @@ public final class WhyText {
         Collections.reverse(events);
     }
 
-    private UUID describe(Member member, PoolView view, String name) {
+    private UUID describe(Pool pool, PoolView view, String name) {
         Optional<VmView> named = Names.findVm(name, view);
         for (HostView host : view.hosts()) {
             if (isNamed(host.id(), host.name(), name)) {
-                describe(host, view, member);
+                describe(host, view, pool);
                 named.ifPresent(vm -> now.add("For the VM of the same name: liveset why " + vm.id()));
                 return host.id();
             }
         }
         if (named.isEmpty()) {
             now.add(name + " is not in the pool.");
-            return member.journal().history().stream()
+            return pool.journal().history().stream()
                     .flatMap(event -> event.vm().filter(vm -> isNamed(vm, event.vmName(), name)).stream())
                     .reduce((older, newer) -> newer)
                     .orElseThrow(() -> unknown(name, view));
@@ -91,7 +91,7 @@ public final class WhyText {
         return vm.id();
     }
 
-    private void describe(HostView host, PoolView view, Member member) {
+    private void describe(HostView host, PoolView view, Pool pool) {
         String verb = host.state() == HostView.State.MAINTENANCE ? " is in " : " is ";
         now.add(host.name() + verb + StatusFormatter.word(host.state()) + ".");
         for (Problem problem : view.problems()) {
@@ -100,12 +100,12 @@ public final class WhyText {
             }
         }
         VerdictCode newer = null;
-        for (ToldVerdict told : member.journal().verdicts(host.id())) {
+        for (ToldVerdict told : pool.journal().verdicts(host.id())) {
             VerdictCode code = told.verdict().code();
             // Each change of the pool brings several elections in a row, which would bury the rest.
             if (code != VerdictCode.MASTER_CHANGED || code != newer) {
                 String by =
-                        " (reported by " + member.config().host(told.toldBy()).name() + ")";
+                        " (reported by " + view.nameInSlot(told.toldBy()) + ")";
                 verdicts.add(new Line(
                         told.wallClockMillis(), code.name(), told.verdict().words() + by));
             }

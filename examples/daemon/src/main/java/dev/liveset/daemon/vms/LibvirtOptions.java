@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
 /** The options of {@code liveset host} for running VMs through libvirt. */
 public final class LibvirtOptions {
     private static final String HOST = "{host}";
+ private static final String QEMU = "qemu:///system";
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     @Option(
@@ -34,8 +35,8 @@ public final class LibvirtOptions {
     @Option(
             names = "--libvirt",
             paramLabel = "URI",
-            defaultValue = "qemu:///system",
-            description = "The libvirtd of this host; ${DEFAULT-VALUE} by default. For Xen: " + XenHost.LIBVIRT)
+            description = "The libvirtd of this host; " + QEMU + " by default. For Xen: " + XenHost.LIBVIRT
+                    + ". With --liveset-only, it is asked whether any VM runs here, and there is no default.")
     private String uri;
 
     @Option(
@@ -57,6 +58,25 @@ public final class LibvirtOptions {
 
     public boolean given() {
         return domains != null;
+    }
+
+    private String uri() {
+        return uri == null ? QEMU : uri;
+    }
+
+    /** Whether other software may have a VM here. No answer counts as yes, and no libvirtd to ask as no. */
+    public boolean mayRunAny() {
+        if (uri == null) {
+            return false;
+        }
+        try (LibvirtDomains libvirt = new LibvirtDomains(Path.of(""), uri, PATIENCE)) {
+            return libvirt.runsAny();
+        } catch (IOException | LivesetException e) {
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
     }
 
     /** The shared directory of VM definitions, or null. */
@@ -81,13 +101,13 @@ public final class LibvirtOptions {
 
     LibvirtHypervisor hypervisor() {
         LibvirtHypervisor.Builder builder =
-                LibvirtHypervisor.builder(domains.toAbsolutePath()).uri(uri);
+                LibvirtHypervisor.builder(domains.toAbsolutePath()).uri(uri());
         if (moveTo != null) {
             builder.movesBy(host -> new LibvirtRoute(named(moveTo, host.name()), named(moveMemory, host.name())));
         }
         hypervisor = builder.build();
         hypervisor.attach(Optional::empty); // A host that boots into maintenance starts no agent.
-        if (uri.startsWith("xen")) {
+        if (uri().startsWith("xen")) {
             xen = XenHost.find(Path.of("/"))
                     .map(host -> new XenWatch(host, this::runs))
                     .orElse(null);
@@ -96,7 +116,7 @@ public final class LibvirtOptions {
     }
 
     private boolean runs(VmId vm) throws IOException, InterruptedException {
-        try (LibvirtDomains libvirt = new LibvirtDomains(domains, uri, PATIENCE)) {
+        try (LibvirtDomains libvirt = new LibvirtDomains(domains, uri(), PATIENCE)) {
             return libvirt.runs(vm);
         }
     }

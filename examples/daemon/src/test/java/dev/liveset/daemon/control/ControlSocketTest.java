@@ -1,5 +1,6 @@
 package dev.liveset.daemon.control;
 
+import dev.liveset.member.control.SocketServer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -91,7 +92,7 @@ class ControlSocketTest {
         try (ControlSocket socket = ControlSocket.open(directory, ControlSocketTest::echo);
                 SocketChannel client =
                         SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve(ControlSocket.NAME)))) {
-            client.write(ByteBuffer.wrap(new byte[ControlSocket.MAX_REQUEST_BYTES]));
+            client.write(ByteBuffer.wrap(new byte[SocketServer.MAX_REQUEST_BYTES]));
             ByteBuffer reply = ByteBuffer.allocate(100);
             client.read(reply);
             assertTrue(new String(reply.array(), StandardCharsets.UTF_8).startsWith("2\nThe request is too long."));

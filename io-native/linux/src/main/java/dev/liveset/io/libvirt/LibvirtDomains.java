@@ -66,6 +66,11 @@ public final class LibvirtDomains implements AutoCloseable {
         return host.libvirtd.ask(connection -> Domains.find(connection, vm)) != null;
     }
 
+    /** Returns whether any guest is running or paused on this host, whoever has started it. */
+    public boolean runsAny() throws IOException, InterruptedException {
+        return host.libvirtd.ask(Domains::active).keySet().stream().anyMatch(vm -> !vm.equals(Domains.CONTROL_DOMAIN));
+    }
+
     /** Returns the VMs that have a definition in the shared directory, by name. */
     public Map<String, VmId> shared() throws IOException {
         return host.files.names();

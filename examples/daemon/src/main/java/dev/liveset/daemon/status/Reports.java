@@ -1,0 +1,39 @@
+package dev.liveset.daemon.status;
+
+import dev.liveset.daemon.control.Request;
+import java.util.Set;
+import dev.liveset.member.PoolView;
+import java.util.EnumSet;
+import dev.liveset.member.Pool;
+import dev.liveset.daemon.control.Flag;
+import dev.liveset.daemon.control.Reply;
+import dev.liveset.daemon.control.Verb;
+/** Renders the commands that only show the pool, in the daemon and in the command line alike. */
+public final class Reports {
+    private static final Set<Verb> VERBS = EnumSet.of(Verb.STATUS, Verb.WHY, Verb.VM_LIST, Verb.HOST_LIST, Verb.HA_MAX);
+
+    private Reports() {}
+
+    public static boolean has(Verb verb) {
+        return VERBS.contains(verb);
+    }
+
+    /** Throws {@link LivesetException} if the request names something that the pool does not have. */
+    public static Reply of(Verb verb, Request request, Pool pool, PoolView view) {
+        StatusFormatter status = new StatusFormatter(view);
+        boolean json = request.json();
+        String text = switch (verb) {
+            case WHY -> why(request, pool, view);
+            case VM_LIST -> json ? status.vmsJson() : status.vms();
+            case HOST_LIST -> json ? status.hostsJson() : status.hosts();
+            case HA_MAX -> status.max(json);
+            default -> json ? status.statusJson() : status.status(request.has(Flag.VERBOSE));
+        };
+        return Reply.done(text.stripTrailing());
+    }
+
+    private static String why(Request request, Pool pool, PoolView view) {
+        WhyText why = new WhyText(pool, view, request.arguments().stream().findFirst().orElse(null));
+        return request.json() ? why.json() : why.text(request.has(Flag.ALL), request.has(Flag.VERBOSE));
+    }
+}
