@@ -59,7 +59,8 @@ final class ArchiveTraining {
                 .toString();
         Liveset.execute("--help");
         Liveset.execute("format", "--pool", config);
-        try (ControlSocket unused = ControlSocket.open(directory, words -> Reply.done(words.equals(List.of("view")) ? VIEW : "alpha"))) {
+        try (ControlSocket unused =
+                ControlSocket.open(directory, words -> Reply.done(words.equals(List.of("view")) ? VIEW : "alpha"))) {
             for (String command : COMMANDS) {
                 List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
                 words.addAll(List.of("--config", config));

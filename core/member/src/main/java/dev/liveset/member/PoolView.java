@@ -1,7 +1,6 @@
 package dev.liveset.member;
 
 import dev.liveset.HostSet;
-import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.Words;
 import dev.liveset.failover.PlannerPool;

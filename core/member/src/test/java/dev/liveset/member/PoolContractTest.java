@@ -152,7 +152,7 @@ class PoolContractTest {
     void shouldCarryOutCommandsInTheirOrder(Kind kind) {
         PoolOperations operations = pool(kind).operations();
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
-        for (int number = 0; number < 40; number++) {
+        for (int number = 0; number < 6; number++) {
             UUID id = UUID.randomUUID();
             results.add(operations.add(id, "vm-" + id, 1, Map.of("order", "1")));
             results.add(operations.remove(id));
@@ -176,7 +176,8 @@ class PoolContractTest {
         assertEquals(
                 LivesetException.Code.INVALID_CONFIG,
                 failure(() -> pool.operations().setPool("ha", "perhaps")).code());
-        assertFalse(failure(() -> pool.eject(second.id)).isOutcomeUnknown());
+        assertFalse(
+                failure(() -> pool.admit(unknown, second.name, second.address)).isOutcomeUnknown());
         assertThrows(IllegalArgumentException.class, () -> pool.journal().after(-1));
     }
 

@@ -49,6 +49,8 @@ public final class EmbedderCalls {
 
     private static final String MAY_COME_UP = "an earlier start with an unknown outcome may still take effect here";
 
+    private static final Event.VmsListed UNKNOWN_VMS = new Event.VmsListed(null);
+
     private final HypervisorPort hypervisor;
     private final BooleanSupplier overdue;
     private final CallDeadlines deadlines;
@@ -175,7 +177,7 @@ public final class EmbedderCalls {
      */
     public synchronized void list(long nowNanos) {
         if (listing) {
-            answers.accept(new Event.VmsListed(null));
+            answers.accept(UNKNOWN_VMS);
             return;
         }
         listing = true;
@@ -192,7 +194,7 @@ public final class EmbedderCalls {
         }
         if (listWanted && nowNanos - listDeadlineNanos >= 0) {
             listWanted = false;
-            answers.accept(new Event.VmsListed(null));
+            answers.accept(UNKNOWN_VMS);
         }
         for (int i = 0; i < pending.size(); i++) {
             VmCall call = pending.get(i);
@@ -276,7 +278,18 @@ public final class EmbedderCalls {
             next(call);
             return;
         }
-        call.body.run(trouble -> returned(call, trouble));
+        try {
+            call.body.run(trouble -> returned(call, trouble));
+        } catch (Error e) {
+            abandon(call);
+            throw e;
+        }
+    }
+
+    /** The call's answer may be lost, so the agent will be replaced. The next one must not wait for this call. */
+    private synchronized void abandon(VmCall call) {
+        pending.remove(call);
+        reportReturned();
     }
 
     /**
@@ -363,11 +376,11 @@ public final class EmbedderCalls {
 
     /** If the hypervisor throws, the VMs are reported as unknown. The operator is warned if that persists. */
     private void listed(Collection<VmSight> sights, Throwable trouble) {
-        Event.VmsListed seen = new Event.VmsListed(null);
+        Event.VmsListed seen = UNKNOWN_VMS;
         try {
             seen = sights == null ? seen : seen(List.copyOf(sights));
-        } catch (RuntimeException e) {
-            // A list with null entries also means that the VMs are unknown.
+        } catch (RuntimeException | Error e) {
+            // A list with null entries, or a full heap, also means that the VMs are unknown.
         }
         synchronized (this) {
             listing = false;

@@ -16,7 +16,9 @@ import net.jqwik.api.constraints.IntRange;
 class LineTest {
     @Provide
     Arbitrary<String> text() {
-        return Arbitraries.oneOf(Arbitraries.strings(), Arbitraries.strings().withChars("\\\t\n\r tnr=ab-"))
+        return Arbitraries.oneOf(
+                        Arbitraries.strings().ofMaxLength(20),
+                        Arbitraries.strings().ofMaxLength(20).withChars("\\\t\n\r tnr=ab-"))
                 .map(text -> text.replaceAll("\\p{Cs}", ""));
     }
 

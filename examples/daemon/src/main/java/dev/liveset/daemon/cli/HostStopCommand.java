@@ -1,14 +1,14 @@
 package dev.liveset.daemon.cli;
 
-import java.util.List;
-import dev.liveset.member.PoolView;
-import dev.liveset.member.PoolClient;
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.commands.Handover;
 import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Backoff;
+import dev.liveset.member.PoolClient;
+import dev.liveset.member.PoolView;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -81,20 +81,28 @@ public final class HostStopCommand implements Callable<Integer> {
 
     private int leave() {
         Reply left = host.exchange(List.of("host", "off", "reboot"));
-        return left.code() != 0 && suspend() ? host.say("The host is suspended, and its VMs keep running.") : host.print(left);
+        return left.code() != 0 && suspend()
+                ? host.say("The host is suspended, and its VMs keep running.")
+                : host.print(left);
     }
 
     /** A daemon that leaves the VMs to other software suspends its host on a signal. Returns whether it has. */
     private boolean suspend() {
         try (PoolClient pool = PoolClient.connect(host.directory())) {
-            if (!pool.view().thenApply(PoolView::isLivesetOnly).exceptionally(older -> false).join()) {
+            if (!pool.view()
+                    .thenApply(PoolView::isLivesetOnly)
+                    .exceptionally(older -> false)
+                    .join()) {
                 return false;
             }
         }
         ProcessHandle daemon = ProcessHandle.of(host.processId()).orElse(null);
         return daemon != null
                 && daemon.destroy()
-                && daemon.onExit().completeOnTimeout(null, START_NANOS / 4, TimeUnit.NANOSECONDS).join() != null;
+                && daemon.onExit()
+                                .completeOnTimeout(null, START_NANOS / 4, TimeUnit.NANOSECONDS)
+                                .join()
+                        != null;
     }
 
     /**

@@ -1,11 +1,5 @@
 package dev.liveset.daemon.cli;
 
-import dev.liveset.member.PoolView;
-import dev.liveset.member.PoolClient;
-import java.util.Optional;
-import dev.liveset.daemon.control.Request;
-import dev.liveset.daemon.control.Verb;
-import dev.liveset.daemon.status.Reports;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.TimingPresets;
@@ -13,11 +7,17 @@ import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
+import dev.liveset.daemon.control.Request;
+import dev.liveset.daemon.control.Verb;
+import dev.liveset.daemon.status.Reports;
+import dev.liveset.member.PoolClient;
+import dev.liveset.member.PoolView;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -85,9 +85,13 @@ public final class RunningHost {
 
     /** Sends the request and returns the reply without printing it. */
     Reply exchange(List<String> words) {
-        List<String> all = json ? Stream.concat(Stream.of("--json"), words.stream()).toList() : words;
+        List<String> all =
+                json ? Stream.concat(Stream.of("--json"), words.stream()).toList() : words;
         Request request = Request.of(all);
-        return Verb.of(request.words()).filter(Reports::has).flatMap(verb -> report(verb, request)).orElseGet(() -> withProgress(all));
+        return Verb.of(request.words())
+                .filter(Reports::has)
+                .flatMap(verb -> report(verb, request))
+                .orElseGet(() -> withProgress(all));
     }
 
     /** Renders here, so that it works with any member. Returns empty if the host should answer in its own words. */

@@ -1,18 +1,15 @@
 package dev.liveset.daemon.commands;
 
-import dev.liveset.daemon.compat.EarlierRequests;
-import dev.liveset.daemon.control.ControlClient;
-import java.util.Optional;
-import dev.liveset.daemon.status.Reports;
 import dev.liveset.LivesetException;
+import dev.liveset.daemon.compat.EarlierRequests;
 import dev.liveset.daemon.compat.LegacyStartList;
+import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;
 import dev.liveset.daemon.control.Verb;
 import dev.liveset.daemon.fate.FateRequests;
-import dev.liveset.daemon.status.StatusFormatter;
-import dev.liveset.daemon.status.WhyText;
+import dev.liveset.daemon.status.Reports;
 import dev.liveset.daemon.support.Backoff;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.member.Member;
@@ -21,6 +18,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -70,7 +68,8 @@ public final class ControlHandler {
         Request request = Request.of(words);
         try {
             if (isOfClient(words)) {
-                return ControlClient.reply(member.answer(String.join("\t", words)).join());
+                return ControlClient.reply(
+                        member.answer(String.join("\t", words)).join());
             }
             Optional<Reply> earlier = EarlierRequests.answer(request, member, today -> answer(member, today));
             if (earlier.isPresent()) {
@@ -107,8 +106,6 @@ public final class ControlHandler {
             return request.formatted(Reply.refused("The host is shutting down."));
         }
     }
-
-    
 
     /** Whether the library answers the request. */
     private static boolean isOfClient(List<String> words) {

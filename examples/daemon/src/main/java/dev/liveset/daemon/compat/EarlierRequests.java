@@ -1,19 +1,20 @@
 package dev.liveset.daemon.compat;
 
-import dev.liveset.daemon.control.Request;
 import dev.liveset.HostId;
-import java.util.Optional;
-import dev.liveset.daemon.support.TextTable;
 import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Reply;
-import dev.liveset.member.RebalancePlan;
+import dev.liveset.daemon.control.Request;
 import dev.liveset.daemon.support.PlainText;
-import java.util.function.Function;
+import dev.liveset.daemon.support.TextTable;
+import dev.liveset.member.Member;
+import dev.liveset.member.RebalancePlan;
+import dev.liveset.recovery.VmList;
 import java.util.ArrayList;
 import java.util.List;
-import dev.liveset.recovery.VmList;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import dev.liveset.member.Member;
+
 /** Answers four requests of release 0.2.0 with today's commands, for the scripts that still send them. */
 public final class EarlierRequests {
     private EarlierRequests() {}
@@ -31,12 +32,14 @@ public final class EarlierRequests {
         if (!List.of("vm check", "vm import", "rebalance moves").contains(verb)) {
             return Optional.empty();
         }
-        List<String> ready = Stream.concat(request.options().stream(), Stream.of("pool", "get", "name-label")).toList();
+        List<String> ready = Stream.concat(request.options().stream(), Stream.of("pool", "get", "name-label"))
+                .toList();
         Reply online = today.apply(ready);
         if (online.code() != 0) {
             return Optional.of(online);
         } else if (verb.equals("rebalance moves")) {
-            return Optional.of(Reply.done(moves(member.operations().planRebalance().join())));
+            return Optional.of(
+                    Reply.done(moves(member.operations().planRebalance().join())));
         }
         String line = String.join(" ", words.subList(2, words.size())).strip();
         boolean isVm = VmList.readSettings(line, member.config()).isEmpty();
@@ -53,9 +56,15 @@ public final class EarlierRequests {
     /** One line for each migration, with the ids of the VM and its destination, and then a closing sentence. */
     private static String moves(RebalancePlan plan) {
         StringBuilder text = new StringBuilder();
-        plan.moves().forEach(move -> text.append(move.vm() + " " + HostId.of(move.to()).value() + "\n"));
-        text.append(plan.moves().isEmpty() ? "No migration is planned." : "Migrated " + TextTable.count(plan.moves().size(), "VM") + ".");
+        plan.moves()
+                .forEach(move ->
+                        text.append(move.vm() + " " + HostId.of(move.to()).value() + "\n"));
+        text.append(
+                plan.moves().isEmpty()
+                        ? "No migration is planned."
+                        : "Migrated " + TextTable.count(plan.moves().size(), "VM") + ".");
         plan.stillBroken().forEach(rule -> text.append(" Stays broken: ").append(PlainText.of(rule)));
-        return text + (plan.isPartial() ? " More migrations may be needed after these; run the command again then." : "");
+        return text
+                + (plan.isPartial() ? " More migrations may be needed after these; run the command again then." : "");
     }
 }

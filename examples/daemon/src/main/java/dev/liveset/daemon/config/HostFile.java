@@ -33,7 +33,7 @@ public record HostFile(PoolFile pool, Map<String, String> options) {
             "accept",
             "pretimeout",
             "domains",
- "join-dir",
+            "join-dir",
             "libvirt",
             "move-to",
             "move-memory",

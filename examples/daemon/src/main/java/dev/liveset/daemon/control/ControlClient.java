@@ -1,21 +1,15 @@
 package dev.liveset.daemon.control;
 
-import java.util.Set;
-import java.time.Duration;
-import java.util.EnumSet;
-import dev.liveset.member.control.SocketClient;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
-import java.io.ByteArrayOutputStream;
+import dev.liveset.member.control.SocketClient;
 import java.io.IOException;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** Sends a request to the host that runs on this machine. */
 public final class ControlClient {
@@ -24,8 +18,23 @@ public final class ControlClient {
 
     private static final Duration QUESTION_LIMIT = Duration.ofSeconds(90);
     private static final Set<Verb> QUESTIONS = EnumSet.of(
-            Verb.STATUS, Verb.WHY, Verb.FATE, Verb.EVENTS, Verb.PROGRESS, Verb.VM_LIST, Verb.VM_SHOW, Verb.VM_EXPORT, Verb.HOST_LIST,
-            Verb.HOST_NAME, Verb.HOST_NAMES, Verb.HOST_HERE, Verb.HOST_PROCESS, Verb.HOST_STAYING_OUT, Verb.HOST_TIMES, Verb.HA_MAX, Verb.POOL_GET);
+            Verb.STATUS,
+            Verb.WHY,
+            Verb.FATE,
+            Verb.EVENTS,
+            Verb.PROGRESS,
+            Verb.VM_LIST,
+            Verb.VM_SHOW,
+            Verb.VM_EXPORT,
+            Verb.HOST_LIST,
+            Verb.HOST_NAME,
+            Verb.HOST_NAMES,
+            Verb.HOST_HERE,
+            Verb.HOST_PROCESS,
+            Verb.HOST_STAYING_OUT,
+            Verb.HOST_TIMES,
+            Verb.HA_MAX,
+            Verb.POOL_GET);
 
     private ControlClient() {}
 
@@ -48,7 +57,8 @@ public final class ControlClient {
                             + ", or you lack permission to read that directory. Use sudo, give another directory with"
                             + " --state-dir, or start the daemon: systemctl start liveset");
         }
-        boolean isQuestion = Verb.of(Request.of(words).words()).filter(QUESTIONS::contains).isPresent();
+        boolean isQuestion =
+                Verb.of(Request.of(words).words()).filter(QUESTIONS::contains).isPresent();
         try {
             return reply(SocketClient.ask(stateDirectory, line, isQuestion ? QUESTION_LIMIT : COMMAND_LIMIT));
         } catch (IOException e) {
@@ -61,7 +71,7 @@ public final class ControlClient {
     }
 
     /** Parses what a host has sent. */
- public static Reply reply(String text) throws IOException {
+    public static Reply reply(String text) throws IOException {
         int end = text.indexOf('\n');
         if (end < 1 || !text.substring(0, end).matches("\\d")) {
             throw new IOException("it closed the connection without a reply");

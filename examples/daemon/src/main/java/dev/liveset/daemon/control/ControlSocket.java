@@ -1,9 +1,10 @@
 package dev.liveset.daemon.control;
 
 import dev.liveset.member.control.SocketServer;
-import java.util.List;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Function;
+
 /** Serves requests of tab-separated words on the socket of a state directory. A reply is an exit code and text. */
 public final class ControlSocket implements AutoCloseable {
     /** Name of the socket in the state directory. */

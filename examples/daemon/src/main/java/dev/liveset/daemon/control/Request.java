@@ -1,7 +1,7 @@
 package dev.liveset.daemon.control;
 
-import dev.liveset.daemon.support.PlainText;
 import dev.liveset.LivesetException;
+import dev.liveset.daemon.support.PlainText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

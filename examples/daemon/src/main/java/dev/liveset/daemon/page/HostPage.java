@@ -1,12 +1,10 @@
 package dev.liveset.daemon.page;
 
-import java.util.function.Supplier;
-import dev.liveset.member.Pool;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.member.JournalEvent;
-import dev.liveset.member.Member;
+import dev.liveset.member.Pool;
 import dev.liveset.member.PoolView;
 import dev.liveset.recovery.CommandResult;
 import java.util.Comparator;
@@ -14,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,7 +28,7 @@ public final class HostPage implements PageSource {
     private static final int EVENTS = 50;
 
     private final Pool source;
- private final Supplier<String> metrics;
+    private final Supplier<String> metrics;
     private final PoolConfig pool;
     private final String statefile;
     private final Function<List<String>, Reply> commands;
@@ -37,11 +36,16 @@ public final class HostPage implements PageSource {
     private long dueNanos;
 
     /** @param statefile its location, as an operator would write it */
-    public HostPage(Pool source, Supplier<String> metrics, PoolConfig pool, String statefile, Function<List<String>, Reply> commands) {
+    public HostPage(
+            Pool source,
+            Supplier<String> metrics,
+            PoolConfig pool,
+            String statefile,
+            Function<List<String>, Reply> commands) {
 
         this.commands = commands;
         this.source = source;
- this.metrics = metrics;
+        this.metrics = metrics;
         this.pool = pool;
         this.statefile = statefile;
     }

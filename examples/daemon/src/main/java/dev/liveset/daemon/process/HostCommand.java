@@ -1,6 +1,5 @@
 package dev.liveset.daemon.process;
 
-import picocli.CommandLine;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
@@ -42,6 +41,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;

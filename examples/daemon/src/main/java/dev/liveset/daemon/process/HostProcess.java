@@ -1,6 +1,5 @@
 package dev.liveset.daemon.process;
 
-import dev.liveset.daemon.control.ControlSocket;
 import dev.liveset.HostId;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
@@ -8,6 +7,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
+import dev.liveset.daemon.control.ControlSocket;
 import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.daemon.output.OutputQueue;
 import dev.liveset.member.Member;
@@ -96,8 +96,11 @@ final class HostProcess implements MemberHooks {
             return run.finish();
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
-        } finally { if (socket != null) { socket.close(); }
- if (run != null) {
+        } finally {
+            if (socket != null) {
+                socket.close();
+            }
+            if (run != null) {
                 run.close();
             }
         }

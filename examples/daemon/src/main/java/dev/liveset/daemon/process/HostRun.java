@@ -14,7 +14,6 @@ import dev.liveset.daemon.compat.LegacyStartList;
 import dev.liveset.daemon.config.HostNames;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
-import dev.liveset.daemon.control.ControlSocket;
 import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;
@@ -196,7 +195,12 @@ final class HostRun {
         alertProgram = previous == null
                 ? new AlertProgram(options.reporting().alertProgram(), output::warning)
                 : previous.alertProgram;
-        pageSource = new HostPage(member, () -> member.metrics().join(), file.pool(), StatefileDisk.words(file.statefile()), terse("the page"));
+        pageSource = new HostPage(
+                member,
+                () -> member.metrics().join(),
+                file.pool(),
+                StatefileDisk.words(file.statefile()),
+                terse("the page"));
         pendingStarts = new LegacyStartList(file.pool(), options.stateDirectory());
         changes = previous == null ? new ConfigChanges(given, options.keys()) : previous.changes;
         VmVerbs vms =
@@ -252,7 +256,7 @@ final class HostRun {
     /** Opens the page. */
     void open() throws IOException {
         Signals.onTermination(this::onSignal);
-        
+
         if (options.reporting().page() != null) {
             page().ifPresent(page -> open.add(page::close));
         }
@@ -512,12 +516,14 @@ final class HostRun {
         wasSignalled = true;
         CompletableFuture<Void> left = member.leave();
         // Other software's VMs cannot be moved from here, and an armed watchdog would reset them.
-        var unused = (hypervisor == null ? left.exceptionallyCompose(refusal -> member.suspend()) : left).exceptionally(refusal -> {
-            boolean mayFence = member.status()
-                    .filter(status -> status.armed() && !status.claims().isEmpty())
-                    .isPresent();
-            System.err.println(refusal.getMessage() + (mayFence ? " Or end the host once more to fence it." : ""));
-            return null;
-        });
+        var unused = (hypervisor == null ? left.exceptionallyCompose(refusal -> member.suspend()) : left)
+                .exceptionally(refusal -> {
+                    boolean mayFence = member.status()
+                            .filter(status -> status.armed() && !status.claims().isEmpty())
+                            .isPresent();
+                    System.err.println(
+                            refusal.getMessage() + (mayFence ? " Or end the host once more to fence it." : ""));
+                    return null;
+                });
     }
 }

@@ -172,7 +172,8 @@ public final class Checkup {
             findings.add(Finding.problem("This host is not online.", online.text()));
         } else if (ask("pool", "get", "ha-enabled").text().equals("false")) {
             findings.add(Finding.problem("HA is off.", "Turn it on: liveset ha on"));
-        } else if (!settings.isLivesetOnly() && ask("--json", "ha", "max").text().contains("\"ha_plan_exists_for\":0")) {
+        } else if (!settings.isLivesetOnly()
+                && ask("--json", "ha", "max").text().contains("\"ha_plan_exists_for\":0")) {
             // 'pool get' would not do: it also says 0 when the statefile is too slow to answer.
             findings.add(Finding.problem(
                     "The pool could not restart all protected VMs after a host failure.",
@@ -206,10 +207,12 @@ public final class Checkup {
                     "If they run in libvirt, set libvirt = qemu:///system."));
             return;
         }
-        try (LibvirtDomains libvirt = new LibvirtDomains(root, settings.libvirt(), patience().multipliedBy(2))) {
+        try (LibvirtDomains libvirt =
+                new LibvirtDomains(root, settings.libvirt(), patience().multipliedBy(2))) {
             findings.add(Finding.ok("libvirt answers, and runs " + (libvirt.runsAny() ? "VMs" : "no VM") + " here."));
         } catch (IOException e) {
-            findings.add(Finding.warning(e.getMessage() + ", so this host cannot enter maintenance.", "Start libvirt."));
+            findings.add(
+                    Finding.warning(e.getMessage() + ", so this host cannot enter maintenance.", "Start libvirt."));
         }
     }
 

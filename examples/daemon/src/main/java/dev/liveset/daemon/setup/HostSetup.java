@@ -39,8 +39,7 @@ final class HostSetup {
     /** libvirt-guests is not stopped, because that would shut down the VMs that are running. */
     private static final String NO_GUESTS = "systemctl --quiet disable libvirt-guests 2>/dev/null; ";
 
-    private static final String BY_SYSTEMD =
-            "systemctl daemon-reload && systemctl enable --now liveset";
+    private static final String BY_SYSTEMD = "systemctl daemon-reload && systemctl enable --now liveset";
 
     private static final Duration LEAST_PATIENCE = Duration.ofSeconds(45);
 
@@ -185,8 +184,10 @@ final class HostSetup {
 
     /** Starts the daemon and waits until the host is online. Returns false if this host's daemon must be started by hand. */
     boolean start(Settings settings, PoolConfig pool) throws IOException, InterruptedException {
-        if (!settings.isLivesetOnly()) { installHook(settings); }
- if (startBy == null && !config.equals(Path.of(CONFIG))) {
+        if (!settings.isLivesetOnly()) {
+            installHook(settings);
+        }
+        if (startBy == null && !config.equals(Path.of(CONFIG))) {
             return false;
         }
         String command = startBy == null ? (settings.isLivesetOnly() ? "" : NO_GUESTS) + BY_SYSTEMD : startBy;

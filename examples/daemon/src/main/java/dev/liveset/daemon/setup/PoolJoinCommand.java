@@ -137,7 +137,8 @@ public final class PoolJoinCommand implements Callable<Integer> {
         System.err.println("Asking the pool to add " + name + " with " + String.join(", ", addresses) + " ...");
         Invitation.Welcome welcome;
         try {
-            welcome = invitation.join(settings.joinDirectory(), receipt, HostSetup.patience(pool.timings()), id, name, own);
+            welcome = invitation.join(
+                    settings.joinDirectory(), receipt, HostSetup.patience(pool.timings()), id, name, own);
         } catch (LivesetException e) {
             throw HostSetup.failed("This host has not joined. " + PlainText.of(e.getMessage())
                     + " You can run the same command again, or get a new token on a host of the pool:"

@@ -1,7 +1,5 @@
 package dev.liveset.daemon.setup;
 
-import dev.liveset.recovery.settings.Spellings;
-import dev.liveset.daemon.process.HostCommand;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.codec.PoolKeys;
@@ -10,6 +8,8 @@ import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.SettingsFile;
 import dev.liveset.daemon.config.StatePaths;
+import dev.liveset.daemon.process.HostCommand;
+import dev.liveset.recovery.settings.Spellings;
 import dev.liveset.runtime.files.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -96,7 +96,8 @@ public final class Settings {
 
     /** Returns the shared directory in which machines ask to join, or throws if the pool has none. */
     Path joinDirectory() {
-        return path("join-dir").or(() -> path("domains"))
+        return path("join-dir")
+                .or(() -> path("domains"))
                 .orElseThrow(() -> invalid("This command needs a shared directory. Set 'join-dir' on all hosts."));
     }
 

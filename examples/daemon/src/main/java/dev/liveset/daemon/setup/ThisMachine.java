@@ -1,11 +1,11 @@
 package dev.liveset.daemon.setup;
 
-import java.util.Optional;
-import java.util.stream.Stream;
 import dev.liveset.io.XenHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Detects the name, hypervisor and memory of this machine. */
 final class ThisMachine {

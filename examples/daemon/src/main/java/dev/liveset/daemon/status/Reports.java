@@ -1,13 +1,14 @@
 package dev.liveset.daemon.status;
 
-import dev.liveset.daemon.control.Request;
-import java.util.Set;
-import dev.liveset.member.PoolView;
-import java.util.EnumSet;
-import dev.liveset.member.Pool;
 import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Reply;
+import dev.liveset.daemon.control.Request;
 import dev.liveset.daemon.control.Verb;
+import dev.liveset.member.Pool;
+import dev.liveset.member.PoolView;
+import java.util.EnumSet;
+import java.util.Set;
+
 /** Renders the commands that only show the pool, in the daemon and in the command line alike. */
 public final class Reports {
     private static final Set<Verb> VERBS = EnumSet.of(Verb.STATUS, Verb.WHY, Verb.VM_LIST, Verb.HOST_LIST, Verb.HA_MAX);
@@ -33,7 +34,8 @@ public final class Reports {
     }
 
     private static String why(Request request, Pool pool, PoolView view) {
-        WhyText why = new WhyText(pool, view, request.arguments().stream().findFirst().orElse(null));
+        WhyText why =
+                new WhyText(pool, view, request.arguments().stream().findFirst().orElse(null));
         return request.json() ? why.json() : why.text(request.has(Flag.ALL), request.has(Flag.VERBOSE));
     }
 }

@@ -97,7 +97,9 @@ public final class StatusFormatter {
     private String ha() {
         if (view.isLivesetOnly()) {
             return "Liveset-only mode: other software runs the VMs. "
-                    + (view.haEnabled() ? "To see which hosts are fenced: liveset fate" : "HA is off, so no host is fenced. To turn it on: liveset ha on");
+                    + (view.haEnabled()
+                            ? "To see which hosts are fenced: liveset fate"
+                            : "HA is off, so no host is fenced. To turn it on: liveset ha on");
         } else if (!view.haEnabled()) {
             return HA_OFF;
         }

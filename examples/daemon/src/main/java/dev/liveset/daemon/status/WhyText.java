@@ -104,8 +104,7 @@ public final class WhyText {
             VerdictCode code = told.verdict().code();
             // Each change of the pool brings several elections in a row, which would bury the rest.
             if (code != VerdictCode.MASTER_CHANGED || code != newer) {
-                String by =
-                        " (reported by " + view.nameInSlot(told.toldBy()) + ")";
+                String by = " (reported by " + view.nameInSlot(told.toldBy()) + ")";
                 verdicts.add(new Line(
                         told.wallClockMillis(), code.name(), told.verdict().words() + by));
             }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 /** The options of {@code liveset host} for running VMs through libvirt. */
 public final class LibvirtOptions {
     private static final String HOST = "{host}";
- private static final String QEMU = "qemu:///system";
+    private static final String QEMU = "qemu:///system";
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     @Option(

@@ -1,11 +1,11 @@
 package dev.liveset.daemon.control;
 
-import dev.liveset.member.control.SocketServer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
+import dev.liveset.member.control.SocketServer;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
