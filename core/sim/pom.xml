@@ -64,7 +64,6 @@
                     <include>dev/liveset/quorum/Sightings.java</include>
                     <include>dev/liveset/quorum/SilenceRule.java</include>
                     <include>dev/liveset/quorum/StartCriteria.java</include>
-                    <include>dev/liveset/quorum/StorageGrace.java</include>
                     <include>dev/liveset/quorum/SurvivalRules.java</include>
                     <include>dev/liveset/quorum/ViewMerge.java</include>
                 </includes>
@@ -117,7 +116,6 @@
                     <include>dev/liveset/agent/fate/OwnHistory.java</include>
                     <include>dev/liveset/agent/forwarding/CommandSender.java</include>
                     <include>dev/liveset/agent/watchdog/Arming.java</include>
-                    <include>dev/liveset/agent/watchdog/HeardByPeers.java</include>
                     <include>dev/liveset/agent/watchdog/Lease.java</include>
                 </includes>
             </resource>
@@ -146,6 +144,26 @@
                 </includes>
             </resource>
         </resources>
+        <testResources>
+            <testResource>
+                <directory>src/test/resources</directory>
+            </testResource>
+            <!-- The sources that only PlantedLeaseTest edits. -->
+            <testResource>
+                <directory>../protocol/src/main/java</directory>
+                <targetPath>META-INF/sources</targetPath>
+                <includes>
+                    <include>dev/liveset/agent/watchdog/HeardByPeers.java</include>
+                </includes>
+            </testResource>
+            <testResource>
+                <directory>../quorum/src/main/java</directory>
+                <targetPath>META-INF/sources</targetPath>
+                <includes>
+                    <include>dev/liveset/quorum/StorageGrace.java</include>
+                </includes>
+            </testResource>
+        </testResources>
         <plugins>
             <plugin>
                 <artifactId>maven-jar-plugin</artifactId>
