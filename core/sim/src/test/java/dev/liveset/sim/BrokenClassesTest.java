@@ -23,7 +23,8 @@ class BrokenClassesTest {
                         Stream.of(BrokenClasses.NO_INVARIANTS))
                 .map(SourceEdit::file)
                 .collect(toSet());
-        Set<String> shipped = SHIPPED.matcher(Files.readString(Path.of("pom.xml")))
+        Set<String> shipped = SHIPPED.matcher(
+                        Files.readString(Path.of("pom.xml")).split("<testResources>", 2)[0])
                 .results()
                 .map(found -> found.group(1))
                 .collect(toSet());
