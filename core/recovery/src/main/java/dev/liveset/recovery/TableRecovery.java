@@ -375,6 +375,11 @@ public final class TableRecovery implements VmRecovery {
     }
 
     @Override
+    public long awaitedHosts() {
+        return master.awaitedHosts();
+    }
+
+    @Override
     public int planExistsFor() {
         return master.planExistsFor();
     }

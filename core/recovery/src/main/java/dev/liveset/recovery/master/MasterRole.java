@@ -52,6 +52,7 @@ public final class MasterRole {
     private final Planning planning;
     private final RegionCache regionCache;
     private final RecoverySettings settings;
+    private long awaitedHosts;
 
     public MasterRole(
             RecoverySettings settings,
@@ -113,6 +114,11 @@ public final class MasterRole {
         return overcommit.planExistsFor();
     }
 
+    /** Returns the members without the statefile that this master's last pass was waiting for. */
+    public long awaitedHosts() {
+        return awaitedHosts;
+    }
+
     /** Whether VMs are about to be assigned. A start command and its assignment then share one write of the table. */
     public boolean awaitsPlacement() {
         return planning.awaits(Stage.RESTARTS);
@@ -135,6 +141,7 @@ public final class MasterRole {
     public RuleBranch advance(RecoveryView view, RecoveryActions actions) {
         noteFollowed(view);
         if (!view.holdsLock() || !view.online) {
+            awaitedHosts = HostSet.EMPTY;
             epochAcquisition.reset();
             commandQueue.lose(view, actions);
             planning.clear();
@@ -160,8 +167,31 @@ public final class MasterRole {
         if (table.epoch() != epoch) {
             beginTenure(view);
         }
+        awaitedHosts = view.withoutStatefile == 0 ? HostSet.EMPTY : findAwaited(view);
         commandQueue.answer(view, actions);
         return isOvertaken ? RuleBranch.E1_EPOCH_OVERTAKEN : reason;
+    }
+
+    /** A member is awaited for its promise, for its part in a move, and for a start or stop that it was ordered to make. */
+    private long findAwaited(RecoveryView view) {
+        long awaited = HostSet.EMPTY;
+        for (long rest = view.withoutStatefile; rest != 0; rest &= rest - 1) {
+            KnownManifest known = assignmentFacts.current(HostSet.lowest(rest), view);
+            awaited |= known == null || known.manifest().promisedEpoch() != table.epoch() ? Long.lowestOneBit(rest) : 0;
+        }
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            VmRecord record = table.at(place);
+            if (record.move() != null) {
+                awaited = HostSet.with(awaited, record.move().host());
+            }
+            boolean isClaimed = assignmentFacts.assignedClaim(record, view) != null;
+            boolean isOrdered =
+                    isClaimed ? record.move() != null || !record.isToRunNow() : assignmentFacts.answer(record) == null;
+            if (record.assignment() != null && isOrdered) {
+                awaited = HostSet.with(awaited, record.assignment().host());
+            }
+        }
+        return awaited & view.withoutStatefile;
     }
 
     /**
