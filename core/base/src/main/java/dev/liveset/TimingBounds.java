@@ -112,16 +112,17 @@ final class TimingBounds {
     }
 
     /**
-     * Returns the failover time for a host that loses the statefile but keeps its network. The whole pool may be about
-     * to lose its storage, so the hosts wait the full time for their views to agree.
+     * Returns the failover time for a host that loses the statefile but keeps its network. It waits for its grace period
+     * of 2·T2. Beside xhad, the hosts instead notice after T2, and wait the full time for their views to agree.
      */
     TimingBound failoverWithoutStorage() {
-        long missed = v.writeGap() + v.statefileTimeout() + v.seenAfterWrite(v.longestCycle());
+        long reported = Math.max(v.seenAfterWrite(v.longestCycle()), v.heartbeatInterval() + v.tick());
+        long missed = v.writeGap() + v.statefileTimeout() + reported;
         long judged = missed + 2 * v.hastyExchange() + v.sixWaits();
         return toldFailover(
                 "failover of a host without storage",
                 term("its loss is noticed, and a round", judged),
-                term("max(T1, T2) for equal views", v.longestTimeout()));
+                term("max(T1, T2) for the rest of its grace", v.longestTimeout()));
     }
 
     /**

@@ -5,8 +5,8 @@ import dev.liveset.heartbeat.HeartbeatMessage;
 import java.util.Arrays;
 
 /**
- * Measures how long a member has lacked the statefile while another member, the <i>witness</i>, had it (PROTOCOL.md §4,
- * <i>Grace period</i>). Only the witness's quick cycles count, so trouble that all hosts share uses up nobody's grace.
+ * Measures how long a member has lacked the statefile while another member, the <i>reference</i>, had it (PROTOCOL.md §4,
+ * <i>Grace period</i>). Only the reference's quick cycles count, so trouble that all hosts share uses up nobody's grace.
  * This host measures itself against each peer by their heartbeats, and each peer against itself by their sections.
  */
 final class StorageGrace {
@@ -35,10 +35,10 @@ final class StorageGrace {
     /** When each host last returned from such a loss. */
     private final long[] returnedNanos = new long[HostSet.MAX_HOSTS];
 
-    /** Until when each host is no witness against those that have not returned with it. */
+    /** Until when each host is no reference against those that have not returned with it. */
     private final long[] reconnectingUntilNanos = new long[HostSet.MAX_HOSTS];
 
-    /** How much of this host's grace each witness has used up. */
+    /** How much of this host's grace each reference has used up. */
     private final long[] ownUsedNanos = new long[HostSet.MAX_HOSTS];
 
     /** How much of each peer's grace this host has used up. */
@@ -147,17 +147,17 @@ final class StorageGrace {
     /** Each mount that returns shows that the outage is still ending, so the wait counts from the latest one. */
     private void onReturn(int host, long atNanos) {
         returnedNanos[host] = atNanos;
-        for (int witness = 0; witness < seen.hostCount; witness++) {
-            if (witness == host || reconnectingUntilNanos[witness] > atNanos) {
-                reconnectingUntilNanos[witness] = atNanos + RECONNECT_NANOS;
+        for (int reference = 0; reference < seen.hostCount; reference++) {
+            if (reference == host || reconnectingUntilNanos[reference] > atNanos) {
+                reconnectingUntilNanos[reference] = atNanos + RECONNECT_NANOS;
             }
         }
     }
 
-    /** Returns how much of the host's grace is used up after a cycle of the witness. */
-    private long used(long nowNanos, long beforeNanos, int host, int witness, long gapNanos) {
-        boolean isBack = !HostSet.contains(lost, host) && cycleNanos[host] > returnedNanos[witness];
-        if (HostSet.contains(lost, witness) || !isBack && reconnectingUntilNanos[witness] > nowNanos) {
+    /** Returns how much of the host's grace is used up after a cycle of the reference. */
+    private long used(long nowNanos, long beforeNanos, int host, int reference, long gapNanos) {
+        boolean isBack = !HostSet.contains(lost, host) && cycleNanos[host] > returnedNanos[reference];
+        if (HostSet.contains(lost, reference) || !isBack && reconnectingUntilNanos[reference] > nowNanos) {
             return 0;
         }
         long waitedNanos = nowNanos - seen.movedNanos[host];

@@ -99,7 +99,7 @@ public class StorageGraceTest {
     }
 
     @Test
-    void shouldNotWaitLongerBecauseOneWitnessStalled() {
+    void shouldNotWaitLongerBecauseOneReferenceStalled() {
         cycle[1] = HANGS;
         pass(13_000);
         cycle[1] = HEALTHY;

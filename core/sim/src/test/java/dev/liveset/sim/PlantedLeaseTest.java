@@ -50,7 +50,7 @@ class PlantedLeaseTest {
                 grace("shouldWaitForMountsToReconnectAfterAnOutage", "atNanos + RECONNECT_NANOS", "atNanos"),
                 grace(
                         "shouldCountThatWaitFromTheLastMountThatReturned",
-                        "reconnectingUntilNanos[witness] > atNanos",
+                        "reconnectingUntilNanos[reference] > atNanos",
                         "false"));
     }
 
