@@ -45,7 +45,7 @@ public final class PaperViews {
     }
 
     public static Collection<Integer> placesWithout(PoolView view, int host) {
-        return view.picture().placesWithout(host).values();
+        return view.placements().without(host).values();
     }
 
     public static Problem problem(Problem.Code code, String message) {

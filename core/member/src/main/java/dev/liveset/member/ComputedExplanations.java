@@ -63,7 +63,9 @@ final class ComputedExplanations implements PoolView.Explanations {
                         Problem.Code.OBSERVER_OFFLINE,
                         view.facts().whyStale(),
                         "Ask another host about the pool, and check this one."));
-        return Stream.concat(ofPool.stream(), seen.local().stream())
+        List<Problem> all =
+                Stream.concat(ofPool.stream(), seen.local().stream()).toList();
+        return Causes.alone(all, all).stream()
                 .sorted(Comparator.comparing(Problem::severity))
                 .toList();
     }
@@ -99,7 +101,7 @@ final class ComputedExplanations implements PoolView.Explanations {
 
     @Override
     public Set<UUID> unmovable(HostView host) {
-        return view.picture().placesWithout(host.index()).entrySet().stream()
+        return view.placements().without(host.index()).entrySet().stream()
                 .filter(place -> place.getValue() < 0)
                 .map(place -> place.getKey().vm().uuid())
                 .collect(Collectors.toSet());

@@ -10,8 +10,8 @@ import dev.liveset.member.VmView.State;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.VmRecord;
-import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +40,7 @@ final class DownReasons {
     private final List<Integer> unconfirmed;
     private final List<Integer> rolledBack;
     private final List<Integer> closed;
+    private final List<Integer> unarmed;
     private final List<Integer> takenOut;
     private final Optional<VmView> firstToStart;
 
@@ -52,6 +53,7 @@ final class DownReasons {
         unconfirmed = hosts(host -> !picture.isIn(host) && !picture.isConfirmedDead(host));
         rolledBack = unconfirmed.stream().filter(picture::isRolledBack).toList();
         closed = hosts(host -> picture.isIn(host) && !picture.isOff(host) && picture.refusesVms(host));
+        unarmed = picture.hasDisk() ? hosts(picture::lacksWatchdog) : List.of();
         takenOut = hosts(picture::isOff);
         firstToStart = view.vms().stream()
                 .filter(vm -> vm.shouldRun() && !vm.isUp())
@@ -309,6 +311,15 @@ final class DownReasons {
                             "It waits for at most five minutes. Check " + first.name() + "."))
                     .orElse(new Reason(Code.VM_WAITING, "it is about to start", "Check again in a moment."));
         }
+        for (int host : unarmed) {
+            if (leftOver(vm, host) == null) {
+                return new Reason(
+                        Code.VM_NEEDS_CLOSED_HOST,
+                        host,
+                        picture.name(host) + " could run it, but has no armed watchdog",
+                        "Arm the watchdog of that host.");
+            }
+        }
         for (int host : closed) {
             if (leftOver(vm, host) == null) {
                 return new Reason(
@@ -374,8 +385,12 @@ final class DownReasons {
                                 .with(starts ? Protection.PROTECTED : Protection.UNPROTECTED));
             }
         }
-        return new SearchingPlanner()
-                .plan(starting.build(), new BitSet()).leftOver().stream()
-                        .collect(Collectors.toMap(LeftOver::vm, left -> left));
+        return view
+                .placements()
+                .placing(starting.build())
+                .plans(PlacementRules.newcomers(picture.table().vms()), new SearchingPlanner())
+                .stream()
+                .flatMap(plan -> plan.leftOver().stream())
+                .collect(Collectors.toMap(LeftOver::vm, left -> left));
     }
 }

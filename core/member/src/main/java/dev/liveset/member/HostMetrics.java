@@ -7,7 +7,6 @@ import dev.liveset.MeasuredTimes.Kind;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimeHistogram;
 import dev.liveset.agent.LivesetReport;
-import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.HostFigures;
 import java.util.List;
 import java.util.Locale;
@@ -36,23 +35,25 @@ public final class HostMetrics {
         return metrics.out.toString();
     }
 
-    static String of(PoolPicture picture, HostFigures figures, MeasuredTimes times) {
-        return of(picture, figures, times, true);
+    /** Returns the number of VMs by their label in the metrics, without waiting. It is empty while that is not known. */
+    public static Map<String, Integer> vmCounts(Member member) {
+        return member.views().lastVmCounts();
     }
 
     /** Returns the metrics of a host whose VMs and HA settings are kept by other software. */
     public static String withoutVms(PoolConfig pool, LivesetReport report, HostFigures figures, MeasuredTimes times) {
-        return of(new PoolPicture(pool, report.status(), List.of(), report.hosts()), figures, times, false);
+        return of(new PoolPicture(pool, report.status(), List.of(), report.hosts()), null, figures, times);
     }
 
-    private static String of(PoolPicture picture, HostFigures figures, MeasuredTimes times, boolean withVms) {
+    /** @param vms null if other software keeps the VMs */
+    static String of(PoolPicture picture, Map<String, Integer> vms, HostFigures figures, MeasuredTimes times) {
         HostMetrics metrics = new HostMetrics(
                 picture.pool().name(), picture.name(picture.status().host()));
         metrics.online(picture.status().online());
         metrics.host(picture);
         metrics.pool(picture);
-        if (withVms) {
-            metrics.vms(picture);
+        if (vms != null) {
+            metrics.vms(picture, vms);
         }
         metrics.peers(picture);
         metrics.times(times);
@@ -99,7 +100,7 @@ public final class HostMetrics {
                 HostSet.size(picture.status().liveset()));
     }
 
-    private void vms(PoolPicture picture) {
+    private void vms(PoolPicture picture, Map<String, Integer> counts) {
         out.gauge("liveset_ha_enabled", "Whether HA is on.", picture.table().haEnabled());
         out.gauge(
                 "liveset_failures_to_tolerate",
@@ -111,20 +112,12 @@ public final class HostMetrics {
                     "Host failures that the pool can tolerate now; only the master reports it.",
                     picture.status().planExistsFor());
         }
-        long down = 0;
-        long waiting = 0;
-        for (VmRecord vm : picture.table().vms()) {
-            down += vm.shouldRun() ? 0 : 1;
-            waiting += picture.status().isWaiting(vm) ? 1 : 0;
-        }
         out.family(
-                        "liveset_vms",
-                        "gauge",
-                        "",
-                        "VMs of the pool by state: runs (running), waits (down) or down (stopped).")
-                .sample("", picture.table().vms().size() - down - waiting, "state", "runs")
-                .sample("", waiting, "state", "waits")
-                .sample("", down, "state", "down");
+                "liveset_vms",
+                "gauge",
+                "",
+                "VMs of the pool by state: runs (running), waits (down) or down (stopped).");
+        counts.forEach((state, count) -> out.sample("", count, "state", state));
     }
 
     private void peers(PoolPicture picture) {

@@ -91,8 +91,9 @@ public final class Journal {
     }
 
     /**
-     * Returns the events after a position, in the order in which this host learned of them. If some were dropped, or the
-     * position is not one of this journal, the result is a gap and then the events that remain.
+     * Returns the events after a position, in the order in which this host learned of them. If some were dropped, or this
+     * journal lacks the position, as after a crash, the result is a gap and then the later events. Those of the last
+     * moment before a crash can come again, with the same {@link JournalEvent#id}.
      *
      * @param position 0 for the beginning, or the {@link JournalEvent#position} of the last event that you have handled
      */

@@ -29,7 +29,7 @@ public class JournalEvent {
         VM_MIGRATED,
         /** The VM was running on a host that has failed. */
         VM_LOST,
-        /** The VM is running again after its host's failure. */
+        /** The pool has restarted the VM after its host's failure. */
         VM_RESTARTED,
         /** The VM has ended although it should run, as after a crash or in the middle of an ordered restart. */
         VM_DOWN,
@@ -57,7 +57,7 @@ public class JournalEvent {
         MASTER_CHANGED,
         /** A {@link Problem} has lasted for ten seconds. */
         PROBLEM_RAISED,
-        /** A problem that was raised is over. */
+        /** A problem that was raised is over, or no longer applies because its host is out or its VM is stopped. */
         PROBLEM_ENDED,
         /** A command that takes time, such as a drain, was given. */
         COMMAND_BEGUN,
@@ -114,7 +114,7 @@ public class JournalEvent {
     public final String message() {
         String prefix = switch (type()) {
             case PROBLEM_RAISED -> "Problem: ";
-            case PROBLEM_ENDED -> "Resolved: ";
+            case PROBLEM_ENDED -> entry.get(Field.DETAIL).equals(ProblemChanges.CLOSED) ? "Closed: " : "Resolved: ";
             default -> "";
         };
         return prefix + entry.get(Field.MESSAGE);

@@ -52,6 +52,7 @@ final class JournalKeeper {
     private final JournalLink link;
     private final Chore looking;
     private final Chore scanning;
+    private final SeenMoves moves = new SeenMoves();
     private final ProblemChanges problems = new ProblemChanges();
     private final AtomicBoolean isStarted = new AtomicBoolean();
 
@@ -117,6 +118,7 @@ final class JournalKeeper {
             @Override
             public void onEvent(PoolEvent event) {
                 if (isStarted() && event instanceof PoolEvent.StatusChanged changed) {
+                    moves.onTable(changed.status().table());
                     record(restarts.onStatus(changed.status(), store.log(), world.wallClockMillis()));
                     changedNanos = world.nanoTime();
                     link.advance();
@@ -181,8 +183,10 @@ final class JournalKeeper {
         if (!JournalLink.records(status) || manifests.isEmpty() || !agent.host().knowsVms()) {
             return;
         }
+        moves.onTable(status.table());
         PoolPicture picture = new PoolPicture(agent.pool(), status, manifests);
-        record(StateChanges.between(store.log(), picture, host -> failures(agent, host), world.wallClockMillis()));
+        record(StateChanges.between(
+                store.log(), picture, moves, host -> failures(agent, host), world.wallClockMillis()));
         picture.hosts().stream()
                 .filter(host -> host == status.host() || !picture.isIn(host))
                 .forEach(host -> noteFailures(agent, host));
@@ -213,18 +217,22 @@ final class JournalKeeper {
         if (JournalLink.records(status) && link.hasCaughtUp(status)) {
             return views.take().thenAccept(view -> {
                 if (view.isOnline() && JournalLink.records(online())) {
-                    onScanned(view.problems(), open -> ProblemChanges.wouldShow(view, open));
+                    record(scan(view.problems(), open -> ProblemChanges.wouldShow(view, open)).stream()
+                            .map(change -> ProblemChanges.qualified(view, change))
+                            .toList());
                 }
             });
         } else if (supervisor.index() >= 0 && !supervisor.ended().isDone()) {
-            onScanned(
-                    views.localProblems(),
-                    open -> ProblemChanges.isOwn(open, supervisor.self().uuid()));
+            return views.localProblems()
+                    .thenAccept(found -> record(scan(
+                            Causes.alone(found, journal.openProblems()),
+                            open -> ProblemChanges.isOwn(open, supervisor.self().uuid())
+                                    && !Causes.isExplained(ProblemChanges.problemIn(open), journal.openProblems()))));
         }
         return CompletableFuture.completedFuture(null);
     }
 
-    private void onScanned(List<Problem> found, Predicate<JournalEntry> wouldFind) {
-        record(problems.scan(store.log(), found, supervisor.self().uuid(), wouldFind, world.wallClockMillis()));
+    private List<JournalEntry> scan(List<Problem> found, Predicate<JournalEntry> wouldFind) {
+        return problems.scan(store.log(), found, supervisor.self().uuid(), wouldFind, world.wallClockMillis());
     }
 }

@@ -2,6 +2,8 @@ package dev.liveset.member;
 
 import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
+import dev.liveset.VmId;
+import dev.liveset.agent.PoolStatus;
 import dev.liveset.member.Problem.Code;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.PoolTable;
@@ -13,12 +15,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Collects the problems that only this host's agent reports. A problem lasts until the agent reports its end. If the
- * agent never reports an end for that kind, it expires 65 minutes after the last report.
+ * Collects the problems that only this host's agent reports. A problem lasts as long as its cause. What the agent
+ * reports only once it is over is shown for a short time, and what may have damaged data for an hour.
  */
 final class LocalProblems {
     private static final long UNTIL_ENDED = Long.MAX_VALUE;
-    private static final long EXPIRY_MILLIS = TimeUnit.MINUTES.toMillis(65);
+    private static final long DAMAGE_MILLIS = TimeUnit.MINUTES.toMillis(65);
+
+    /** Long enough for the journal to raise the problem. */
+    private static final long PAST_MILLIS = TimeUnit.SECONDS.toMillis(30);
+
     private static final int MOST = 100;
 
     private record Entry(Problem problem, long sinceMillis, long untilMillis) {}
@@ -56,7 +62,7 @@ final class LocalProblems {
                     .about(news.vm(), name(news, table))
                     .on(here));
         } else if (news instanceof PoolNews.ManagementIll) {
-            add(of(Code.OWN_MANAGEMENT_UNHEALTHY, news).about(here));
+            set(true, of(Code.OWN_MANAGEMENT_UNHEALTHY, news).about(here));
         } else if (news instanceof PoolNews.LimitNear near && near.host() >= self) { // The lower index reports.
             add(of(near.ofStatefile() ? Code.STATEFILE_SLOW : Code.HEARTBEATS_LATE, news)
                     .about(pool.host(near.host())));
@@ -81,7 +87,29 @@ final class LocalProblems {
     }
 
     private void add(Problem problem) {
-        put(problem, wallClockMillis.getAsLong() + EXPIRY_MILLIS);
+        boolean mayHaveDamaged = problem.code() == Code.VM_RAN_TWICE || problem.code() == Code.STATEFILE_RESTORED;
+        put(problem, wallClockMillis.getAsLong() + (mayHaveDamaged ? DAMAGE_MILLIS : PAST_MILLIS));
+    }
+
+    /** The agent says nothing more about a VM that has left this host, or the pool. */
+    void onStatus(PoolStatus status) {
+        entries.values()
+                .removeIf(entry -> entry.problem
+                        .vm()
+                        .map(VmId::of)
+                        .filter(vm -> entry.untilMillis == UNTIL_ENDED
+                                ? status.claims().stream()
+                                        .noneMatch(claim -> claim.vm().equals(vm))
+                                : status.table().epoch() > 0 && status.table().find(vm) == null)
+                        .isPresent());
+    }
+
+    boolean hasIllManagement() {
+        return entries.values().stream().anyMatch(entry -> entry.problem.code() == Code.OWN_MANAGEMENT_UNHEALTHY);
+    }
+
+    void onManagementWell() {
+        entries.values().removeIf(entry -> entry.problem.code() == Code.OWN_MANAGEMENT_UNHEALTHY);
     }
 
     private void put(Problem problem, long untilMillis) {

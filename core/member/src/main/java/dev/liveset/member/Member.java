@@ -211,6 +211,10 @@ public final class Member implements Pool, AutoCloseable {
         return current.view();
     }
 
+    Views views() {
+        return views;
+    }
+
     /** Returns what has happened in the pool, and lets you listen to what happens next. */
     @Override
     public Journal journal() {
@@ -253,7 +257,8 @@ public final class Member implements Pool, AutoCloseable {
 
     /**
      * Returns this host's metrics in the OpenMetrics text format, which Prometheus reads; see
-     * <a href="{@docRoot}/manual/MONITORING.html">MONITORING</a>. It does not wait for the statefile.
+     * <a href="{@docRoot}/manual/MONITORING.html">MONITORING</a>. If the statefile does not answer at once,
+     * the VMs are counted as they were last seen.
      */
     public CompletableFuture<String> metrics() {
         return tasks.publish(views.metrics());
@@ -390,6 +395,12 @@ public final class Member implements Pool, AutoCloseable {
     public CompletableFuture<Void> admit(UUID id, String name, InetSocketAddress... addresses) {
         HostConfig host = hostConfig(id, name, addresses);
         return commands.runIfNeeded("admit " + name, id, onBegin -> editor.admit(host, onBegin));
+    }
+
+    /** Like {@link #admit(UUID, String, InetSocketAddress...)}, for a host that is given as for {@link Builder#self(String)}. */
+    public CompletableFuture<Void> admit(String host) {
+        HostConfig config = HostAddress.parse(host).resolve();
+        return admit(config.id().uuid(), config.name(), config.addresses().get(0));
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
+import dev.liveset.agent.LivesetReport;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.recovery.Manifest;
@@ -129,11 +130,25 @@ final class Observations {
                 changes.put(Change.STATEFILE, now);
             }
             former = status;
+            local.onStatus(status);
         } else if (event instanceof PoolEvent.Overcommitted alert) {
             changes.put(Change.OVERCOMMITTED, alert.raised() ? now : 0);
         } else if (event instanceof PoolEvent.RestartFailed failed && failedStarts.size() < PoolTable.SUPPORTED_VMS) {
             failedStarts.put(failed.vm(), now);
         }
+    }
+
+    synchronized boolean hasIllManagement() {
+        return local.hasIllManagement();
+    }
+
+    /** Ends the problem that only a report shows to be over. Returns the report, which may be null. */
+    synchronized LivesetReport take(LivesetReport report) {
+        if (report != null
+                && report.hosts().get(report.status().host()).errString().isEmpty()) {
+            local.onManagementWell();
+        }
+        return report;
     }
 
     /** The table as this host knew it when it was last online. */

@@ -55,18 +55,24 @@ final class OrderWatch {
             long partNanos = Math.min(nanos, Math.max(0, deadlineNanos - begunNanos));
             var unused = wait.apply(Duration.ofNanos(partNanos))
                     .thenCompose(sofar -> {
+                        // The agent measures the wait on its own clock, and answers early only if it ends.
                         boolean goesOn = sofar.status() == Status.UNKNOWN
-                                && world.nanoTime() - begunNanos >= partNanos
+                                && world.nanoTime() - begunNanos >= partNanos / 2
                                 && world.nanoTime() - deadlineNanos < 0;
                         return goesOn
-                                ? sharedView().thenApply(this::verdict)
+                                ? sharedView().thenApply(now -> now.isOnline() ? verdict(now) : Optional.of(sofar))
                                 : CompletableFuture.completedFuture(Optional.of(sofar));
                     })
-                    .thenAccept(verdict -> verdict.ifPresentOrElse(result::complete, () -> await(NEXT_LOOK_NANOS)))
+                    .thenAccept(verdict -> verdict.ifPresentOrElse(result::complete, this::awaitAgain))
                     .exceptionally(failure -> {
                         result.completeExceptionally(failure);
                         return null;
                     });
+        }
+
+        /** Not from within the agent's answer to the last wait. */
+        private void awaitAgain() {
+            world.schedule(0, () -> await(NEXT_LOOK_NANOS));
         }
 
         private Optional<CommandResult> verdict(PoolView now) {
@@ -88,7 +94,7 @@ final class OrderWatch {
                 view.vms().stream().anyMatch(OrderWatch::isLeaving)
                         ? null
                         : new CommandResult(Status.UNKNOWN, Refusal.WAITS_FOR_PLACE.of(reason));
-            case VM_START_FAILING, VM_KEEPS_ENDING, VM_ON_UNFENCED_HOST ->
+            case VM_START_FAILING, VM_KEEPS_ENDING, VM_ON_UNFENCED_HOST, VM_HELD ->
                 new CommandResult(Status.UNKNOWN, reason + " The command remains in effect.");
             case VM_START_FAILED, VM_NOT_RESTARTED, VM_HA_OFF -> CommandResult.refused(reason);
             default -> null;

@@ -4,6 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.Words;
 import dev.liveset.failover.BrokenRule;
 import dev.liveset.failover.CounterExample;
+import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.LeftOver;
 import dev.liveset.failover.PlannerLimits;
 import dev.liveset.failover.PlannerPool;
@@ -13,12 +14,15 @@ import dev.liveset.failover.RackTolerance;
 import dev.liveset.failover.Rebalancing;
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.failover.VmPreference;
+import dev.liveset.failover.targets.HostDrain;
+import dev.liveset.failover.targets.Placing;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +84,14 @@ final class Placements {
 
     /** Advises how to reach a target. More memory does not help if a rule is in the way, so that rule is named. */
     String remedy(Predicate<PlannerPool> reachesTarget, String where) {
+        List<Integer> unarmed =
+                picture.hosts().stream().filter(picture::lacksWatchdog).toList();
+        PlannerPool.Builder armed = pool.toBuilder();
+        unarmed.forEach(host -> armed.set(host, pool.host(host).enabled(true)));
+        if (!unarmed.isEmpty() && reachesTarget.test(armed.build())) {
+            return "Arm the watchdog of "
+                    + Words.few(unarmed.stream().map(picture::name).toList());
+        }
         List<Integer> apart = protectedVms(
                 vm -> picture.table().vms().get(vm).hardGroup() && pool.vm(vm).group() != PlannerVm.NO_GROUP);
         if (!apart.isEmpty() && reachesTarget.test(relaxed(apart, vm -> vm.inGroup(PlannerVm.NO_GROUP)))) {
@@ -142,12 +154,42 @@ final class Placements {
                 movable.set(vm, pool.vm(vm).allowedOn(HostSet.of(host)));
             }
         }
-        PoolTable table = picture.table();
-        return Rebalancing.of(
-                movable.build(),
-                preferences,
-                table.haEnabled() ? table.hostFailuresToTolerate() : 0,
-                PlannerLimits.QUICK);
+        return Rebalancing.of(movable.build(), preferences, target(), PlannerLimits.QUICK);
+    }
+
+    private int target() {
+        return picture.table().haEnabled() ? picture.table().hostFailuresToTolerate() : 0;
+    }
+
+    /** Returns the master's input to the planner, for a variant of the pool. */
+    Placing placing(PlannerPool variant) {
+        return new Placing(variant, preferences, target());
+    }
+
+    /** For each VM on the given host, returns where maintenance would move it; -1 for nowhere. */
+    Map<VmRecord, Integer> without(int host) {
+        List<VmRecord> records = picture.table().vms();
+        List<HostDrain.Leaver> leavers = IntStream.range(0, records.size())
+                .filter(vm -> picture.vms().get(vm).host() == host)
+                .mapToObj(vm -> new HostDrain.Leaver(
+                        vm, pool.vm(vm), records.get(vm).protection() == VmRecord.Protection.RESTART))
+                .toList();
+        FailoverPlan plan = new HostDrain(placing(pool), HostSet.of(host), leavers).plan(new SearchingPlanner());
+        Map<VmRecord, Integer> places = new LinkedHashMap<>();
+        leavers.forEach(leaver -> places.put(records.get(leaver.place()), plan.hostOf(leaver.place())));
+        return places;
+    }
+
+    /** Names the members that have room for one of these VMs, but no armed watchdog. */
+    List<String> unarmedWithRoom(List<VmRecord> vms) {
+        List<PlannerVm> planned = vms.stream()
+                .map(vm -> pool.vm(picture.table().vms().indexOf(vm)))
+                .toList();
+        return picture.hosts().stream()
+                .filter(host -> picture.lacksWatchdog(host)
+                        && planned.stream().anyMatch(vm -> PlacementRules.hasRoom(pool, host, vm)))
+                .map(picture::name)
+                .toList();
     }
 
     /** Describes the rules that stay broken after the migrations. */

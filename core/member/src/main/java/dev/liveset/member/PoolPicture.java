@@ -6,7 +6,6 @@ import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.HostReport;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
@@ -24,7 +23,6 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.VmRecord;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -349,13 +347,18 @@ final class PoolPicture {
     }
 
     private int findTolerated() {
-        if (status.planExistsFor() >= 0) {
+        // The master also says 0 if VMs lack room even now.
+        if (status.planExistsFor() > 0 || status.planExistsFor() == 0 && (!hasDisk() || fitsNow())) {
             return status.planExistsFor();
         }
         if (!hasDisk()) {
             return -1;
         }
         return targets().tolerated(planned(), new SearchingPlanner());
+    }
+
+    private boolean fitsNow() {
+        return targets().tolerated(planned(), new SearchingPlanner()) >= 0;
     }
 
     private Targets targets() {
@@ -387,25 +390,13 @@ final class PoolPicture {
         return reasons;
     }
 
-    /** For each VM on the given host, the host that would take it; -1 for none. */
-    Map<VmRecord, Integer> placesWithout(int host) {
-        PlannerPool all = planned();
-        PlannerPool.Builder moving = all.toBuilder();
-        List<Vm> vms = vms();
-        for (int place = 0; place < vms.size(); place++) {
-            boolean isHere = vms.get(place).host() == host;
-            moving.set(place, all.vm(place).with(isHere ? Protection.PROTECTED : Protection.UNPROTECTED));
-        }
-        BitSet lost = new BitSet();
-        lost.set(host);
-        FailoverPlan plan = new SearchingPlanner().plan(moving.build(), lost);
-        Map<VmRecord, Integer> places = new LinkedHashMap<>();
-        for (int place = 0; place < vms.size(); place++) {
-            if (vms.get(place).host() == host) {
-                places.put(vms.get(place).record(), plan.hostOf(place));
-            }
-        }
-        return places;
+    /** Whether only the lack of an armed watchdog keeps a member from taking VMs. */
+    boolean lacksWatchdog(int host) {
+        return isIn(host)
+                && !isOff(host)
+                && !refusesVms(host)
+                && manifest(host) != null
+                && !planned().host(host).enabled();
     }
 
     PlannerPool planned() {

@@ -242,7 +242,10 @@ public final class PoolView {
         return tolerated < 0 ? OptionalInt.empty() : OptionalInt.of(tolerated);
     }
 
-    /** Returns the problems of the pool and those that only the observer knows, most severe first. */
+    /**
+     * Returns the problems of the pool and those that only the observer knows, most severe first. One that only follows
+     * from another is left out.
+     */
     public List<Problem> problems() {
         return explanations.problems();
     }

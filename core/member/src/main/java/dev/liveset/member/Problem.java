@@ -120,6 +120,8 @@ public final class Problem {
         VM_GONE("gone", Severity.WARNING, Scope.POOL, "LIVESET"),
         /** Some hosts lack something that a VM needs. */
         VM_UNFIT_HOSTS("unfit", Severity.WARNING, Scope.QUIET, ""),
+        /** A protected VM is running, but no other host could start it. */
+        VM_CANNOT_RESTART("unfit", Severity.WARNING, Scope.POOL, "HA_POOL_OVERCOMMITTED"),
         /** A VM runs without the pool's permit. */
         VM_UNMANAGED("unmanaged", Severity.WARNING, Scope.QUIET, ""),
         /** A VM's place breaks one of its rules. */
@@ -130,13 +132,13 @@ public final class Problem {
         STORAGE_FAILING("storage", Severity.WARNING, Scope.LOCAL, ""),
         /** The statefile's storage gives a warning. */
         STORAGE_WARNING("storage-warning", Severity.WARNING, Scope.LOCAL, ""),
-        /** The statefile came close to its timeout within the last hour. */
+        /** The statefile has just come close to its timeout. This is reported at most once an hour. */
         STATEFILE_SLOW("slow-statefile", Severity.WARNING, Scope.LOCAL, "HA_STATEFILE_APPROACHING_TIMEOUT"),
         /** The observer's writes to the statefile take much longer than the timings expect. */
         STORAGE_SLOW(STATEFILE_SLOW),
         /** The statefile returned to an earlier state within the last hour. */
         STATEFILE_RESTORED("restored", Severity.WARNING, Scope.LOCAL, ""),
-        /** A host's heartbeats came close to their timeout within the last hour. */
+        /** A host's heartbeats have just come close to their timeout. This is reported at most once an hour. */
         HEARTBEATS_LATE("late", Severity.WARNING, Scope.LOCAL, "HA_HEARTBEAT_APPROACHING_TIMEOUT"),
         /** One of the observer's heartbeat networks does not work, and another one does. */
         NETWORK_DOWN("link", Severity.WARNING, Scope.LOCAL, ""),
@@ -146,14 +148,14 @@ public final class Problem {
         STATE_DIRECTORY_FULL("space", Severity.WARNING, Scope.LOCAL, ""),
         /** The observer's hypervisor does not respond. */
         OWN_HYPERVISOR_SILENT("own-hypervisor", Severity.WARNING, Scope.LOCAL, ""),
-        /** The observer's management agent failed a check within the last hour. */
+        /** The observer's management agent fails its checks, and the host is not reset for that. */
         OWN_MANAGEMENT_UNHEALTHY(
                 "own-management", Severity.WARNING, Scope.LOCAL, "HA_XAPI_HEALTHCHECK_APPROACHING_TIMEOUT"),
         /** A VM on the observer is paused. */
         VM_PAUSED("paused", Severity.WARNING, Scope.LOCAL, ""),
         /** Another tool started a second copy of a VM on the observer within the last hour. */
         VM_RAN_TWICE("copies", Severity.CRITICAL, Scope.LOCAL, ""),
-        /** A VM kept stopping on the observer within the last hour. */
+        /** A VM has just stopped several times on the observer. */
         VM_ENDED_OFTEN("ends", Severity.WARNING, Scope.LOCAL, "HA_PROTECTED_VM_RESTART_FAILED"),
         /** Only one host knows a VM's latest disks, so no other host restarts it. */
         VM_UNMIRRORED("unmirrored", Severity.WARNING, Scope.POOL, "LIVESET"),

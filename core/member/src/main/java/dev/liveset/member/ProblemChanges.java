@@ -26,6 +26,9 @@ final class ProblemChanges {
     /** A new process or master may not have noticed a problem yet. */
     private static final int SCANS_TO_END = 2;
 
+    /** Stored with the end of a problem that is no recovery. */
+    static final String CLOSED = "closed";
+
     private static final int LONGEST_KEY = 100;
 
     /** By topic: in how many scans in a row the journal was found to be wrong. */
@@ -84,9 +87,18 @@ final class ProblemChanges {
     static boolean wouldShow(PoolView view, JournalEntry open) {
         Optional<UUID> owner = open.id(Field.OWNER);
         if (owner.isPresent()) {
-            return isOwn(open, view.observer()) || view.host(owner.get()).isEmpty();
+            return isOwn(open, view.observer())
+                    || !view.isStale()
+                            && view.host(owner.get()).filter(HostView::isLive).isEmpty();
         }
         Problem problem = problemIn(open);
+        boolean isBetweenAttempts = problem.vm()
+                .flatMap(view::vm)
+                .filter(vm -> vm.state() == VmView.State.STARTING)
+                .isPresent();
+        if (isBetweenAttempts || Causes.isExplained(problem, view.problems())) {
+            return false;
+        }
         return switch (problem.code()) {
             case POOL_LOST_STATEFILE, POOL_LOST_NETWORK, NO_MASTER, HOST_NOT_RESPONDING -> true;
             case HOST_UNARMED, HOST_DEGRADED, HOST_HYPERVISOR_SILENT ->
@@ -97,6 +109,19 @@ final class ProblemChanges {
                                 .orElse(true);
             default -> !view.isStale();
         };
+    }
+
+    /** Marks the end of a problem whose host or VM has not recovered, but is gone or has another problem now. */
+    static JournalEntry qualified(PoolView view, JournalEntry change) {
+        boolean hasRecovered = change.id(Field.VM).isPresent()
+                ? change.id(Field.VM).flatMap(view::vm).filter(VmView::isUp).isPresent()
+                : change.id(Field.OWNER)
+                        .or(() -> change.id(Field.HOST))
+                        .map(host -> view.host(host).filter(HostView::isLive).isPresent())
+                        .orElse(true);
+        return change.type() == JournalEvent.Type.PROBLEM_ENDED && !hasRecovered
+                ? change.with(Field.DETAIL, CLOSED)
+                : change;
     }
 
     private static JournalEntry raised(Problem problem, UUID self, long nowMillis) {

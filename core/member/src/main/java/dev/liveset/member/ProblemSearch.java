@@ -1,12 +1,14 @@
 package dev.liveset.member;
 
 import dev.liveset.HostConfig;
+import dev.liveset.HostSet;
 import dev.liveset.PoolState;
 import dev.liveset.Timings;
 import dev.liveset.Words;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.member.Problem.Code;
+import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.VmRecord;
@@ -206,11 +208,16 @@ final class ProblemSearch {
         Problem problem = isUnfenced
                 ? Problem.of(
                         Code.HOST_NOT_FENCED,
-                        message,
+                        message + held(host),
                         "Its watchdog was not armed, so its VMs cannot restart yet. Make sure that it is powered"
                                 + " off, then confirm.")
                 : Problem.of(Code.HOST_FAILED, message, advice);
         return failure == null ? problem.withSince(known.sinceMillis()) : problem.causedBy(failure);
+    }
+
+    private static String held(HostView host) {
+        List<String> names = host.vms().stream().map(VmView::name).toList();
+        return names.isEmpty() ? "" : " It may still be running " + Words.few(names) + ".";
     }
 
     private void vm(VmView vm) {
@@ -232,26 +239,69 @@ final class ProblemSearch {
         if (record.unmirroredHost() >= 0 && !(vm.shouldRun() && vm.state() == VmView.State.DOWN)) {
             found.add(DownReasons.unmirrored(vm, picture));
         }
-        if (!vm.unfitHosts().isEmpty()) {
-            String hosts =
-                    Words.few(vm.unfitHosts().stream().map(HostView::name).toList());
+        String nowhere = whyNoRestart(vm);
+        if (nowhere != null) {
+            found.add(Problem.of(
+                            Code.VM_CANNOT_RESTART,
+                            "VM " + vm.name() + " is protected, but no other host could start it: " + nowhere + ".",
+                            vm.unfitHosts().isEmpty()
+                                    ? "Change its settings, or add a host."
+                                    : "Find out what is missing there.")
+                    .about(record));
+        } else if (!vm.unfitHosts().isEmpty()) {
             found.add(Problem.of(
                             Code.VM_UNFIT_HOSTS,
-                            "VM " + vm.name() + " cannot start on " + hosts + ".",
+                            "VM " + vm.name() + " cannot start on " + unfitHosts(vm) + ".",
                             "Find out what is missing there.")
                     .about(record));
         }
     }
 
+    /** Returns null if a host could take the VM when empty, or an operator has tied it to its own host. */
+    private String whyNoRestart(VmView vm) {
+        if (!view.haEnabled() || !vm.isUp() || !vm.shouldRun() || vm.protection() != VmRecord.Protection.RESTART) {
+            return null;
+        }
+        long allowed = vm.record().allowedHosts() & picture.pool().countedHosts();
+        List<Integer> others = picture.hosts().stream()
+                .filter(host -> host != vm.hostIndex() && HostSet.contains(allowed, host))
+                .toList();
+        if (allowed == HostSet.EMPTY) {
+            return "it is allowed on none";
+        } else if (others.isEmpty() || others.stream().anyMatch(host -> isFit(vm, host) && !isTooSmall(vm, host))) {
+            return null;
+        }
+        return vm.unfitHosts().isEmpty() ? "none has enough memory" : "it cannot start on " + unfitHosts(vm);
+    }
+
+    private static boolean isFit(VmView vm, int host) {
+        return !HostSet.contains(vm.record().attributes().hosts(Attribute.CANNOT_START_ON), host);
+    }
+
+    /** A host that has never started has not stated its memory. */
+    private boolean isTooSmall(VmView vm, int host) {
+        return picture.memoryMib(host) > 0 && picture.memoryMib(host) < vm.memoryMib();
+    }
+
+    private static String unfitHosts(VmView vm) {
+        return Words.few(vm.unfitHosts().stream().map(HostView::name).toList());
+    }
+
     private void capacity() {
         int target = view.haEnabled() ? view.failuresToTolerate() : 0;
-        int now = target == 0 ? 0 : view.failuresTolerated().orElse(target);
+        int now = target == 0 ? 0 : view.failuresTolerated().orElse(view.knowsVmStates() ? 0 : target);
         if (now < target) {
             add(
                     Code.OVERCOMMITTED,
                     seen.millis(Observations.Change.OVERCOMMITTED),
                     "The pool can tolerate " + Words.count(now, "host failure") + ", but its target is " + target + ".",
-                    view.placements().remedy(pool -> new SearchingPlanner().toleratedHostFailures(pool) >= target, "")
+                    (target > picture.mostAtOnce()
+                                    ? "Under the majority policy half of the hosts must survive, so add hosts"
+                                    : view.placements()
+                                            .remedy(
+                                                    pool -> new SearchingPlanner().toleratedHostFailures(pool)
+                                                            >= target,
+                                                    ""))
                             + ", or lower the target.");
         }
         if (view.knowsVmStates()) {

@@ -2,6 +2,7 @@ package dev.liveset.member;
 
 import dev.liveset.Words;
 import dev.liveset.member.PoolPicture.VmState;
+import dev.liveset.recovery.VmRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,12 +49,18 @@ final class RestartRisks {
     }
 
     private static List<RestartRisk> checkRoom(PoolPicture picture, int host) {
-        Map<?, Integer> places = picture.placesWithout(host);
-        long homeless = places.values().stream().filter(place -> place < 0).count();
-        if (homeless > 0 && picture.table().haEnabled()) {
+        Placements placements = new Placements(picture, picture.planned());
+        Map<VmRecord, Integer> places = placements.without(host);
+        List<VmRecord> homeless =
+                places.keySet().stream().filter(vm -> places.get(vm) < 0).toList();
+        if (!homeless.isEmpty() && picture.table().haEnabled()) {
+            List<String> unarmed = placements.unarmedWithRoom(homeless);
             return List.of(new RestartRisk(
-                    "If " + picture.name(host) + " failed during the restart, " + homeless + " of its " + places.size()
-                            + " VMs could not restart. Free memory on other hosts, or stop some VMs.",
+                    "If " + picture.name(host) + " failed during the restart, " + homeless.size() + " of its "
+                            + places.size() + " VMs could not restart. "
+                            + (unarmed.isEmpty()
+                                    ? "Free memory on other hosts, or stop some VMs."
+                                    : "Arm the watchdog of " + Words.few(unarmed) + "."),
                     true));
         }
         return List.of();

@@ -34,6 +34,7 @@ final class StateChanges {
             Set.of(JournalEvent.Type.VM_STARTED, JournalEvent.Type.VM_MIGRATED, JournalEvent.Type.VM_RESTARTED);
 
     private final PoolPicture picture;
+    private final SeenMoves moves;
     private final Map<String, JournalEntry> states;
     private final long nowMillis;
 
@@ -48,8 +49,9 @@ final class StateChanges {
 
     private final List<JournalEntry> found = new ArrayList<>();
 
-    private StateChanges(PoolPicture picture, Map<String, JournalEntry> states, long nowMillis) {
+    private StateChanges(PoolPicture picture, SeenMoves moves, Map<String, JournalEntry> states, long nowMillis) {
         this.picture = picture;
+        this.moves = moves;
         this.states = states;
         this.nowMillis = nowMillis;
         isBaseline = !states.containsKey(JournalEntry.MASTER);
@@ -57,8 +59,12 @@ final class StateChanges {
 
     /** @param failures the known failures of a host, newest first */
     static List<JournalEntry> between(
-            JournalLog log, PoolPicture picture, IntFunction<List<HostFailure>> failures, long nowMillis) {
-        StateChanges changes = new StateChanges(picture, log.states(), nowMillis);
+            JournalLog log,
+            PoolPicture picture,
+            SeenMoves moves,
+            IntFunction<List<HostFailure>> failures,
+            long nowMillis) {
+        StateChanges changes = new StateChanges(picture, moves, log.states(), nowMillis);
         picture.hosts().forEach(host -> changes.host(host, failures.apply(host)));
         changes.removed("host ", JournalEvent.Type.HOST_REMOVED, Field.HOST_NAME);
         int afterHosts = changes.found.size();
@@ -220,22 +226,36 @@ final class StateChanges {
         }
         String host = picture.name(vm.host());
         String before = last.get(Field.HOST_NAME);
+        boolean isSameRun = hostIn(last) == vm.host() && last.get(Field.RUN).equals(boot(vm.host()));
         JournalEntry entry;
-        if (wasRunning) {
+        if (wasRunning && hasMoved(vm)) {
             entry = ofVm(JournalEvent.Type.VM_MIGRATED, vm, "migrated from " + before + " to " + host + ".");
-        } else if (last.type() == JournalEvent.Type.VM_LOST) {
+        } else if (last.type() == JournalEvent.Type.VM_LOST && !isSameRun && isRestarted(vm.record())) {
             String delay = Words.duration(nowMillis - last.millis());
             entry = ofVm(
                     JournalEvent.Type.VM_RESTARTED,
                     vm,
                     "restarted on " + host + ", " + delay + " after " + before + " failed.");
         } else {
+            boolean isStartUnseen = isBaseline || wasRunning || last.type() == JournalEvent.Type.VM_LOST && isSameRun;
             entry = ofVm(
-                    JournalEvent.Type.VM_STARTED, vm, (isBaseline ? "is running on " : "started on ") + host + ".");
+                    JournalEvent.Type.VM_STARTED, vm, (isStartUnseen ? "is running on " : "started on ") + host + ".");
         }
         return add(entry.about(picture.pool().host(vm.host()))
                 .with(Field.RUN, boot(vm.host()))
                 .with(Field.FROM, entry.type() == JournalEvent.Type.VM_STARTED ? null : last.get(Field.HOST)));
+    }
+
+    /** A VM that another tool has brought runs without a permit at first. */
+    private boolean hasMoved(PoolPicture.Vm vm) {
+        return moves.hasMoved(vm.record().vm(), vm.host())
+                || vm.claim() != null
+                        && (vm.claim().hasAppearedSinceBoot() || vm.claim().hasMovedIn());
+    }
+
+    /** Whether the pool restarts the VM after its host's failure. If not, an operator has started it. */
+    private boolean isRestarted(VmRecord vm) {
+        return picture.table().haEnabled() && vm.protection() != VmRecord.Protection.UNPROTECTED;
     }
 
     private int hostIn(JournalEntry entry) {

@@ -17,9 +17,13 @@ import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.LivesetHost;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -32,6 +36,8 @@ final class Views {
     /** A statefile that the agent has lost is not worth a long wait. */
     private static final long LOST_STATEFILE_NANOS = 300_000_000L;
 
+    private static final long FOLLOW_NANOS = 5_000_000_000L;
+
     private final Supervisor supervisor;
     private final MemberSettings settings;
     private final MemberWorld world;
@@ -39,7 +45,11 @@ final class Views {
     private final Observations observations;
     private final List<Supplier<List<Problem>>> sources;
     private final MeasuredProblems measured = new MeasuredProblems();
+    private final AtomicBoolean followsVms = new AtomicBoolean();
     private volatile StatefileWatch statefile;
+
+    /** The manifests as they were last read, for the metrics. */
+    private volatile List<Manifest> lastManifests = List.of();
     /** Null before the first agent. */
     private volatile Network network;
 
@@ -80,15 +90,25 @@ final class Views {
             return tasks.call(this::offline);
         }
         RunningAgent agent = supervisor.agent();
-        CompletableFuture<List<Manifest>> read = supervisor.readManifests(agent.pool());
+        CompletableFuture<List<Manifest>> read = readManifests(agent);
         return (status.statefileAccess() ? read : tasks.within(read, LOST_STATEFILE_NANOS, List.<Manifest>of()))
                 .thenCompose(manifests -> report(agent)
                         .thenCompose(report -> tasks.call(() -> online(agent, status, manifests, report))));
     }
 
-    /** Completes on the agent's thread, or with null if the agent does not answer. */
+    private CompletableFuture<List<Manifest>> readManifests(RunningAgent agent) {
+        return supervisor.readManifests(agent.pool()).thenApply(read -> {
+            if (read.stream().anyMatch(Objects::nonNull)) {
+                lastManifests = read;
+            }
+            return read;
+        });
+    }
+
+    /** Completes with null if the agent does not answer. */
     private CompletableFuture<LivesetReport> report(RunningAgent agent) {
-        return tasks.within(agent.host().report().exceptionally(ended -> null), REPORT_NANOS, null);
+        return tasks.within(agent.host().report().exceptionally(ended -> null), REPORT_NANOS, null)
+                .thenCompose(report -> tasks.call(() -> observations.take(report)));
     }
 
     private PoolView online(RunningAgent agent, PoolStatus last, List<Manifest> manifests, LivesetReport report) {
@@ -170,8 +190,12 @@ final class Views {
     }
 
     /** Returns the problems that only this host knows, without reading the statefile. */
-    List<Problem> localProblems() {
-        return observations.snapshot(null, host -> List.of(), ownProblems()).local();
+    CompletableFuture<List<Problem>> localProblems() {
+        CompletableFuture<?> asked = supervisor.view() == null || !observations.hasIllManagement()
+                ? CompletableFuture.completedFuture(null)
+                : report(supervisor.agent());
+        return asked.thenCompose(any -> tasks.call(() ->
+                observations.snapshot(null, host -> List.of(), ownProblems()).local()));
     }
 
     /** Lets the problem of a failed host say what has become of its VMs. */
@@ -205,7 +229,34 @@ final class Views {
         return found;
     }
 
-    /** Does not read the statefile, so that monitoring keeps working while the storage hangs. */
+    /** Counts the VMs as a view does, from the manifests that were last read. */
+    private Map<String, Integer> countVms(PoolConfig pool, PoolStatus status) {
+        List<Manifest> last = lastManifests;
+        PoolPicture picture = new PoolPicture(
+                pool,
+                status,
+                last.isEmpty() ? last : Arrays.asList(Arrays.copyOf(last.toArray(Manifest[]::new), pool.hostCount())));
+        return VmCounts.in(
+                new PoolView(self(), picture, observations.snapshot(null, host -> List.of(), List.of()), ""));
+    }
+
+    /** Returns the counts at once. From the first call on, the manifests are read regularly. */
+    Map<String, Integer> lastVmCounts() {
+        if (!followsVms.getAndSet(true)) {
+            world.schedule(0, this::followVms);
+        }
+        PoolStatus status = supervisor.view();
+        return status == null ? Map.of() : countVms(supervisor.agent().pool(), status);
+    }
+
+    private void followVms() {
+        if (!supervisor.ended().isDone()) {
+            var unused = supervisor.view() == null ? null : readManifests(supervisor.agent());
+            world.schedule(supervisor.view() == null ? FOLLOW_NANOS / 10 : FOLLOW_NANOS, this::followVms);
+        }
+    }
+
+    /** Gives the statefile only a moment, so that monitoring keeps working while the storage hangs. */
     CompletableFuture<String> metrics() {
         RunningAgent agent = supervisor.agent();
         if (agent == null
@@ -219,10 +270,14 @@ final class Views {
             });
         }
         LivesetHost host = agent.host();
-        return report(agent)
+        CompletableFuture<?> read = host.status().statefileAccess()
+                ? tasks.within(readManifests(agent), LOST_STATEFILE_NANOS, List.<Manifest>of())
+                : CompletableFuture.completedFuture(null);
+        return read.thenCompose(any -> report(agent))
                 .thenCompose(report -> tasks.call(() -> HostMetrics.of(
                         new PoolPicture(
                                 agent.pool(), host.status(), List.of(), report == null ? List.of() : report.hosts()),
+                        countVms(agent.pool(), host.status()),
                         host.figures("metrics"),
                         host.times())));
     }

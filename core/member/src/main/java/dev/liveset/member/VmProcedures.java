@@ -16,9 +16,9 @@ import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.member.support.Tasks;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
-import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
+import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
@@ -91,20 +91,16 @@ final class VmProcedures {
         return !view.isStale() && view.picture().hasDisk() && view.picture().isSettled();
     }
 
-    /** A master of release 0.1.0 accepts only a complete record. */
+    /** A master of release 0.1.0, which stamps no table, accepts only a complete record. */
     CompletableFuture<CommandResult> edit(VmRecord values, Set<VmSetting> fields) {
-        return current.view().thenCompose(view -> {
-            VmRecord known = table().find(values.vm());
-            boolean needsAll = known != null
-                    && values.attributes().isEmpty()
-                    && view.master()
-                            .filter(master -> master.lacks(Capabilities::editsSettings))
-                            .isPresent();
-            return commands.submitAndRead(
-                    needsAll
-                            ? new PoolCommand.DefineVm(known.withSettings(values, fields))
-                            : PoolCommand.edit(values, fields));
-        });
+        PoolTable table = table();
+        VmRecord known = table.find(values.vm());
+        boolean needsAll =
+                known != null && values.attributes().isEmpty() && table.intent().masterStamp() == 0;
+        return commands.submitAndRead(
+                needsAll
+                        ? new PoolCommand.DefineVm(known.withSettings(values, fields))
+                        : PoolCommand.edit(values, fields));
     }
 
     /** @param preferredHost -1 for any host */
@@ -168,10 +164,11 @@ final class VmProcedures {
         }
         PlannerPool planned = view.planned();
         int place = picture.table().vms().indexOf(record);
-        PlannerPool stopped = planned.toBuilder()
-                .set(place, planned.vm(place).on(PlannerVm.NO_HOST).with(Protection.PROTECTED))
-                .build();
-        return new SearchingPlanner().plan(stopped, new BitSet()).hostOf(place) >= 0
+        PlannerPool.Builder stopped = planned.toBuilder()
+                .set(place, planned.vm(place).on(PlannerVm.NO_HOST).with(Protection.PROTECTED));
+        PlacementRules.newcomers(picture.table().vms()).stream()
+                .forEach(later -> stopped.set(later, planned.vm(later).with(Protection.UNPROTECTED)));
+        return new SearchingPlanner().plan(stopped.build(), new BitSet()).hostOf(place) >= 0
                 ? null
                 : Refusal.NO_PLACE_AFTER_STOP.of(
                         record.name(),
@@ -201,10 +198,11 @@ final class VmProcedures {
             }
             PoolConfig pool = view.picture().pool();
             List<RebalancePlan.Move> moves = new ArrayList<>();
-            List<String> stuck = new ArrayList<>();
-            view.picture().placesWithout(host).forEach((vm, to) -> {
+            List<VmRecord> stuck = new ArrayList<>();
+            Placements placements = view.placements();
+            placements.without(host).forEach((vm, to) -> {
                 if (to < 0) {
-                    stuck.add(vm.name());
+                    stuck.add(vm);
                 } else {
                     moves.add(new RebalancePlan.Move(
                             vm.vm().uuid(),
@@ -212,9 +210,16 @@ final class VmProcedures {
                             pool.idOf(to).uuid()));
                 }
             });
-            return stuck.isEmpty()
-                    ? migrate(moves)
-                    : completedFuture(CommandResult.refused(Refusal.CANNOT_EVACUATE.of(Words.few(stuck))));
+            if (stuck.isEmpty()) {
+                return migrate(moves);
+            }
+            String names = Words.few(stuck.stream().map(VmRecord::name).toList());
+            List<String> unarmed = placements.unarmedWithRoom(stuck);
+            return completedFuture(CommandResult.refused(
+                    unarmed.isEmpty()
+                            ? Refusal.CANNOT_EVACUATE.of(names)
+                            : Refusal.NO_WATCHDOG.of(
+                                    names + " cannot leave " + view.picture().name(host), Words.few(unarmed))));
         });
     }
 

@@ -19,6 +19,7 @@ import dev.liveset.codec.PoolWords;
 import dev.liveset.codec.StatefileStore;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.VmSpec;
 import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.UdpHeartbeatChannel;
@@ -47,6 +48,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -101,6 +103,62 @@ class MemberTest {
 
     private static void done(CompletableFuture<CommandResult> command) {
         assertEquals(CommandResult.Status.DONE, command.join().status(), command.join()::sentence);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldCreateAWholePoolAndUndoNothingAtTheNextBoot() {
+        List<TestMachine> machines = List.of(machine("a", 1), machine("b", 2));
+        List<String> hosts = machines.stream()
+                .map(one -> "127.0.0.1:" + one.address.getPort())
+                .toList();
+        Supplier<List<Member>> boot = () -> Stream.of(1, 0)
+                .map(at -> start(machines.get(at)
+                        .builder()
+                        .createIfMissing("Office", hosts)
+                        .self(hosts.get(at))))
+                .toList();
+        VmSpec db = VmSpec.builder(VM, "db").memoryMib(64).build();
+
+        Member member = boot.get().get(0).joined().join();
+        done(member.operations().protect(db));
+        done(member.operations().start(VM.uuid()).done());
+        PoolView view = member.view().join();
+        assertEquals(
+                List.of(true, 1, 2),
+                List.of(
+                        view.haEnabled(),
+                        view.failuresToTolerate(),
+                        view.hosts().size()));
+        done(member.operations().stop(VM.uuid()).done());
+        done(member.operations().tolerate(0));
+        closeMembers();
+        members.clear();
+
+        member = boot.get().get(0).joined().join();
+        done(member.operations().protect(db));
+        view = member.view().join();
+        assertEquals(0, view.failuresToTolerate());
+        assertEquals(VmView.State.STOPPED, view.vm("db").orElseThrow().state());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldSetTheTargetOfANewPoolWhenItGetsItsSecondHost() {
+        List<TestMachine> machines = List.of(machine("a", 1), machine("b", 2));
+        List<String> hosts = machines.stream()
+                .map(one -> "127.0.0.1:" + one.address.getPort())
+                .toList();
+        Member first = start(machines.get(0)
+                .builder()
+                .createIfMissing("Office", hosts.subList(0, 1))
+                .self(hosts.get(0)));
+        done(first.joined().join().operations().enableHa(true));
+        assertEquals(0, first.view().join().failuresToTolerate());
+
+        first.admit(hosts.get(1)).join();
+
+        await(() -> first.view().join().failuresToTolerate() == 1);
     }
 
     @Test

@@ -46,6 +46,7 @@ class StateChangesTest {
             PoolConfig.Mode.STRICT);
 
     private final JournalLog log = new JournalLog();
+    private final SeenMoves moves = new SeenMoves();
     private final Map<VmId, VmRecord> vms = new LinkedHashMap<>();
     private final List<ToldVerdict> verdicts = new ArrayList<>();
     private final List<List<Claim>> claims = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
@@ -90,7 +91,9 @@ class StateChangesTest {
                         host, incarnations[host], 1, 0, host, true, 4000, 0, 1024, claims.get(host), List.of()))
                 .toList();
         picture = new PoolPicture(POOL, status, manifests);
-        List<JournalEntry> changes = StateChanges.between(log, picture, host -> HostFailure.in("h3", verdicts), now);
+        moves.onTable(table);
+        List<JournalEntry> changes =
+                StateChanges.between(log, picture, moves, host -> HostFailure.in("h3", verdicts), now);
         changes.forEach(entry -> log.record(0, entry, now));
         return !changes.isEmpty();
     }
@@ -156,6 +159,9 @@ class StateChangesTest {
     void shouldRecordTheLifeOfAVm() {
         lookAfter(0);
         run(WEB, 0);
+        lookAfter(1);
+        Permit move = new Permit(64, now, 1, incarnations[1]);
+        vms.put(WEB, vms.get(WEB).withAssignment(move).withMove(move));
         lookAfter(1);
         claims.get(0).clear();
         run(WEB, 1);

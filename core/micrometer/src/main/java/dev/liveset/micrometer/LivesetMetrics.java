@@ -2,6 +2,7 @@ package dev.liveset.micrometer;
 
 import dev.liveset.HostSet;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.member.HostMetrics;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.JournalListener;
 import dev.liveset.member.Member;
@@ -84,13 +85,11 @@ public final class LivesetMetrics implements MeterBinder, AutoCloseable {
                                 "Host failures that the pool can tolerate now; only the master knows it.",
                                 status -> status.planExistsFor() < 0 ? Double.NaN : status.planExistsFor()))
                 .forEach(gauge -> own(registry, gauge.register(registry)));
+        var unused = HostMetrics.vmCounts(member); // From now on, the member keeps the counts up to date.
         for (String state : List.of("runs", "waits", "down")) {
             own(
                     registry,
-                    known(
-                                    "vms",
-                                    "VMs by state: runs (running), waits (down) or down (stopped).",
-                                    status -> vms(status, state))
+                    known("vms", "VMs by state: runs (running), waits (down) or down (stopped).", status -> vms(state))
                             .tag("state", state)
                             .register(registry));
         }
@@ -128,11 +127,9 @@ public final class LivesetMetrics implements MeterBinder, AutoCloseable {
         member.journal().addListener(listener);
     }
 
-    private static double vms(PoolStatus status, String state) {
-        return (double) status.table().vms().stream()
-                .map(vm -> !vm.shouldRun() ? "down" : status.isWaiting(vm) ? "waits" : "runs")
-                .filter(state::equals)
-                .count();
+    private double vms(String state) {
+        Integer count = HostMetrics.vmCounts(member).get(state);
+        return count == null ? Double.NaN : count;
     }
 
     private long problems(Problem.Severity severity) {

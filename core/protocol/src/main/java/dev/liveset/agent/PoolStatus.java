@@ -58,7 +58,7 @@ public record PoolStatus(
         claims = List.copyOf(claims);
     }
 
-    /** Whether the VM should run but is not assigned to a host of the liveset. */
+    /** Whether the VM should run but is not assigned to a host of the liveset. One that is assigned may be down too. */
     public boolean isWaiting(VmRecord vm) {
         return vm.shouldRun()
                 && (vm.assignment() == null

@@ -54,6 +54,19 @@ public final class PlacementRules {
         return unfit;
     }
 
+    /** Returns the positions of the VMs that wait for an ordered start, as opposed to a restart. */
+    public static BitSet newcomers(List<VmRecord> vms) {
+        BitSet newcomers = new BitSet();
+        for (int place = 0; place < vms.size(); place++) {
+            newcomers.set(place, isNewcomer(vms.get(place)));
+        }
+        return newcomers;
+    }
+
+    public static boolean isNewcomer(VmRecord vm) {
+        return vm.shouldRun() && vm.assignment() == null && vm.hold() == VmRecord.Hold.NONE;
+    }
+
     /** Returns how many hosts may fail together before the policy resets the others. A majority needs half the pool. */
     public static int mostAtOnce(PoolConfig.Policy policy, long hosts) {
         return policy == PoolConfig.Policy.MAJORITY ? HostSet.size(hosts) / 2 : HostSet.MAX_HOSTS;

@@ -194,7 +194,9 @@ public final class PairMatrix {
                 .allowExtraResets();
         try (SimPool world = pool.world()) {
             PairRun.equip(pair, world);
-            Outcome outcome = PairRun.play(pair, world, stack(pool, shape));
+            Stack stack = stack(pool, shape);
+            var unused = pool.journal(); // From now on each member keeps one, for the check of what it says.
+            Outcome outcome = PairRun.play(pair, world, stack);
             log.accept(world.log().lines());
             return outcome;
         }

@@ -1,49 +1,30 @@
 package org.example.stack;
 
-import dev.liveset.*;
 import dev.liveset.io.LinuxHost;
 import dev.liveset.io.libvirt.LibvirtHypervisor;
 import dev.liveset.member.Member;
-import dev.liveset.recovery.*;
-import java.net.InetSocketAddress;
+import dev.liveset.recovery.VmSpec;
 import java.nio.file.Path;
-import java.util.*;
+import java.util.List;
+import java.util.UUID;
 
 public class HaHost {
-    public static void main(String[] args) throws Exception {
-        LinuxHost linux = LinuxHost.in(Path.of("/var/lib/mystack"));
-        if (args[0].equals("drill")) {
-            linux.drill().resetThisMachine(16, System.out::println);
-            System.exit(1); // The watchdog has failed to reset the machine.
-        }
-        String self = args[0];
-        List<String> hosts = List.of(args).subList(1, args.length);
-        Member.Builder builder = linux.member()
+    public static void main(String[] args) {
+        Member member = LinuxHost.in(Path.of("/var/lib/mystack"))
+                .member()
                 .statefile("/mnt/shared/statefile") // a file on NFS, or a shared block device
-                .self(id(self), self, new InetSocketAddress(self, 21694))
-                .vms(LibvirtHypervisor.builder(Path.of("/mnt/shared/domains")).build(), 49_152); // MiB for VMs
-        if (!self.equals(hosts.get(0))) {
-            builder.join().get(); // The member keeps running after main has returned.
-            return;
-        }
-        Member member = builder.createIfMissing("office", TimingPresets.balanced())
-                .join()
-                .get();
-        for (String host : hosts) {
-            member.admit(id(host), host, new InetSocketAddress(host, 21694)).get();
-        }
-        UUID db = UUID.fromString("6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b77"); // the UUID of a libvirt domain
-        require(member.operations().setPool("ha", "yes").get());
-        require(member.operations().add(db, "db1", 4096, Map.of()).get());
-        require(member.operations().start(db).done().get());
-        System.out.println("db1 is running, and restarts elsewhere if its host fails.");
+                .createIfMissing("office", List.of("10.0.0.1", "10.0.0.2", "10.0.0.3"))
+                .self(args[0]) // this host's address
+                .vms(LibvirtHypervisor.builder(Path.of("/mnt/shared/domains")).build(), 49_152) // MiB for VMs
+                .journalListener(System.out::println)
+                .start();
     }
 
-    static UUID id(String host) {
-        return UUID.nameUUIDFromBytes(host.getBytes());
-    }
-
-    static void require(CommandResult result) {
-        if (result.status() != CommandResult.Status.DONE) throw new IllegalStateException(result.sentence());
+    static void protect(Member member, UUID db) throws Exception {
+        member.joined().get();
+        member.operations()
+                .protect(VmSpec.builder(db, "db1").memoryMib(4096).build())
+                .get()
+                .orThrow();
     }
 }

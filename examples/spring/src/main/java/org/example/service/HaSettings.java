@@ -1,9 +1,8 @@
 package org.example.service;
 
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -12,25 +11,21 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param statefile a file on storage that all hosts share; the first host creates it
  * @param directory this host's private state
- * @param address where this host receives heartbeats
- * @param timeout how long a host may be silent; used only when the pool is created
+ * @param hosts the hosts of a new pool, each as {@code host[:port]}
+ * @param self this host, in the same form
  * @param memoryMib the memory for VMs
  */
 @ConfigurationProperties("ha")
 record HaSettings(
         String statefile,
         Path directory,
-        UUID id,
-        String name,
-        String address,
-        @DefaultValue("21694") int port,
-        @DefaultValue("15s") Duration timeout,
+        List<String> hosts,
+        String self,
         @DefaultValue("4096") long memoryMib) {
     HaSettings {
         Objects.requireNonNull(statefile, "set ha.statefile");
         Objects.requireNonNull(directory, "set ha.directory");
-        Objects.requireNonNull(id, "set ha.id");
-        Objects.requireNonNull(name, "set ha.name");
-        Objects.requireNonNull(address, "set ha.address");
+        Objects.requireNonNull(hosts, "set ha.hosts");
+        Objects.requireNonNull(self, "set ha.self");
     }
 }

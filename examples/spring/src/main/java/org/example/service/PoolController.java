@@ -1,14 +1,12 @@
 package org.example.service;
 
+import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.member.Member;
 import dev.liveset.observer.Fate;
-import dev.liveset.recovery.CommandResult;
-import java.net.InetSocketAddress;
-import java.util.Map;
+import dev.liveset.recovery.VmSpec;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
@@ -18,7 +16,6 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
-import org.springframework.web.server.ResponseStatusException;
 
 /** The service's HTTP API. Any host takes any request. */
 @RestController
@@ -48,28 +45,21 @@ class PoolController {
         return new HostFate(fate.kind(), fate.incarnation(), fate.evidence());
     }
 
-    @PutMapping("/hosts/{id}")
-    void admit(
-            @PathVariable UUID id,
-            @RequestParam String name,
-            @RequestParam String address,
-            @RequestParam(defaultValue = "21694") int port) {
-        member.admit(id, name, new InetSocketAddress(address, port)).join();
+    /** @param host as in {@code ha.self} */
+    @PutMapping("/hosts/{host}")
+    void admit(@PathVariable String host) {
+        member.admit(host).join();
     }
 
     /** Returns when the VM is running. From then on, the pool restarts it if its host fails. */
     @PutMapping("/vms/{id}")
     void start(@PathVariable UUID id, @RequestParam String name, @RequestParam UUID host) {
-        require(member.operations().setPool("ha", "yes"));
-        require(member.operations().add(id, name, 256, Map.of()));
-        require(member.operations().start(id, host).done());
-    }
-
-    private static void require(CompletableFuture<CommandResult> command) {
-        CommandResult result = command.join();
-        if (result.status() != CommandResult.Status.DONE) {
-            throw new ResponseStatusException(HttpStatus.CONFLICT, result.sentence());
-        }
+        VmSpec vm = VmSpec.builder(id, name)
+                .memoryMib(256)
+                .prefer(Set.of(HostId.of(host)), false)
+                .build();
+        member.operations().protect(vm).join().orThrow();
+        member.operations().start(id).done().join().orThrow();
     }
 
     @ExceptionHandler({LivesetException.class, IllegalArgumentException.class})

@@ -21,7 +21,7 @@ final class ProcessHypervisor implements Hypervisor {
     /** The start of a VM's last argument, which ends with the VM's ID. */
     private final String label;
 
-    ProcessHypervisor(UUID host) {
+    ProcessHypervisor(String host) {
         label = "vm-service:" + host + ":";
     }
 

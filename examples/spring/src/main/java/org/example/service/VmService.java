@@ -1,13 +1,11 @@
 package org.example.service;
 
-import dev.liveset.TimingPresets;
 import dev.liveset.io.KeeperConfig;
 import dev.liveset.io.KeeperWatchdog;
 import dev.liveset.io.ProcessGroup;
 import dev.liveset.member.Member;
 import dev.liveset.micrometer.LivesetMetrics;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.springframework.boot.SpringApplication;
@@ -34,11 +32,11 @@ public class VmService {
         KeeperConfig keeper = KeeperConfig.guarding(ProcessGroup.lead());
         return Member.builder()
                 .statefile(settings.statefile())
-                .createIfMissing("service", TimingPresets.from(settings.timeout()))
-                .self(settings.id(), settings.name(), new InetSocketAddress(settings.address(), settings.port()))
+                .createIfMissing("service", settings.hosts())
+                .self(settings.self())
                 .directory(directory)
                 .watchdog(() -> KeeperWatchdog.start(keeper, directory.resolve("keeper")))
-                .vms(new ProcessHypervisor(settings.id()), settings.memoryMib())
+                .vms(new ProcessHypervisor(settings.self()), settings.memoryMib())
                 .start();
     }
 

@@ -12,6 +12,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,13 +56,12 @@ class VmServiceIT {
 
     @Test
     void shouldRestartTheVmOfACrashedServiceAfterItsKeeperHasKilledTheVm() throws Exception {
-        Host a = new Host("a");
-        Host b = new Host("b");
-        await("one host has created the pool", () -> a.isMaster() || b.isMaster());
-        Host first = a.isMaster() ? a : b;
-        Host second = first == a ? b : a;
-        first.put("/hosts/" + second.id + "?name=" + second.name + "&address=127.0.0.1&port=" + second.heartbeatPort);
-        await("the second host has joined", () -> second.pool().contains("\"master\":\""));
+        List<String> both = List.of(freeAddress(), freeAddress());
+        Host first = new Host("a", both.get(0), both);
+        Host second = new Host("b", both.get(1), both);
+        await(
+                "both hosts have joined",
+                () -> first.pool().contains("\"master\":\"") && second.pool().contains("\"master\":\""));
 
         UUID vm = UUID.randomUUID();
         second.put("/vms/" + vm + "?name=db1&host=" + second.id);
@@ -96,6 +96,12 @@ class VmServiceIT {
         }
     }
 
+    private static String freeAddress() throws IOException {
+        try (DatagramSocket udp = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            return "127.0.0.1:" + udp.getLocalPort();
+        }
+    }
+
     private String logs() throws IOException {
         StringBuilder logs = new StringBuilder();
         for (Host host : hosts) {
@@ -105,19 +111,17 @@ class VmServiceIT {
     }
 
     private final class Host {
-        final UUID id = UUID.randomUUID();
-        final String name;
-        final int heartbeatPort;
+        final UUID id;
+        final String self;
         final int httpPort;
         final Path temporary;
         final Path log;
         final Process process;
 
-        Host(String name) throws IOException {
-            this.name = name;
-            try (DatagramSocket udp = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-                    ServerSocket tcp = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                heartbeatPort = udp.getLocalPort();
+        Host(String name, String self, List<String> all) throws IOException {
+            this.self = self;
+            id = UUID.nameUUIDFromBytes(self.getBytes(StandardCharsets.UTF_8));
+            try (ServerSocket tcp = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 httpPort = tcp.getLocalPort();
             }
             temporary = Files.createDirectory(directory.resolve(name + "-tmp"));
@@ -133,19 +137,12 @@ class VmServiceIT {
                             "--server.port=" + httpPort,
                             "--ha.statefile=" + directory.resolve("statefile"),
                             "--ha.directory=" + directory.resolve(name),
-                            "--ha.id=" + id,
-                            "--ha.name=" + name,
-                            "--ha.address=127.0.0.1",
-                            "--ha.port=" + heartbeatPort,
-                            "--ha.timeout=6s")
+                            "--ha.hosts=" + String.join(",", all),
+                            "--ha.self=" + self)
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())
                     .start();
             hosts.add(this);
-        }
-
-        boolean isMaster() throws Exception {
-            return pool().contains("\"master\":\"" + id);
         }
 
         /** Returns an empty string until the service listens. */
@@ -171,7 +168,7 @@ class VmServiceIT {
         }
 
         boolean runs(UUID vm) {
-            String label = "vm-service:" + id + ":" + vm;
+            String label = "vm-service:" + self + ":" + vm;
             return ProcessHandle.allProcesses()
                     .anyMatch(other -> other.info().commandLine().orElse("").endsWith(label));
         }

@@ -1,6 +1,8 @@
 package dev.liveset.examples.machines;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.examples.machines.Timeline.Entry;
 import java.util.List;
@@ -32,12 +34,79 @@ class ReadmeExampleE2E {
                 Fault.STORAGE_PULLED);
     }
 
+    @Test
+    void shouldUndoNothingAtItsSecondBoot() throws Exception {
+        try (MachinePool pool = MachinePool.of(ReadmeImage.withBuiltJar(), "readme-second-boot", 3, "")) {
+            Machine first = pool.machine("h1");
+            bootAndProtect(pool);
+            awaitShown(pool, first, "hosts=3 live=3 ha=true target=1 vm=RUNNING memory=4096");
+            order(pool, first, "stop");
+            order(pool, first, "edit");
+            order(pool, pool.machine("h3"), "leave");
+            order(pool, first, "eject 10.9.0.3");
+            order(pool, first, "ha-off");
+
+            pool.machines().forEach(Machine::powerOff);
+            double off = pool.timeline().note("test", "the second boot");
+            pool.powerOn();
+            for (Machine machine : pool.machines()) {
+                pool.timeline()
+                        .await(
+                                machine.name() + " runs the example",
+                                off,
+                                JOIN_SECONDS,
+                                entry -> entry.is(machine.name(), "the operator listens"));
+            }
+
+            String kept = "state=ONLINE stale=false hosts=2 live=2 ha=false target=1 vm=STOPPED memory=2048";
+            awaitShown(pool, first, kept);
+            assertTrue(order(pool, pool.machine("h2"), "protect").endsWith(kept), pool.timeline()::transcript);
+            assertFalse(order(pool, pool.machine("h3"), "show").contains("state=ONLINE"), pool.timeline()::transcript);
+            assertTrue(order(pool, first, "show").endsWith(kept), pool.timeline()::transcript);
+            assertEquals(
+                    List.of(), pool.timeline().all(off, entry -> entry.what().contains("VM_STARTED")));
+        }
+    }
+
+    private static void bootAndProtect(MachinePool pool) {
+        pool.powerOn();
+        pool.timeline().awaitThat("all hosts are armed", JOIN_SECONDS, () -> isArmed(pool));
+        order(pool, pool.machine("h2"), "protect");
+    }
+
+    /** Gives an order to the machine's {@code Operator}, and returns what that host shows afterwards. */
+    private static String order(MachinePool pool, Machine machine, String order) {
+        double given = pool.timeline().note("test", order + " on " + machine.name());
+        machine.run("echo " + order + " > /run/order.new; mv /run/order.new /run/order");
+        String answer = pool.timeline()
+                .await(
+                        "an answer to " + order,
+                        given,
+                        JOIN_SECONDS,
+                        entry -> entry.is(machine.name(), "order " + order + " done: ")
+                                || entry.is(machine.name(), "order " + order + " failed: "))
+                .what()
+                .strip();
+        assertTrue(answer.contains(" done: "), pool.timeline()::transcript);
+        return answer;
+    }
+
+    private static void awaitShown(MachinePool pool, Machine machine, String end) {
+        double limit = pool.timeline().now() + JOIN_SECONDS;
+        while (!order(pool, machine, "show").endsWith(end)) {
+            assertTrue(pool.timeline().now() < limit, pool.timeline()::transcript);
+        }
+    }
+
     private static void survive(ReadmeImage image, String name, Fault... faults) throws Exception {
         try (MachinePool pool = MachinePool.of(image, name, 3, "")) {
             Timeline timeline = pool.timeline();
-            pool.powerOn();
+            bootAndProtect(pool);
             for (Fault fault : faults) {
-                timeline.awaitThat("all hosts are armed and the VM runs", JOIN_SECONDS, () -> isProtected(pool));
+                timeline.awaitThat(
+                        "all hosts are armed and the VM runs",
+                        JOIN_SECONDS,
+                        () -> isArmed(pool) && pool.whereIs(VM).isPresent());
                 Machine victim = pool.machine(pool.whereIs(VM).orElseThrow());
                 double struck = timeline.note("test", fault + " on " + victim.name());
                 fault.strike(victim);
@@ -56,17 +125,15 @@ class ReadmeExampleE2E {
         }
     }
 
-    private static boolean isProtected(MachinePool pool) {
+    private static boolean isArmed(MachinePool pool) {
         Timeline timeline = pool.timeline();
         assertEquals(
                 List.of(),
                 timeline.all(0, entry -> entry.what().matches(".*(Exception in thread|the example ended).*")),
                 timeline::transcript);
-        return pool.whereIs(VM).isPresent()
-                && lastLine(timeline, "h1", VM + " is running").contains(VM)
-                && pool.machines().stream()
-                        .allMatch(machine -> lastLine(timeline, machine.name(), "Phase ")
-                                .matches(".*Phase STARTED.* liveset \\{(10\\.9\\.0\\.\\d[, ]*){3}}.*, armed.*"));
+        return pool.machines().stream()
+                .allMatch(machine -> lastLine(timeline, machine.name(), "Phase ")
+                        .matches(".*Phase STARTED.* liveset \\{(10\\.9\\.0\\.\\d[, ]*){3}}.*, armed.*"));
     }
 
     /** Returns the host's last line with this text, or the first line of a later boot. */

@@ -7,16 +7,21 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** Builds the example from the text of the README, with the emulated machines' hypervisor in place of libvirt. */
+/**
+ * Builds the example from the text of the README, with the emulated machines' hypervisor in place of libvirt, and an
+ * operator who takes the test's orders.
+ */
 final class ReadmeProgram {
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
     private static final Path MADE = Path.of("target/machines/readme").toAbsolutePath();
     private static final String LIBVIRT = "LibvirtHypervisor.builder(Path.of(\"/mnt/shared/domains\")).build()";
+    private static final String STARTED = ".start();";
     private static final String POM = """
             <project>
                 <modelVersion>4.0.0</modelVersion>
@@ -82,8 +87,15 @@ final class ReadmeProgram {
         String example = find(checkout, "```java\n(.*?)```");
         assertTrue(example.contains(LIBVIRT), example);
         Files.createDirectories(directory);
-        Files.copy(MachineImage.SOURCES.resolve("MachineVms.java"), directory.resolve("MachineVms.java"));
-        return Files.writeString(directory.resolve("HaHost.java"), example.replace(LIBVIRT, "new MachineVms()"));
+        assertTrue(example.contains(STARTED), example);
+        for (String helper : List.of("MachineVms.java", "Operator.java")) {
+            Files.copy(MachineImage.SOURCES.resolve(helper), directory.resolve(helper));
+        }
+        return Files.writeString(
+                directory.resolve("HaHost.java"),
+                example.replace(LIBVIRT, "new MachineVms()")
+                        .replace("10.0.0.", "10.9.0.")
+                        .replace(STARTED, STARTED + " Operator.serve(member);"));
     }
 
     private static String find(Path checkout, String pattern) throws IOException {

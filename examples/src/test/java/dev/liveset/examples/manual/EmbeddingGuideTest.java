@@ -94,9 +94,9 @@ class EmbeddingGuideTest {
         Files.createDirectories(directory.resolve("mnt/shared"));
         try (DatagramSocket free = new DatagramSocket()) {
             return code.replace("\"/", "\"" + directory + "/")
-                    .replaceAll("\"\\d+\\.\\d+\\.\\d+\\.(\\d+)\"", "\"127.0.0.$1\"")
-                    .replace("TimingPresets.balanced()", SHORTER)
-                    .replace("21694", String.valueOf(free.getLocalPort()));
+                    .replace("List.of(\"10.0.0.1\")", SHORTER)
+                    .replaceAll("\"\\d+\\.\\d+\\.\\d+\\.(\\d+)\"", "\"127.0.0.$1:" + free.getLocalPort() + "\"")
+                    .replace("TimingPresets.balanced()", SHORTER);
         }
     }
 

@@ -10,6 +10,8 @@ import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The state that a VM command must reach. It is checked against the pool table and the manifest of the VM's host.
@@ -57,8 +59,9 @@ public record VmGoal(VmId vm, Kind kind, int to) {
 
     /**
      * @param manifest the manifest of {@link #host}, read after the command was written; null if not yet known
+     * @param destination that of host {@link #to}, in the same way
      */
-    Judgement judge(PoolStatus status, Manifest manifest, PoolConfig pool) {
+    Judgement judge(PoolStatus status, Manifest manifest, Manifest destination, PoolConfig pool) {
         VmRecord record = status.table().find(vm);
         if (kind == Kind.STOPPED) {
             return stopped(record, status, manifest, pool);
@@ -82,10 +85,23 @@ public record VmGoal(VmId vm, Kind kind, int to) {
         if (kind == Kind.MOVED && (record.move() != null || given != null && given.host() != to)) {
             String where = given == null ? "nowhere" : "on " + name(given.host(), pool);
             return record.move() == null
-                    ? Judgement.over("the move failed, and it is " + where)
+                    ? Judgement.over("the move failed, and it is " + where + whyNotMoved(manifest, destination))
                     : Judgement.notYet("it is still " + where);
         }
         return running(record, status, manifest, pool);
+    }
+
+    /** The source reports a live migration that has failed, and the destination a start. */
+    private String whyNotMoved(Manifest source, Manifest destination) {
+        return Stream.of(source, destination)
+                .filter(Objects::nonNull)
+                .flatMap(manifest -> manifest.answers().stream())
+                .filter(answer -> answer.vm().equals(vm) && answer.permit().host() == to)
+                .filter(answer ->
+                        answer.kind() != Answer.Kind.STOPPED && !answer.words().isBlank())
+                .map(answer -> ". The hypervisor said: " + answer.words().replaceFirst("\\.$", ""))
+                .findFirst()
+                .orElse("");
     }
 
     private static Judgement running(VmRecord record, PoolStatus status, Manifest manifest, PoolConfig pool) {

@@ -129,10 +129,13 @@ public final class VmWaits {
         if (now.table().sequence() <= wait.newerThan && clock.getAsLong() - wait.beganNanos < SURE_NANOS) {
             return new VmGoal.Judgement(false, false, "this host has not read the order yet");
         }
-        int host = wait.goal.host(now);
+        return wait.goal.judge(now, fresh(wait.goal.host(now), wait), fresh(wait.goal.to(), wait), pool);
+    }
+
+    /** Returns the host's manifest if it was read since the wait began, or else null. */
+    private Manifest fresh(int host, Wait wait) {
         Seen last = host < 0 ? null : ask(host);
-        boolean isFresh = last != null && last.manifest != null && last.readNanos - wait.beganNanos >= 0;
-        return wait.goal.judge(now, isFresh ? last.manifest : null, pool);
+        return last != null && last.readNanos - wait.beganNanos >= 0 ? last.manifest : null;
     }
 
     /** Requests the host's manifest, unless an earlier request is still open and not overdue. */

@@ -80,12 +80,16 @@ public final class JournalLink {
         return status != null && recorder(status) == status.host();
     }
 
-    /** The recording host is the hub, so an entry costs one datagram for each host. */
+    /**
+     * The recording host is the hub, so an entry costs one datagram for each host. A host that is not heard is left out,
+     * or the pauses between the questions to it would outlast the outage.
+     */
     private static long partners(PoolStatus status) {
         if (status == null) {
             return HostSet.EMPTY;
         }
-        return records(status) ? HostSet.without(status.liveset(), status.host()) : HostSet.of(recorder(status));
+        long hosts = records(status) ? HostSet.without(status.liveset(), status.host()) : HostSet.of(recorder(status));
+        return hosts & status.hbdomain();
     }
 
     private void exchange() {

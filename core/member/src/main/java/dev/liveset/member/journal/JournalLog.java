@@ -137,7 +137,8 @@ public final class JournalLog {
 
     private static String subject(Positioned event) {
         String vm = event.entry.get(Field.VM);
-        return vm.isEmpty() ? event.entry.get(Field.HOST_NAME) : vm;
+        String about = vm.isEmpty() ? event.entry.get(Field.HOST_NAME) : vm;
+        return event.entry.get(Field.COMMAND).isEmpty() ? about : "commands " + about;
     }
 
     /** Without an author's newest entry, another host could never reach this one's {@link #stamps}. */
@@ -175,10 +176,15 @@ public final class JournalLog {
                 .toList();
     }
 
-    /** Returns what a reader at the position gets. A position that this log never had counts as the beginning. */
+    /**
+     * Returns what a reader at the position gets. A crash can lose a position that a reader has had. Positions follow
+     * the clock, so the reader continues from the last one before it.
+     */
     public synchronized List<Positioned> after(long position, long nowMillis) {
         boolean isForeign = position > droppedPosition && !byPosition.containsKey(position);
-        long from = isForeign ? 0 : position;
+        long from = isForeign
+                ? Math.max(droppedPosition, Objects.requireNonNullElse(byPosition.floorKey(position), 0L))
+                : position;
         List<Positioned> events = new ArrayList<>();
         if (isForeign || position < droppedPosition) {
             events.add(gap(nowMillis, from));

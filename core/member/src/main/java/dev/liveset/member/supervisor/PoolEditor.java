@@ -181,7 +181,7 @@ public final class PoolEditor {
         return -1;
     }
 
-    /** @param onBegin runs unless the edit leaves nothing to do, and perhaps more than once */
+    /** @param onBegin runs if the edit is valid and leaves something to do, and perhaps more than once */
     public CompletableFuture<Void> change(Runnable onBegin, UnaryOperator<PoolConfig> edit) {
         return enqueue(call -> apply(call, announced(onBegin, edit)));
     }
@@ -189,7 +189,8 @@ public final class PoolEditor {
     private static UnaryOperator<PoolConfig> announced(Runnable onBegin, UnaryOperator<PoolConfig> edit) {
         return pool -> {
             PoolConfig wanted = edit.apply(pool);
-            if (!pool.equals(wanted) || pool.edition().isUnderWay()) {
+            if (PoolSteps.firstRefusal(pool, wanted, pool.allHosts()) == null
+                    && !PoolSteps.between(pool, wanted).isEmpty()) {
                 onBegin.run();
             }
             return wanted;

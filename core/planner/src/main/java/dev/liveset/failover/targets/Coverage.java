@@ -36,6 +36,13 @@ public final class Coverage {
         return gaps;
     }
 
+    /** Whether the guarantee for this many host failures promises anything for some VM. */
+    public static boolean coversAny(PlannerPool pool, int tolerated, FailoverPlanner planner) {
+        Map<Integer, String> gaps = gaps(pool, tolerated, planner);
+        return IntStream.range(0, pool.vmCount())
+                .anyMatch(vm -> pool.vm(vm).protection() == Protection.PROTECTED && !gaps.containsKey(vm));
+    }
+
     /** Returns the live hosts that run the VM or may take it. */
     static List<Integer> hostsOf(int vm, PlannerPool pool) {
         BitSet allowed = pool.vm(vm).allowedHosts();

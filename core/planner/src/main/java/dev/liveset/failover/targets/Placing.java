@@ -7,6 +7,7 @@ import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.VmPreference;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /** A pool, with everything else that decides where its VMs start. */
@@ -14,6 +15,29 @@ public record Placing(PlannerPool pool, List<VmPreference> preferences, int targ
     /** Places the waiting VMs in a variant of the pool that has the same VMs. */
     public FailoverPlan answerIn(PlannerPool variant, FailoverPlanner planner) {
         return planner.place(variant, preferences, target);
+    }
+
+    /**
+     * Places the waiting VMs. If not all fit, those that were running come first, and the newcomers get what is left.
+     *
+     * @param newcomers the VMs that wait for an ordered start
+     * @return plans for different VMs, in the order in which to carry them out
+     */
+    public List<FailoverPlan> plans(BitSet newcomers, FailoverPlanner planner) {
+        FailoverPlan all = answerIn(pool, planner);
+        if (newcomers.isEmpty() || all.leftOver().stream().allMatch(left -> newcomers.get(left.vm()))) {
+            return List.of(all);
+        }
+        PlannerPool.Builder former = pool.toBuilder();
+        newcomers.stream().forEach(vm -> former.set(vm, pool.vm(vm).with(Protection.UNPROTECTED)));
+        FailoverPlan first = answerIn(former.build(), planner);
+        PlannerPool.Builder rest = pool.toBuilder();
+        first.waves()
+                .forEach(wave -> wave.placements()
+                        .forEach(placed ->
+                                rest.set(placed.vm(), pool.vm(placed.vm()).on(placed.host()))));
+        first.leftOver().forEach(left -> rest.set(left.vm(), pool.vm(left.vm()).with(Protection.UNPROTECTED)));
+        return List.of(first, answerIn(rest.build(), planner));
     }
 
     /** Returns a copy with one more VM, which does not run. */

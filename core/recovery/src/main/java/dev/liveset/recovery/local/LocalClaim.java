@@ -262,6 +262,7 @@ public final class LocalClaim {
 
     void onMoveFailed() {
         refuseMove(move.destination());
+        own.explain(vm, move.words());
         move.abandon();
         presence.resetSearch();
         become(ClaimState.RUNNING);

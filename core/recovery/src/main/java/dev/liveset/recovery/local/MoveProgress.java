@@ -27,10 +27,21 @@ final class MoveProgress {
     private Permit destination;
     private long endedNanos;
     private Permit refused;
+    private String words = "";
 
     void begin(Permit move) {
         state = State.MIGRATING;
         destination = move;
+        words = "";
+    }
+
+    /** Keeps the hypervisor's reason, for whoever has ordered the move. */
+    void explain(String why) {
+        words = why;
+    }
+
+    String words() {
+        return words;
     }
 
     void onListingDuringCall(boolean isListed) {

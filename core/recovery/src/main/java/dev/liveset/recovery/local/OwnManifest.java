@@ -203,13 +203,24 @@ public final class OwnManifest {
         touch();
     }
 
+    /** Adds the hypervisor's reason to the answer that was just given. */
+    void explain(VmId vm, String words) {
+        answers.put(vm, answers.get(vm).withWords(words));
+    }
+
     /** Drops the answers that the table no longer needs. This does not cause a write by itself. */
     private void forgetAnswers() {
         for (Iterator<Answer> all = answers.values().iterator(); all.hasNext(); ) {
             Answer answer = all.next();
             VmRecord record = table.find(answer.vm());
+            // Whoever has ordered a move reads why it has failed only after the table has called it off.
+            boolean isStillOfUse = record != null
+                    && record.desiredRunning()
+                    && answer.kind() != Answer.Kind.STOPPED
+                    && !answer.words().isEmpty();
             if (record == null
-                    || !answer.permit().equals(record.assignment())
+                    || !isStillOfUse
+                            && !answer.permit().equals(record.assignment())
                             && !answer.permit().equals(record.move())) {
                 all.remove();
             }

@@ -260,6 +260,7 @@ public final class VmCalls {
         if (claim.move.hasBegun() && !claim.stop.hasBegun()) {
             String what = "could not be moved, or its move was not confirmed: ";
             keepWords(vm, outcome, claim.move.destination().host(), what, why);
+            claim.move.explain(why);
             return onMoved(claim, outcome);
         }
         keepWords(vm, outcome, -1, "could not be stopped: ", why);

@@ -32,8 +32,12 @@ final class MaintenanceFlags {
         set(
                 HostSet.without(now.maintenance(), host),
                 HostSet.without(now.rebooting(), host),
-                HostSet.with(now.recalled(), host),
+                HostSet.with(now.recalled(), host) & ~(now.isDraining(host) ? 0 : back(HostSet.of(host), view)),
                 view);
+    }
+
+    private long back(long hosts, RecoveryView view) {
+        return assignmentFacts.members(hosts, Manifest::mayClaim, view);
     }
 
     /** Clears the flags that are no longer needed, and those of hosts that were removed from the pool. */
@@ -46,7 +50,7 @@ final class MaintenanceFlags {
         }
         long maintenance = now.maintenance() & ~view.vacant;
         // A host that has left may still be in the liveset, so its manifest decides whether it is back.
-        long back = assignmentFacts.members(now.recalled(), Manifest::mayClaim, view);
+        long back = back(now.recalled(), view);
         long recalled = now.recalled() & ~view.vacant & ~back;
         if (isStale || maintenance != now.maintenance() || rebooting != now.rebooting() || recalled != now.recalled()) {
             set(maintenance, rebooting, recalled, view);

@@ -22,6 +22,7 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.master.Planning.Stage;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,20 +62,24 @@ final class RestartPlanner {
     /** @param placements in restart order */
     private record Plan(List<Placement> placements, List<LeftOver> leftOver) {}
 
-    private record Question(Placing placement) implements Planning.Question<Plan> {
+    private record Question(Placing placement, BitSet newcomers) implements Planning.Question<Plan> {
         @Override
         public Plan answer(FailoverPlanner planner) {
-            FailoverPlan plan = placement.answerIn(placement.pool(), planner);
-            List<Placement> placements = new ArrayList<>();
-            for (RestartWave wave : plan.waves()) {
-                placements.addAll(wave.placements());
+            Plan all = new Plan(new ArrayList<>(), new ArrayList<>());
+            for (FailoverPlan plan : placement.plans(newcomers, planner)) {
+                for (RestartWave wave : plan.waves()) {
+                    all.placements.addAll(wave.placements());
+                }
+                all.leftOver.addAll(plan.leftOver());
             }
-            return new Plan(placements, plan.leftOver());
+            return all;
         }
 
         @Override
         public boolean isSameAs(Planning.Question<?> question) {
-            return question instanceof Question other && placement.isSameAs(other.placement);
+            return question instanceof Question other
+                    && placement.isSameAs(other.placement)
+                    && newcomers.equals(other.newcomers);
         }
     }
 
@@ -208,7 +213,9 @@ final class RestartPlanner {
             } else {
                 failures.forget(record.vm());
             }
-            preferred.remove(record.vm());
+            if (record.hold() != VmRecord.Hold.RESUME) { // That start has yet to come.
+                preferred.remove(record.vm());
+            }
             heeded.remove(record.vm());
             return;
         }
@@ -287,11 +294,26 @@ final class RestartPlanner {
             return false;
         }
         preferred.remove(record.vm());
-        if (keptApartFrom(record, host, view) != null || !takeRoom(record, host, view)) {
+        if (keptApartFrom(record, host, view) != null
+                || !takeRoom(record, PlacementRules.isNewcomer(record) ? owedMib(host, view) : 0, host, view)) {
             return false;
         }
         assign(record, host, view);
         return true;
+    }
+
+    /** Returns the memory that a newcomer must leave free on the host, for the VMs that wait for a restart. */
+    private long owedMib(int host, RecoveryView view) {
+        long owed = 0;
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            VmRecord other = table.at(place);
+            if (!PlacementRules.isNewcomer(other)
+                    && HostSet.contains(PlacementRules.fitHosts(other), host)
+                    && needs.isNeeded(other, view)) {
+                owed += other.memoryMib();
+            }
+        }
+        return owed;
     }
 
     /**
@@ -315,13 +337,17 @@ final class RestartPlanner {
      * A series of such edits shares one model of the pool, which is expensive to build.
      */
     boolean takeRoom(VmRecord record, int host, RecoveryView view) {
+        return takeRoom(record, 0, host, view);
+    }
+
+    private boolean takeRoom(VmRecord record, long spareMib, int host, RecoveryView view) {
         if (freeMib == null || freeAtEdits != table.edits()) {
             PlannerPool pool = model.build(view, true);
             freeMib = new long[pool.hostCount()];
             Arrays.setAll(freeMib, pool::freeMib);
             freeAtEdits = table.edits();
         }
-        if (freeMib[host] < record.memoryMib()) {
+        if (freeMib[host] - spareMib < record.memoryMib()) {
             return false;
         }
         freeMib[host] -= record.memoryMib();
@@ -359,7 +385,11 @@ final class RestartPlanner {
 
     private void plan(RecoveryView view, RecoveryActions actions) {
         Plan plan = planning.ask(
-                Stage.RESTARTS, 0, () -> new Question(model.withPreferences(view, true, lastHosts)), view, actions);
+                Stage.RESTARTS,
+                0,
+                () -> new Question(model.withPreferences(view, true, lastHosts), PlacementRules.newcomers(table.vms())),
+                view,
+                actions);
         if (plan == null || !plan.leftOver().isEmpty() && needs.allowLastResorts(view)) {
             return;
         }

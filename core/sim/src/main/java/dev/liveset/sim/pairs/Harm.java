@@ -13,7 +13,9 @@ public enum Harm {
     /** A protected VM did not return in time. */
     VM_DOWN,
     /** A host did not return, an operation got no answer, or the pool takes no commands. */
-    STUCK;
+    STUCK,
+    /** A member's view, journal or metrics say something false about a settled pool. */
+    MISREPORTED;
 
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

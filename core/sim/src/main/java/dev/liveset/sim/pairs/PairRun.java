@@ -26,6 +26,7 @@ public final class PairRun {
     private final Wishes wishes;
     private final Procedures procedures;
     private final Judge judge;
+    private final Accounts accounts;
     private final Timings timings;
     private final long limitNanos;
     private final List<CompletableFuture<Boolean>> operations = new ArrayList<>();
@@ -39,6 +40,7 @@ public final class PairRun {
         procedures = new Procedures(pool, stack, wishes);
         timings = Pace.slowest(pair, pool.config().timings());
         judge = new Judge(pool, wishes, Pace.recoveryNanos(timings));
+        accounts = new Accounts(pool, stack, wishes);
         limitNanos = Pace.BOOT_NANOS + Pace.recoveryNanos(timings);
     }
 
@@ -55,7 +57,8 @@ public final class PairRun {
     }
 
     private Outcome play() {
-        pool.showTo(Stream.concat(pool.checkers().stream(), Stream.of(judge)).toList());
+        pool.showTo(Stream.concat(pool.checkers().stream(), Stream.of(judge, accounts))
+                .toList());
         try {
             pass(pair.has(Fault.LATE_OUTAGE) ? AGE_NANOS : 0);
             if (enterStates()) {
@@ -157,6 +160,8 @@ public final class PairRun {
             }
         } else if (pair.shape().managesVms() && !takesCommand(patienceNanos)) {
             stuck("the pool takes no commands" + when);
+        } else {
+            accounts.findLie(repair == null, this::await).ifPresent(lie -> judge.report(Harm.MISREPORTED, lie + when));
         }
     }
 

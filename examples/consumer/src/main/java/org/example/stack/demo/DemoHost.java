@@ -1,18 +1,18 @@
 package org.example.stack.demo;
 
-import dev.liveset.TimingPresets;
+import dev.liveset.HostId;
 import dev.liveset.io.KeeperConfig;
 import dev.liveset.io.KeeperWatchdog;
 import dev.liveset.io.ProcessGroup;
 import dev.liveset.member.Member;
-import dev.liveset.recovery.CommandResult;
-import java.net.InetSocketAddress;
+import dev.liveset.recovery.VmSpec;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.Scanner;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /** One host of the {@link Demo}. Its arguments are the shared directory, the heartbeat port, and its number from 1. */
 public final class DemoHost {
@@ -36,45 +36,36 @@ public final class DemoHost {
     }
 
     private static void run(Path shared, int port, int self, ProcessGroup machine) throws Exception {
-        Member.Builder builder = Member.builder()
+        List<String> hosts = IntStream.rangeClosed(1, HOSTS)
+                .mapToObj(host -> "127.0.0." + host + ":" + port)
+                .toList();
+        Member member = Member.builder()
                 .statefile(shared.resolve("statefile").toString())
-                .self(id(self), "h" + self, address(self, port))
+                .createIfMissing("demo", hosts)
+                .self(hosts.get(self - 1))
                 .directory(shared.resolve("h" + self))
                 .watchdog(() -> KeeperWatchdog.start(KeeperConfig.guarding(machine), shared.resolve("keeper" + self)))
-                .vms(new SleepingVms(), 8192);
-        if (self == 1) {
-            builder.createIfMissing("demo", TimingPresets.from(Duration.ofSeconds(3)), 10);
-        }
-        Member member = builder.join().get();
+                .vms(new SleepingVms(), 8192)
+                .start();
+        member.joined().get();
         Step.JOINED.report("");
 
         if (self == 1) {
-            for (int host = 2; host <= HOSTS; host++) {
-                member.admit(id(host), "h" + host, address(host, port)).get();
-            }
             await(() -> member.live().size() == HOSTS);
             UUID db = UUID.randomUUID();
-            require(member.operations().setPool("ha", "yes").get());
-            require(member.operations().add(db, "db1", 4096, Map.of()).get());
-            require(member.operations().start(db, id(1)).done().get());
-            Step.PROTECTED.report("h" + member.master().orElseThrow().getLeastSignificantBits());
+            // The demo kills this host, so the VM should start here.
+            VmSpec spec = VmSpec.builder(db, "db1")
+                    .memoryMib(4096)
+                    .prefer(Set.of(HostId.of(member.id())), false)
+                    .build();
+            member.operations().protect(spec).get().orThrow();
+            member.operations().start(db).done().get().orThrow();
+            Step.PROTECTED.report("h"
+                    + (hosts.indexOf(member.view().get().master().orElseThrow().name()) + 1));
         } else if (self == 2) {
-            await(() -> member.fate(id(1)).isFenced());
-            Step.FENCED.report(member.fate(id(1)).evidence());
-        }
-    }
-
-    private static UUID id(int host) {
-        return new UUID(1, host);
-    }
-
-    private static InetSocketAddress address(int host, int port) {
-        return new InetSocketAddress("127.0.0." + host, port);
-    }
-
-    private static void require(CommandResult result) {
-        if (result.status() != CommandResult.Status.DONE) {
-            throw new IllegalStateException(result.sentence());
+            UUID first = member.view().get().host(hosts.get(0)).orElseThrow().id();
+            await(() -> member.fate(first).isFenced());
+            Step.FENCED.report(member.fate(first).evidence());
         }
     }
 

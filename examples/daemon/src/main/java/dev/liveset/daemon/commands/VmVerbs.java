@@ -1,6 +1,7 @@
 package dev.liveset.daemon.commands;
 
 import dev.liveset.LivesetException;
+import dev.liveset.Reason;
 import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.daemon.compat.LegacyStartList;
@@ -15,9 +16,7 @@ import dev.liveset.daemon.support.Names;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.member.HostView;
-import dev.liveset.member.Member;
 import dev.liveset.member.PoolView;
-import dev.liveset.member.Problem;
 import dev.liveset.member.Setting;
 import dev.liveset.member.VmView;
 import dev.liveset.recovery.Attribute;
@@ -27,15 +26,12 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.VmOrder;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -47,9 +43,7 @@ import java.util.stream.Stream;
 public final class VmVerbs {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
     private static final Duration MOVE_LIMIT = Duration.ofMinutes(30);
-    private static final long LOOK_FOR_PLACE_SECONDS = 5;
-    private static final Set<Problem.Code> NO_PLACE =
-            EnumSet.range(Problem.Code.VM_NO_ROOM, Problem.Code.VM_NEEDS_ABSENT_HOST);
+
     /** The master's queue must hold all commands that are under way. */
     private static final int BATCH = 32;
 
@@ -87,9 +81,7 @@ public final class VmVerbs {
                 .add(id, name, memoryMib, inMib(Call.pairs(words.get(true))))
                 .join();
         Optional<VmView> known = call.view().vm(id);
-        if (known.isPresent()
-                && result.status() == CommandResult.Status.REFUSED
-                && !result.equals(CommandResult.POOL_BUSY)) {
+        if (known.isPresent() && result.status() == CommandResult.Status.REFUSED && result.reason() != Reason.BUSY) {
             throw Call.invalid(known.get().name() + " already exists with different settings. To change them: "
                     + command("set", known.get(), "SETTING=VALUE"));
         }
@@ -271,25 +263,12 @@ public final class VmVerbs {
             return order.written();
         }
         Duration shutdown = Amounts.time(vm.settings().getOrDefault(Attribute.SHUTDOWN_TIMEOUT.key(), "0s"));
-        CompletableFuture<CommandResult> end = order.done(limit.plus(shutdown));
-        var unused = order.written().thenRun(() -> endIfWithoutPlace(call.member, vm.id(), end));
-        return end;
+        return order.done(limit.plus(shutdown)).thenApply(VmVerbs::refusedIfWithoutPlace);
     }
 
-    /** Ends the wait for a VM that fits on no host. The command stays in effect. */
-    private static void endIfWithoutPlace(Member member, UUID vm, CompletableFuture<CommandResult> end) {
-        CompletableFuture.delayedExecutor(LOOK_FOR_PLACE_SECONDS, TimeUnit.SECONDS)
-                .execute(() -> {
-                    if (!end.isDone()) {
-                        PoolView view = member.view().join();
-                        view.vm(vm)
-                                .flatMap(VmView::whyNotRunning)
-                                .filter(why -> NO_PLACE.contains(why.code()))
-                                .ifPresent(why -> end.complete(CommandResult.refused(why.message()
-                                        + " It will start as soon as it can. " + ProblemText.toDo(why, view))));
-                        endIfWithoutPlace(member, vm, end);
-                    }
-                });
+    /** Scripts know a VM that fits on no host by the exit code of a refusal, although the command stays in effect. */
+    private static CommandResult refusedIfWithoutPlace(CommandResult result) {
+        return result.reason() == Reason.NO_ROOM ? CommandResult.refused(result.sentence()) : result;
     }
 
     static Reply show(Call call) {

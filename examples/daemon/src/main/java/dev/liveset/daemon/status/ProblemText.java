@@ -69,7 +69,7 @@ public final class ProblemText {
             case VM_NO_ALLOWED_HOST -> ShellWords.command("vm", "set", vm, "hosts=all");
             case VM_ANTI_AFFINITY -> ShellWords.command("vm", "set", vm, "apart=if-possible");
             case VM_HELD -> "liveset vm start --anyway " + ShellWords.quote(vm);
-            case VM_UNFIT_HOSTS -> "liveset doctor";
+            case VM_CANNOT_RESTART, VM_UNFIT_HOSTS -> "liveset doctor";
             case VM_MISPLACED -> "liveset rebalance";
             default -> "";
         };

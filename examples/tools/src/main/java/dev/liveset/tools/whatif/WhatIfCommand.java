@@ -7,6 +7,7 @@ import dev.liveset.failover.PlannerLimits;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.RackTolerance;
 import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.failover.targets.Coverage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -108,7 +109,8 @@ public final class WhatIfCommand implements Callable<Integer> {
     @Option(
             names = "--fail-below",
             paramLabel = "N",
-            description = "Exit with 1 if the pool tolerates fewer than N host failures, or if VMs seem to be missing.")
+            description =
+                    "Exit with 1 if the pool tolerates fewer than N host failures, if no VM would survive them, or if VMs seem to be missing.")
     private Integer failBelow;
 
     @Option(names = "--fail-on-rack", description = "Exit with 1 unless the pool survives the loss of any one rack.")
@@ -162,6 +164,13 @@ public final class WhatIfCommand implements Callable<Integer> {
                 }
                 report(pool, promise, planner, asked, progress);
                 tolerated = promise.tolerate();
+                if (failBelow != null
+                        && failBelow > 0
+                        && tolerated >= failBelow
+                        && !Coverage.coversAny(pool, failBelow, planner)) {
+                    err.println("The guarantee covers no VM: none is protected and may run on enough other hosts.");
+                    refused = true;
+                }
                 if (failOnRack && !survivesRackLoss(planner.rackTolerance(pool))) {
                     err.println("The loss of a rack cannot be tolerated.");
                     refused = true;

@@ -1,0 +1,280 @@
+package dev.liveset.sim.pairs;
+
+import dev.liveset.VmId;
+import dev.liveset.member.HostView;
+import dev.liveset.member.JournalEvent;
+import dev.liveset.member.JournalEvent.Type;
+import dev.liveset.member.Member;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
+import dev.liveset.member.VmView;
+import dev.liveset.sim.world.Checker;
+import dev.liveset.sim.world.SimHost;
+import dev.liveset.sim.world.SimPool;
+import dev.liveset.sim.world.VmInstance;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Compares what the members of a settled pool say, in their views, journals and metrics, with what the simulated
+ * machines and VMs really do and did.
+ */
+final class Accounts extends Checker {
+    /** The journal raises and ends a problem only after several scans. */
+    private static final long LAG_NANOS = 40 * Pace.SECOND;
+
+    private static final long AGAIN_NANOS = 4 * Pace.SECOND;
+
+    private static final Set<Type> UP = EnumSet.of(Type.VM_STARTED, Type.VM_MIGRATED, Type.VM_RESTARTED);
+    private static final Set<Type> VM_STATES = EnumSet.range(Type.VM_ADDED, Type.VM_REMOVED);
+    private static final Set<Type> HOST_STATES = EnumSet.range(Type.HOST_ADDED, Type.HOST_REMOVED);
+
+    /** These can be true of a pool in which everything works. */
+    private static final Set<Problem.Code> LAYOUT = EnumSet.of(
+            Problem.Code.POOL_OFF,
+            Problem.Code.POOL_CHANGING,
+            Problem.Code.OVERCOMMITTED,
+            Problem.Code.HOST_CANNOT_DRAIN,
+            Problem.Code.VM_MISPLACED,
+            Problem.Code.APPLICATION);
+
+    private final Stack stack;
+    private final Wishes wishes;
+    private final Map<UUID, Integer> starts = new HashMap<>();
+    private final Map<UUID, Integer> moves = new HashMap<>();
+    private final Map<UUID, Integer> ends = new HashMap<>();
+
+    Accounts(SimPool pool, Stack stack, Wishes wishes) {
+        super(pool);
+        this.stack = stack;
+        this.wishes = wishes;
+    }
+
+    @Override
+    public void onVmStarted(VmInstance instance) {
+        starts.merge(instance.vm().uuid(), 1, Integer::sum);
+    }
+
+    @Override
+    public void onVmMoved(VmInstance instance) {
+        moves.merge(instance.vm().uuid(), 1, Integer::sum);
+    }
+
+    @Override
+    public void onHostDied(SimHost host, String cause) {
+        onAgentGone(host);
+    }
+
+    @Override
+    public void onAgentGone(SimHost host) {
+        ends.merge(id(host), 1, Integer::sum);
+    }
+
+    /**
+     * Returns a statement that stays false for longer than the journal may lag.
+     *
+     * @param isHealed whether no fault lasts, so that the problems of a fault must have ended
+     * @param await lets time pass until the condition holds, but no longer than given, and says whether it holds
+     */
+    Optional<String> findLie(boolean isHealed, BiPredicate<BooleanSupplier, Long> await) {
+        long end = pool.queue().now() + LAG_NANOS;
+        while (true) {
+            List<String> lies = new ArrayList<>();
+            List<JournalEvent> first = null;
+            for (SimHost host : pool.hosts()) {
+                Member member = stack.member(host);
+                if (member == null || !host.isOnline() || host.standsStill()) {
+                    continue;
+                }
+                CompletableFuture<PoolView> view = member.view();
+                CompletableFuture<String> metrics = member.metrics();
+                if (await.test(() -> view.isDone() && metrics.isDone(), LAG_NANOS)) {
+                    Account account = new Account(host, member, view.join(), metrics.join(), lies);
+                    account.check(isHealed);
+                    first = first == null ? account.history : first;
+                    Optional<JournalEvent> odd = isHealed ? difference(first, account.history) : Optional.empty();
+                    account.require(odd.isEmpty(), "its journal and another's do not both have " + odd.orElse(null));
+                }
+            }
+            if (lies.isEmpty() || pool.queue().now() >= end || pool.claims().violation() != null) {
+                return lies.stream().findFirst();
+            }
+            await.test(() -> false, AGAIN_NANOS);
+        }
+    }
+
+    private static Optional<JournalEvent> difference(List<JournalEvent> one, List<JournalEvent> other) {
+        return Stream.concat(one.stream(), other.stream())
+                .filter(event -> event.type() != Type.GAP && !(one.contains(event) && other.contains(event)))
+                .findFirst();
+    }
+
+    private UUID id(SimHost host) {
+        return pool.config().idOf(host.index()).uuid();
+    }
+
+    private Optional<UUID> hostOf(UUID vm) {
+        return pool.hosts().stream()
+                .filter(host -> {
+                    VmInstance instance = host.hypervisor().instance(VmId.of(vm));
+                    return instance != null && pool.guests().works(instance);
+                })
+                .map(this::id)
+                .findFirst();
+    }
+
+    /** What one member says. */
+    private final class Account {
+        private final SimHost speaker;
+        private final Member member;
+        private final PoolView view;
+        private final String metrics;
+        private final List<JournalEvent> history;
+        private final List<String> lies;
+
+        Account(SimHost speaker, Member member, PoolView view, String metrics, List<String> lies) {
+            this.speaker = speaker;
+            this.member = member;
+            this.view = view;
+            this.metrics = metrics;
+            this.lies = lies;
+            history = member.journal().history();
+        }
+
+        void check(boolean isHealed) {
+            view.vms().forEach(this::checkPast);
+            pool.hosts().forEach(this::checkPast);
+            if (view.isStale()) {
+                require(!isHealed, "its view is stale: " + view.whyStale().orElse(""));
+                return;
+            }
+            pool.hosts().forEach(host -> view.host(id(host)).ifPresent(shown -> checkHost(host, shown, isHealed)));
+            view.vms().forEach(vm -> checkVm(vm, isHealed));
+            long online = pool.hosts().stream().filter(SimHost::isOnline).count();
+            checkSample("liveset_hosts_online{", "", online);
+            long running = view.vms().stream()
+                    .filter(vm -> hostOf(vm.id()).isPresent())
+                    .count();
+            checkSample("liveset_vms{", "state=\"runs\"", running);
+            if (isHealed) {
+                view.problems().forEach(problem -> checkCause("view", problem));
+                member.journal().openProblems().forEach(problem -> checkCause("journal", problem));
+            }
+        }
+
+        /** The journal may miss what was over quickly, but it must not invent anything. */
+        private void checkPast(VmView vm) {
+            long moved = moves.getOrDefault(vm.id(), 0);
+            long started = starts.getOrDefault(vm.id(), 0);
+            long migrations = count(Type.VM_MIGRATED, vm.id());
+            long restarts = count(Type.VM_RESTARTED, vm.id());
+            boolean isTrue = pool.otherHands().movesLive()
+                    ? migrations <= moved && restarts <= started
+                    : migrations + restarts <= started;
+            require(
+                    isTrue,
+                    "its journal has " + migrations + " migrations and " + restarts + " restarts of " + vm.name()
+                            + ", which moved " + moved + " times and started " + started + " times");
+        }
+
+        private void checkPast(SimHost host) {
+            long failures = count(Type.HOST_FAILED, id(host));
+            require(
+                    failures <= ends.getOrDefault(id(host), 0),
+                    "its journal has " + failures + " failures of " + host.name() + ", more than it had");
+        }
+
+        private long count(Type type, UUID subject) {
+            return history.stream()
+                    .filter(event -> event.type() == type && isAbout(event, subject))
+                    .count();
+        }
+
+        private boolean isAbout(JournalEvent event, UUID subject) {
+            return event.vm().or(event::host).equals(Optional.of(subject));
+        }
+
+        private Optional<JournalEvent> last(Set<Type> types, UUID subject) {
+            return history.stream()
+                    .filter(event -> types.contains(event.type()) && isAbout(event, subject))
+                    .reduce((earlier, later) -> later);
+        }
+
+        /** While a fault lasts, it may keep the master's entries from this host. */
+        private boolean hasJournal(boolean isHealed) {
+            return isHealed || view.master().map(HostView::id).equals(Optional.of(member.id()));
+        }
+
+        private void checkHost(SimHost host, HostView shown, boolean isHealed) {
+            require(shown.isLive() == host.isOnline(), "its view has " + shown);
+            Optional<Type> last = last(HOST_STATES, id(host)).map(JournalEvent::type);
+            require(
+                    !hasJournal(isHealed) || last.equals(Optional.of(Type.HOST_JOINED)) == host.isOnline(),
+                    "its journal's last word on " + host.name() + " is " + last.orElse(null));
+            boolean isShown =
+                    view.problems().stream().anyMatch(problem -> problem.host().equals(Optional.of(id(host))));
+            require(
+                    host.isOnline() || !wishes.wants(host) || isShown || shown.isTakenOut(),
+                    "its view has no problem for " + host.name() + ", which is out");
+        }
+
+        private void checkVm(VmView vm, boolean isHealed) {
+            Optional<UUID> host = hostOf(vm.id());
+            boolean isUp = vm.state() == VmView.State.RUNNING || vm.state() == VmView.State.MIGRATING;
+            if (vm.state() != VmView.State.UNKNOWN || isHealed && !isOnAbsentHost(vm)) {
+                require(vm.host().filter(any -> isUp).map(HostView::id).equals(host), "its view has " + vm);
+            }
+            if (vm.state() != VmView.State.UNKNOWN
+                    && hasJournal(isHealed)
+                    && (isUp || vm.host().isEmpty())) {
+                Optional<JournalEvent> last = last(VM_STATES, vm.id());
+                require(
+                        last.filter(event -> UP.contains(event.type()))
+                                .flatMap(JournalEvent::host)
+                                .equals(host),
+                        "its journal's last word on " + vm + " is " + last.orElse(null));
+            }
+        }
+
+        private boolean isOnAbsentHost(VmView vm) {
+            return vm.host().filter(host -> !host.isLive()).isPresent();
+        }
+
+        private void checkSample(String family, String label, long truth) {
+            if (view.vms().stream().noneMatch(vm -> vm.state() == VmView.State.UNKNOWN)) {
+                Optional<String> sample = metrics.lines()
+                        .filter(line -> line.startsWith(family) && line.contains(label))
+                        .findFirst();
+                require(
+                        sample.filter(line -> line.endsWith(" " + truth)).isPresent(),
+                        "its metrics have " + sample.orElse("no " + family) + " instead of " + truth);
+            }
+        }
+
+        private void checkCause(String where, Problem problem) {
+            boolean hasCause = LAYOUT.contains(problem.code())
+                    || problem.vm().filter(vm -> hostOf(vm).isEmpty()).isPresent()
+                    || !problem.isLocal()
+                            && pool.hosts().stream()
+                                    .anyMatch(host ->
+                                            !host.isOnline() && problem.host().equals(Optional.of(id(host))));
+            require(hasCause, "its " + where + " still has " + problem.code() + ": " + problem.message());
+        }
+
+        void require(boolean isTrue, String otherwise) {
+            if (!isTrue) {
+                lies.add(speaker.name() + ": " + otherwise);
+            }
+        }
+    }
+}

@@ -1,0 +1,55 @@
+import dev.liveset.io.LinuxHost;
+import dev.liveset.member.Member;
+import dev.liveset.member.PoolView;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+
+/** The user of the README's example. It carries out the order that a test puts into /run/order, and prints the result. */
+class Operator {
+    private static final Path ORDER = Path.of(System.getProperty("order", "/run/order"));
+    private static final UUID DB = UUID.fromString("6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b77");
+
+    /** Runs the watchdog's drill, which resets the machine. */
+    public static void main(String[] args) throws Exception {
+        LinuxHost.in(Path.of("/var/lib/mystack")).drill().resetThisMachine(16, System.out::println);
+    }
+
+    static void serve(Member member) {
+        Thread thread = new Thread(() -> {
+            while (true) {
+                String order = "";
+                try {
+                    Thread.sleep(200);
+                    if (Files.exists(ORDER)) {
+                        order = Files.readString(ORDER).strip();
+                        Files.delete(ORDER);
+                        System.out.println("order " + order + " done: " + carryOut(member, order.split(" ")));
+                    }
+                } catch (Exception e) {
+                    System.out.println("order " + order + " failed: " + e);
+                }
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+        System.out.println("the operator listens");
+    }
+
+    private static Object carryOut(Member member, String[] words) throws Exception {
+        switch (words[0]) {
+            case "protect" -> HaHost.protect(member, DB);
+            case "stop" -> member.operations().stop(DB).done().get().orThrow();
+            case "edit" -> member.operations().update(DB, vm -> vm.memoryMib(2048)).get().orThrow();
+            case "ha-off" -> member.operations().enableHa(false).get().orThrow();
+            case "leave" -> member.enterMaintenance().get();
+            case "eject" -> member.eject(member.view().get().host(words[1]).orElseThrow().id()).get();
+            case "show" -> {}
+            default -> throw new IllegalArgumentException(words[0]);
+        }
+        PoolView view = member.view().get();
+        return "state=" + member.state() + " stale=" + view.isStale() + " hosts=" + view.hosts().size() + " live="
+                + member.live().size() + " ha=" + view.haEnabled() + " target=" + view.failuresToTolerate()
+                + view.vm(DB).map(vm -> " vm=" + vm.state() + " memory=" + vm.memoryMib()).orElse("");
+    }
+}
