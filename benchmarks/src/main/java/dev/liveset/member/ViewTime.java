@@ -49,8 +49,9 @@ final class ViewTime {
     private final PoolConfig pool;
     private final List<VmRecord> vms = new ArrayList<>();
     private final Path statefile;
+    private final Observations observations = new Observations(System::currentTimeMillis);
 
-    private ViewTime(int hosts, int vmCount, Path statefile) throws IOException {
+    ViewTime(int hosts, int vmCount, Path statefile) throws IOException {
         this.statefile = statefile;
         List<HostConfig> members = IntStream.range(0, hosts)
                 .mapToObj(host -> new HostConfig(HostId.of(new UUID(1, host)), "h" + host, List.of()))
@@ -97,10 +98,10 @@ final class ViewTime {
     }
 
     /** The observer is not the master, so it has to calculate the capacity itself. */
-    private void measure(int lostHosts) throws IOException {
+    private PoolStatus status(int lostHosts) {
         long live = HostSet.firstHosts(pool.hostCount() - lostHosts);
         PoolTable table = new PoolTable(EPOCH, 1, true, 1, List.of(), vms);
-        PoolStatus status = new PoolStatus(
+        return new PoolStatus(
                 1,
                 Phase.STARTED,
                 PoolState.ACTIVE,
@@ -118,16 +119,27 @@ final class ViewTime {
                 table,
                 List.of(),
                 true);
-        Observations observations = new Observations(System::currentTimeMillis);
+    }
+
+    private PoolView view(PoolStatus status, List<Manifest> manifests) {
+        PoolPicture picture = new PoolPicture(pool, status, manifests);
+        return new PoolView(
+                pool.idOf(1).uuid(), picture, observations.snapshot(picture, host -> List.of(), List.of()), "");
+    }
+
+    PoolView view() throws IOException {
+        return view(status(0), read());
+    }
+
+    private void measure(int lostHosts) throws IOException {
+        PoolStatus status = status(lostHosts);
         long[][] nanos = new long[3][ROUNDS];
         int problems = 0;
         for (int round = 0; round < 3 * ROUNDS; round++) { // The last rounds overwrite the warm-up.
             long begun = THREADS.getCurrentThreadCpuTime();
             List<Manifest> manifests = read();
             long read = THREADS.getCurrentThreadCpuTime();
-            PoolPicture picture = new PoolPicture(pool, status, manifests);
-            PoolView view = new PoolView(
-                    pool.idOf(1).uuid(), picture, observations.snapshot(picture, host -> List.of(), List.of()), "");
+            PoolView view = view(status, manifests);
             long built = THREADS.getCurrentThreadCpuTime();
             problems = view.problems().size();
             nanos[0][round % ROUNDS] = read - begun;

@@ -23,7 +23,7 @@ public class VmService {
 
     /**
      * The member joins in the background, so the service also starts while the storage is down or the host waits to be
-     * admitted. Spring closes the member at shutdown.
+     * admitted. Spring closes the member at shutdown, which suspends the host if VMs run on it.
      */
     @Bean
     Member member(HaSettings settings) throws IOException {
@@ -37,6 +37,7 @@ public class VmService {
                 .directory(directory)
                 .watchdog(() -> KeeperWatchdog.start(keeper, directory.resolve("keeper")))
                 .vms(new ProcessHypervisor(settings.self()), settings.memoryMib())
+                .suspendOnClose()
                 .start();
     }
 

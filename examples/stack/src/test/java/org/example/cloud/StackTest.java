@@ -49,17 +49,18 @@ class StackTest {
         first = new TestMachine("kvm1", directory);
         second = new TestMachine("kvm2", directory);
         first.boot(KEY);
-        first.agent.member().joined().get();
+        first.member.joined().get();
         // The server knows only the first host, which is the one that will fail.
         try (PoolObserver pool = UdpPoolObserver.open("Cluster1", List.of(first.address), List.of(KEY))) {
-            first.agent.member().admit(second.id, second.name, second.address).get();
+            first.member.admit(second.id, second.name, second.address).get();
             second.boot(KEY);
             until(() -> isAlive(pool, first) && isAlive(pool, second));
             scheduleUntil(pool, () -> first.vms.size() == 1 && second.vms.size() == 1);
             UUID vm = first.vms.iterator().next();
-            long incarnation = first.agent.member().fate(first.id).incarnation();
+            long incarnation = first.member.fate(first.id).incarnation();
             CompletableFuture<Fate> fenced = pool.whenFenced(first.id, incarnation);
 
+            first.restartAgent();
             reachesFirst = false;
             schedule(pool);
             assertEquals(Set.of(vm), first.vms);
@@ -80,6 +81,7 @@ class StackTest {
             for (TestMachine machine : List.of(first, second)) {
                 machine.vms.clear();
                 machine.agent.close();
+                machine.member.close();
             }
             awaitTheFiles();
         }

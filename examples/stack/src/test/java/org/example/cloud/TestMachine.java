@@ -30,6 +30,8 @@ final class TestMachine implements LocalVms {
     final InetSocketAddress address;
     final Set<UUID> vms = ConcurrentHashMap.newKeySet();
     StackAgent agent;
+    /** Stands for the daemon. */
+    Member member;
 
     private final Path directory;
     private volatile CompletableFuture<Void> frozen = CompletableFuture.completedFuture(null);
@@ -53,21 +55,31 @@ final class TestMachine implements LocalVms {
                 .directory(directory.resolve(name))
                 .keys(PoolKeys.of(key))
                 .watchdog(TestWatchdog::new)
+                .livesetOnly(() -> !vms.isEmpty())
+                .controlSocket()
                 .heartbeat(FreezingChannel::new)
                 .customize(host -> host.bootId(boot));
-        agent = new StackAgent(machine, this);
+        member = machine.start();
+        restartAgent();
     }
 
-    /** The agent's thread stands still from now on, and the VMs are gone. */
+    void restartAgent() {
+        if (agent != null) {
+            agent.close();
+        }
+        agent = new StackAgent(directory.resolve(name), this);
+    }
+
+    /** The member's thread stands still from now on, and the VMs are gone. */
     void losePower() {
         frozen = new CompletableFuture<>();
         vms.clear();
     }
 
-    /** Lets the old agent's thread find that its deadline has passed, and waits for its end. */
+    /** Lets the old member's thread find that its deadline has passed, and waits for its end. */
     void regainPower() {
         frozen.complete(null);
-        agent.member().ended().join();
+        member.ended().join();
     }
 
     @Override

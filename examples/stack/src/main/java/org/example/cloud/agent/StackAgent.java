@@ -1,47 +1,39 @@
 package org.example.cloud.agent;
 
-import dev.liveset.member.Member;
-import dev.liveset.observer.Fate;
+import dev.liveset.member.PoolClient;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.example.cloud.api.AgentConnection;
 
-/** The stack's agent on one host. Liveset keeps the host in the pool or resets it, and never touches a VM. */
+/**
+ * The stack's agent on one host. It may stop or crash at any time, because another process keeps the host in the pool:
+ * the Liveset daemon with {@code liveset-only = yes}, which never touches a VM.
+ */
 public final class StackAgent implements AgentConnection, AutoCloseable {
+    private final PoolClient pool;
     private final LocalVms vms;
-    private final Member member;
-    private volatile boolean starting;
 
-    /** @param machine a builder with the host's identity, statefile, directory, key and watchdog */
-    public StackAgent(Member.Builder machine, LocalVms vms) {
+    /** @param livesetDirectory the daemon's state directory */
+    public StackAgent(Path livesetDirectory, LocalVms vms) {
+        pool = PoolClient.connect(livesetDirectory);
         this.vms = vms;
-        member = machine.livesetOnly(() -> starting || !vms.running().isEmpty()).start();
-    }
-
-    /** Returns the host's membership, through which further hosts are admitted. */
-    public Member member() {
-        return member;
     }
 
     @Override
     public synchronized void start(UUID vm, long incarnation) throws IOException {
-        starting = true;
-        try {
-            // A command that was delayed past a reboot must not start a VM that has since been restarted elsewhere.
-            Fate own = member.fate(member.id());
-            if (own.kind() != Fate.Kind.ALIVE || own.incarnation() != incarnation) {
-                throw new IOException("The command is for incarnation " + incarnation + ", but this host is " + own);
-            }
-            if (!vms.running().contains(vm)) {
-                vms.start(vm);
-            }
-        } finally {
-            starting = false;
+        // A command that was delayed past a reboot must not start a VM that has since been restarted elsewhere.
+        if (!pool.protectedIncarnation().equals(OptionalLong.of(incarnation))) {
+            throw new IOException("This host is not protected in incarnation " + incarnation + ".");
+        }
+        if (!vms.running().contains(vm)) {
+            vms.start(vm);
         }
     }
 
     @Override
-    public synchronized void close() {
-        member.close();
+    public void close() {
+        pool.close();
     }
 }

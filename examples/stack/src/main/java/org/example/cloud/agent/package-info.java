@@ -1,2 +1,2 @@
-/** Runs on every host, as a member of the pool. */
+/** Runs on every host, as a client of the Liveset daemon. */
 package org.example.cloud.agent;
