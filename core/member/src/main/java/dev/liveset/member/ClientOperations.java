@@ -102,6 +102,11 @@ final class ClientOperations implements Operations {
     }
 
     @Override
+    public CompletableFuture<CommandResult> acceptUnmirrored(UUID vm) {
+        return command(vm("vm accept-unmirrored", vm));
+    }
+
+    @Override
     public VmOrder start(UUID vm) {
         return order(vm("vm start", vm));
     }

@@ -111,6 +111,11 @@ final class MemberOperations implements Operations {
     }
 
     @Override
+    public CompletableFuture<CommandResult> acceptUnmirrored(UUID vm) {
+        return commands.submitAndRead(PoolCommand.unmirrored(VmId.of(vm), -1));
+    }
+
+    @Override
     public VmOrder start(UUID vm) {
         return procedures.start(VmId.of(vm), -1);
     }

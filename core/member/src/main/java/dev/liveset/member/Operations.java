@@ -23,6 +23,8 @@ interface Operations {
 
     CompletableFuture<CommandResult> release(UUID vm);
 
+    CompletableFuture<CommandResult> acceptUnmirrored(UUID vm);
+
     VmOrder start(UUID vm);
 
     VmOrder start(UUID vm, UUID preferredHost);

@@ -83,6 +83,14 @@ public final class PoolOperations {
         return operations.start(vm, preferredHost);
     }
 
+    /**
+     * Lets any host start a VM that has the problem {@link Problem.Code#VM_HELD}. <b>It then starts from the disks that
+     * the shared storage names, which may be older.</b>
+     */
+    public CompletableFuture<CommandResult> acceptUnmirrored(UUID vm) {
+        return operations.acceptUnmirrored(vm);
+    }
+
     /** Shuts a VM down. It stays down until it is started again. */
     public VmOrder stop(UUID vm) {
         return operations.stop(vm);

@@ -267,6 +267,7 @@ final class PoolServer {
             case "vm set" -> of(pool.setVm(request.id("vm"), request.pairs("setting")));
             case "vm remove" -> of(pool.remove(request.id("vm")));
             case "vm release" -> of(pool.release(request.id("vm")));
+            case "vm accept-unmirrored" -> of(pool.acceptUnmirrored(request.id("vm")));
             case "vm start" ->
                 of(
                         request.has("host")

@@ -96,7 +96,7 @@ class UnmirroredVmTest {
 
         assertEquals(List.of("h2"), starts);
         assertTrue(shows(Problem.Code.VM_HELD));
-        pool.await(pool.member("h3").submit(PoolCommand.unmirrored(db, -1)));
+        pool.await(pool.member("h3").operations().acceptUnmirrored(db.uuid()));
         pool.runUntil(() -> starts.size() == 2);
     }
 

@@ -21,7 +21,6 @@ import dev.liveset.member.Setting;
 import dev.liveset.member.VmView;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.VmOrder;
 import java.time.Duration;
@@ -152,9 +151,7 @@ public final class VmVerbs {
         }
         if (call.request.has(Flag.ANYWAY)) {
             for (VmView vm : call.vms(host.isEmpty() ? count : count - 1)) {
-                CommandResult released = call.member
-                        .submit(PoolCommand.unmirrored(VmId.of(vm.id()), -1))
-                        .join();
+                CommandResult released = call.pool().acceptUnmirrored(vm.id()).join();
                 if (released.status() != CommandResult.Status.DONE) {
                     return call.reply(List.of(released));
                 }

@@ -213,7 +213,7 @@ final class DomainHome {
      * Stores the disks of a run that has ended while the directory could not be written. Returns false if the pool has
      * gone on without them.
      */
-    private boolean storeKeptRun(Custody custody, Optional<View> view) throws IOException {
+    private boolean storeKeptRun(Custody custody, Optional<View> view) throws IOException, InterruptedException {
         Optional<RunRecord> kept = custody == Custody.UNKNOWN ? Optional.empty() : host.copies.run(vm);
         if (kept.isEmpty()) {
             if (view.isEmpty() && custody == Custody.HERE && pool.isUnmirroredHere(vm) && lastRun != LastRun.HERE) {
@@ -229,7 +229,7 @@ final class DomainHome {
                                 .equals(kept.get().run()));
         if (isLatest) {
             DefinitionKeeper.storeLate(vm, files, kept.get());
-            lastRun = LastRun.HERE;
+            lastRun = isWhole(files.home(vm), view) ? lastRun : LastRun.HERE;
         } else {
             warnings.always("was started without the last changes of its disks. Those disks are listed in "
                     + host.copies.write(vm, "replaced-run", kept.get().text()));
