@@ -12,6 +12,7 @@ import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
+import dev.liveset.Reason;
 import dev.liveset.VmId;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolKeys;
@@ -159,6 +160,35 @@ class MemberTest {
         first.admit(hosts.get(1)).join();
 
         await(() -> first.view().join().failuresToTolerate() == 1);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldBlameTheWatchdogAndNotTheMemoryForAHostThatTakesNoVm() {
+        TestMachine armed = machine("a", 1);
+        TestMachine trial = machine("b", 2);
+        Member first = start(creating(armed)).joined().join();
+        PoolOperations operations = first.operations();
+        done(operations.enableHa(true));
+        done(operations.protect(VmSpec.builder(VM, "db").memoryMib(3000).build()));
+        done(operations.start(VM.uuid()).done());
+        Member second = start(trial.builder().shadow());
+        first.admit(trial.id, trial.name, trial.address).join();
+        second.joined().join();
+        await(() -> first.view().join().problems().stream().anyMatch(one -> one.code() == Problem.Code.HOST_UNARMED));
+        done(operations.admissionControl(true));
+
+        for (CommandResult refusal : List.of(
+                operations.evacuate(armed.id).join(),
+                operations.beginMaintenance(armed.id).join(),
+                operations
+                        .protect(VmSpec.builder(new UUID(5, 5), "web")
+                                .memoryMib(3000)
+                                .build())
+                        .join())) {
+            assertEquals(Reason.WRONG_STATE, refusal.reason(), refusal::sentence);
+            assertTrue(refusal.sentence().endsWith("Arm the watchdog of b."), refusal::sentence);
+        }
     }
 
     @Test

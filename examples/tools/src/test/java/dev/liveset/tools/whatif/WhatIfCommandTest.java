@@ -261,6 +261,15 @@ class WhatIfCommandTest {
     }
 
     @Test
+    void shouldFailBelowOneIfNoVmWouldSurvive() throws IOException {
+        String hosts = "host,h1,65536\nhost,h2,65536\n";
+        String pinned = hosts + "vm,a,1024,h1,protected,allowed=h1\n";
+        ends(1, file("pinned.csv", pinned), "--fail-below", "1");
+        ends(1, file("unprotected.csv", hosts + "vm,a,1024,h1,unprotected\n"), "--fail-below", "1");
+        run(file("one-free.csv", pinned + "vm,b,1024,h1,protected\n"), "--fail-below", "1");
+    }
+
+    @Test
     void shouldTellAScriptByItsExitCodeAndInJsonAlone() throws IOException {
         String pool = file("pool.csv", CSV);
         run(pool, "--fail-below", "1");
