@@ -42,14 +42,14 @@ class ArchitectureTest {
             BASE + ".NearestWord",
             BASE + ".ShellWords",
             BASE + ".Words",
-            BASE + ".answers.Refusal",
-            BASE + ".answers.Unchanged",
-            BASE + ".recovery.settings.Spellings",
             BASE + ".runtime.files.AtomicFiles",
             BASE + ".runtime.support.DaemonThreads");
 
     /** Released classes that cannot move, and so may use the packages below their own. */
     private static final Set<String> FACADES = Set.of(
+            BASE + ".LivesetException",
+            BASE + ".PoolSteps",
+            BASE + ".recovery.Attribute",
             BASE + ".recovery.TableRecovery",
             BASE + ".recovery.VacantSlots",
             BASE + ".recovery.VmList",
@@ -67,7 +67,10 @@ class ArchitectureTest {
     /** What the simulated machines consist of besides their own parts: all of a host. */
     private static final Set<String> A_HOST = and(PROTOCOL_AND_CODEC, "observer", "observer.protocol", "runtime");
 
-    /** Package of ours → the packages of ours that it may know besides itself; {@code ""} is the base package. */
+    /**
+     * Package of ours → the packages of ours that it may know besides itself; {@code ""} is the base package,
+     * and includes {@code answers}.
+     */
     private static final Map<String, Set<String>> MAY_KNOW = Map.ofEntries(
             Map.entry("", Set.of()),
             Map.entry("answers", Set.of("")),
@@ -322,7 +325,7 @@ class ArchitectureTest {
             for (String used : references.classes()) {
                 if (used.startsWith(BASE + ".")
                         && !packageOf(used).equals(packageOf(name))
-                        && !allowed.contains(packageOf(used))
+                        && !allowed.contains(packageOf(used).equals("answers") ? "" : packageOf(used))
                         && !isExcepted(used, name)) {
                     violations.add(name + " knows " + used);
                 }
@@ -501,7 +504,10 @@ class ArchitectureTest {
     }
 
     private static boolean isPartOfFacade(String used, String user) {
-        return packageOf(used).startsWith(packageOf(user) + ".") && (FACADES.contains(user) || isPartOfAgent(user));
+        boolean isBelow = packageOf(user).isEmpty()
+                ? packageOf(used).equals("answers")
+                : packageOf(used).startsWith(packageOf(user) + ".");
+        return isBelow && (FACADES.contains(user) || isPartOfAgent(user));
     }
 
     /** The packages below cannot see the package-private parts of {@code HostAgent}, so these form no cycle. */

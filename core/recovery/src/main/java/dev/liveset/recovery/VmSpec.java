@@ -133,12 +133,12 @@ public record VmSpec(
 
     /** Attributes are compared by their meaning: one that has its default value equals one that is not set. */
     @Override
-    public boolean equals(@Nullable Object other) {
+    public final boolean equals(@Nullable Object other) {
         return other instanceof VmSpec spec && meaning().equals(spec.meaning());
     }
 
     @Override
-    public int hashCode() {
+    public final int hashCode() {
         return meaning().hashCode();
     }
 

@@ -138,12 +138,13 @@ class StatusFormatterTest {
         verdicts.add(new ToldVerdict(1, now - 7 * MINUTE, verdict));
         List<Problem> problems = alerts();
         assertEquals(
-                List.of("HA_HOST_FAILED", "HA_PROTECTED_VM_RESTART_FAILED"),
+                List.of("HA_HOST_FAILED"),
                 problems.stream().map(Problem::alertName).toList());
         String text = text();
         assertTrue(
-                text.contains("! h3 stopped responding: it lost power, crashed or hung. (Since "
-                        + TimeText.at(now - 7 * MINUTE)),
+                text.contains(
+                        "! h3 stopped responding: it lost power, crashed or hung. It may still be running db. (Since "
+                                + TimeText.at(now - 7 * MINUTE)),
                 text);
         assertFalse(text.contains("was silent"), text);
         assertTrue(new StatusFormatter(view()).status(true).contains("h3 was silent"));

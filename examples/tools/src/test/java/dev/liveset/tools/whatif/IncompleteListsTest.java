@@ -124,7 +124,7 @@ class IncompleteListsTest {
         Path hosts = Path.of("src/test/resources/inventories/ovirt-hosts.xml");
         String vm = "<vm id='1'><name>db</name><memory>1073741824</memory><status>up</status><host id='001'/>"
                 + "<placement_policy><affinity>pinned</affinity><hosts><host id='001'/>MORE</hosts></placement_policy></vm>";
-        says(0, "db cannot survive the loss of host1", hosts, file("one.xml", vm.replace("MORE", "")));
+        says(1, "db cannot survive the loss of host1", hosts, file("one.xml", vm.replace("MORE", "")));
         Path two = file("two.xml", vm.replace("MORE", "<host id='002'/>"));
         assertEquals(2, read(null, hosts, two).vm(0).allowedHosts().cardinality());
     }
