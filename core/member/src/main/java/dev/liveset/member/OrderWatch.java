@@ -42,6 +42,7 @@ final class OrderWatch {
         private final VmId vm;
         private final Function<Duration, CompletableFuture<CommandResult>> wait;
         private final long deadlineNanos;
+        private final long orderedNanos = world.nanoTime();
         private String lastReason = "";
 
         Order(VmId vm, Function<Duration, CompletableFuture<CommandResult>> wait, long deadlineNanos) {
@@ -70,9 +71,13 @@ final class OrderWatch {
                     });
         }
 
-        /** Not from within the agent's answer to the last wait. */
+        /**
+         * Not from within the agent's answer to the last wait. Each wait needs a manifest that was read after it began,
+         * so the waits grow until one outlasts the cycles of a slow statefile.
+         */
         private void awaitAgain() {
-            world.schedule(0, () -> await(NEXT_LOOK_NANOS));
+            long soFarNanos = lastReason.isEmpty() ? world.nanoTime() - orderedNanos : 0;
+            world.schedule(0, () -> await(Math.max(NEXT_LOOK_NANOS, soFarNanos)));
         }
 
         private Optional<CommandResult> verdict(PoolView now) {

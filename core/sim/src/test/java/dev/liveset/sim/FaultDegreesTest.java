@@ -35,6 +35,14 @@ class FaultDegreesTest {
         }
     }
 
+    @Test
+    void aStartIsConfirmedAlthoughTheStatefilesCyclesAreLong() {
+        try (TestPool pool = TestPool.of(SimPools.withTimings(2, TimingPresets.patient()), SimSettings.calm())) {
+            assertEquals(
+                    "h2", pool.hostOf(pool.startVm("db1", "h2")).orElseThrow().name());
+        }
+    }
+
     private static long nanosToAdd(TestPool pool, int vm) {
         long begin = pool.world().queue().now();
         pool.await(pool.member("h1").operations().add(new UUID(1, vm), "vm" + vm, 64, Map.of()));
