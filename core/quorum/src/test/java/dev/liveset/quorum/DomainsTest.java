@@ -12,7 +12,7 @@ import dev.liveset.statefile.HostSection;
 import org.junit.jupiter.api.Test;
 
 /** PROTOCOL.md §4 on host 0 of three; T1 = T2 = 2 s, pause budget 0.8 s. Times are milliseconds. */
-class DomainsTest {
+public class DomainsTest {
     private static final long MILLI = 1_000_000L;
 
     private final RuleTally tally = new RuleTally();

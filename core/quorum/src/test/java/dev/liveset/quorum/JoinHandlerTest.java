@@ -11,7 +11,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 /** PROTOCOL.md §5, <i>Join</i>, as hosts 0 and 1 take host 2 back that they had removed. T1 = 2 s. */
-class JoinHandlerTest {
+public class JoinHandlerTest {
     private static final long MILLI = QuorumFixture.MILLI;
 
     private final QuorumFixture fixture = QuorumFixture.online(3, 0);

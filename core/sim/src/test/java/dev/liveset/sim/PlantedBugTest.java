@@ -33,7 +33,6 @@ class PlantedBugTest {
                 Arguments.of(PlantedBug.WAIT_FROM_VERDICT, 3, 335, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.SIGN_OF_LIFE_IGNORED, 2, 30, 60, "RemovedIsDead"),
                 Arguments.of(PlantedBug.FED_BEFORE_SUCCESS, 2, 1, 20, "FedByWrites"),
-                Arguments.of(PlantedBug.DOMAINS_OPEN_IN_FAULT_HANDLING, 2, 120, 20, "BlastRadius"),
                 Arguments.of(PlantedBug.GRANT_GIVEN_TWICE, 3, 1, 20, "OneMaster"),
                 Arguments.of(PlantedBug.CLAIM_AFTER_START, 2, 1, 10, "ClaimBeforeStart"),
                 Arguments.of(PlantedBug.LOWER_EPOCH_ACCEPTED, 3, 113, 20, "ClaimBeforeStart"),
@@ -135,14 +134,17 @@ class PlantedBugTest {
                         1,
                         "RemovedIsDead",
                         List.of("18.828 lose-writes h3 for 20", "20 cut-all-links for 20")),
-                // A host that reads and hears all but cannot write fences itself by its own verdict. Without the rule
-                // it goes only when another host asks it to.
+                // A host that reads and hears all but cannot write fences itself by its own verdict in a round. Without
+                // the rule it goes only when another host asks it to.
                 Arguments.of(
                         PlantedBug.WINNER_OUTSIDE_ITS_RESULT,
                         1,
                         1,
                         "Expectations",
-                        List.of("20 lose-writes h3 for 10", "30 expect-death h3 STATEFILE_LOST")),
+                        List.of(
+                                "20 lose-writes h3 for 10",
+                                "20.3 power-off h2 for 10",
+                                "30 expect-death h3 STATEFILE_LOST")),
                 Arguments.of(
                         PlantedBug.MANIFEST_READ_TOO_EARLY,
                         1,
@@ -166,12 +168,6 @@ class PlantedBugTest {
                                 "19.5 stale-reads h1 for 16",
                                 "20 disarm h2",
                                 "20.7 freeze h2 for 60")),
-                Arguments.of(
-                        PlantedBug.JOIN_ACKED_IN_FAULT_HANDLING,
-                        10,
-                        1,
-                        "Expectations",
-                        List.of("20 power-off h3 for 0.442", "20.882 freeze h1 for 3.34", "32 expect-online 111")),
                 // h2 misses the end of one round of h3, and each waits for the other in another one.
                 Arguments.of(
                         PlantedBug.ROUNDS_UNLIMITED,

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.liveset.agent.StatefileLoopTest;
+import dev.liveset.quorum.DomainsTest;
+import dev.liveset.quorum.JoinHandlerTest;
 import dev.liveset.quorum.MasterLockTest;
 import dev.liveset.quorum.RendezvousTest;
 import dev.liveset.quorum.RuleTallyTest;
@@ -18,6 +20,7 @@ import dev.liveset.runtime.state.IncarnationFileTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.opentest4j.AssertionFailedError;
 
 /** Plays stories from the other modules' unit tests with a planted bug, which only the simulator can compile. */
 class PlantedRulesTest {
@@ -57,6 +60,24 @@ class PlantedRulesTest {
     @Test
     void shouldPassOnlyItsOwnTwoPhasesByTheOriginalsRule() {
         Planted.call(PlantedBug.LATER_PHASE_BLOCKS, RendezvousTest.class, "passOnlyTheTwoPhases");
+    }
+
+    @Test
+    void shouldSeeAHostThatEntersADomainDuringARound() {
+        assertThrows(
+                AssertionFailedError.class,
+                () -> Planted.call(
+                        PlantedBug.DOMAINS_OPEN_IN_FAULT_HANDLING,
+                        DomainsTest.class,
+                        "shouldLetNobodyInWhileARoundRunsButLetThemOut"));
+    }
+
+    @Test
+    void shouldSeeAHostThatIsAcceptedDuringARound() {
+        assertThrows(
+                AssertionFailedError.class,
+                () -> Planted.call(
+                        PlantedBug.JOIN_ACKED_IN_FAULT_HANDLING, JoinHandlerTest.class, "shouldNotAckWhileARoundRuns"));
     }
 
     @Test
