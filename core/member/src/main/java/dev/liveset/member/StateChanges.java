@@ -69,7 +69,7 @@ final class StateChanges {
         changes.removed("host ", JournalEvent.Type.HOST_REMOVED, Field.HOST_NAME);
         int afterHosts = changes.found.size();
         if (showsVms(picture)) {
-            picture.vms().forEach(changes::vm);
+            picture.vms().stream().map(changes::arrived).forEach(changes::vm);
             changes.removed("vm ", JournalEvent.Type.VM_REMOVED, Field.VM_NAME);
         } else if (changes.isBaseline && !picture.isLivesetOnly()) {
             return changes.found;
@@ -168,6 +168,19 @@ final class StateChanges {
     private JournalEntry ofHost(JournalEvent.Type type, int host, String what) {
         return JournalEntry.of(type, nowMillis, picture.name(host) + " " + what)
                 .about(picture.pool().host(host));
+    }
+
+    /** A migration is over once the destination runs the VM, even if the source fails before it has said so. */
+    private PoolPicture.Vm arrived(PoolPicture.Vm vm) {
+        int to = PoolPicture.assignedHost(vm.record());
+        if (to < 0 || to == vm.host() || !picture.isIn(to) || !vm.record().isToRunNow()) {
+            return vm;
+        }
+        return picture.manifest(to).claims().stream()
+                .filter(claim -> claim.vm().equals(vm.record().vm()) && claim.hasMovedIn())
+                .map(claim -> new PoolPicture.Vm(vm.record(), PoolPicture.VmState.RUNS, to, claim))
+                .findFirst()
+                .orElse(vm);
     }
 
     private void vm(PoolPicture.Vm vm) {

@@ -77,6 +77,10 @@ class PairMatrixTest {
                 "2/majority/pool/removed:h2/storage-stall/+0",
                 // An agent is due to be replaced at the moment when the network returns.
                 "3/xenserver/pool/change-timings/switch-hang/-2",
+                // The source of a migration is reset after the VM has left, so the journal must not report a restart.
+                "3/xenserver/pool/evacuate:h2/daemon-hang:h2/+10",
+                // The journal is copied again after a change of the pool that met an outage of the network.
+                "3/majority/outside/remove-host:h2/switch-down/+1",
                 // A migration fails, and its source leaves the pool at once.
                 "2/xenserver/pool/maintenance:h2/vm-crash:h2/+10",
                 "2/xenserver/pool/maintenance:h1/vm-crash:h1/+10",

@@ -33,6 +33,11 @@ final class Accounts extends Checker {
     /** The journal raises and ends a problem only after several scans. */
     private static final long LAG_NANOS = 40 * Pace.SECOND;
 
+    /** A loss rate or a usual write time is measured over a few hundred heartbeats or writes, and falls no sooner. */
+    private static final long MEASUREMENT_NANOS = 10 * 60 * Pace.SECOND;
+
+    private static final Set<Problem.Code> MEASURED = EnumSet.of(Problem.Code.PACKETS_LOST, Problem.Code.STORAGE_SLOW);
+
     private static final long AGAIN_NANOS = 4 * Pace.SECOND;
 
     private static final Set<Type> UP = EnumSet.of(Type.VM_STARTED, Type.VM_MIGRATED, Type.VM_RESTARTED);
@@ -47,6 +52,8 @@ final class Accounts extends Checker {
             Problem.Code.HOST_CANNOT_DRAIN,
             Problem.Code.VM_MISPLACED,
             Problem.Code.APPLICATION);
+
+    private record Lie(String sentence, long excusedNanos) {}
 
     private final Stack stack;
     private final Wishes wishes;
@@ -87,9 +94,10 @@ final class Accounts extends Checker {
      * @param await lets time pass until the condition holds, but no longer than given, and says whether it holds
      */
     Optional<String> findLie(boolean isHealed, BiPredicate<BooleanSupplier, Long> await) {
-        long end = pool.queue().now() + LAG_NANOS;
+        long begun = pool.queue().now();
         while (true) {
-            List<String> lies = new ArrayList<>();
+            long spent = pool.queue().now() - begun;
+            List<Lie> lies = new ArrayList<>();
             List<JournalEvent> first = null;
             for (SimHost host : pool.hosts()) {
                 Member member = stack.member(host);
@@ -106,8 +114,12 @@ final class Accounts extends Checker {
                     account.require(odd.isEmpty(), "its journal and another's do not both have " + odd.orElse(null));
                 }
             }
-            if (lies.isEmpty() || pool.queue().now() >= end || pool.claims().violation() != null) {
-                return lies.stream().findFirst();
+            Optional<String> overdue = lies.stream()
+                    .filter(lie -> spent >= lie.excusedNanos)
+                    .map(Lie::sentence)
+                    .findFirst();
+            if (lies.isEmpty() || overdue.isPresent() || pool.claims().violation() != null) {
+                return overdue;
             }
             await.test(() -> false, AGAIN_NANOS);
         }
@@ -140,9 +152,9 @@ final class Accounts extends Checker {
         private final PoolView view;
         private final String metrics;
         private final List<JournalEvent> history;
-        private final List<String> lies;
+        private final List<Lie> lies;
 
-        Account(SimHost speaker, Member member, PoolView view, String metrics, List<String> lies) {
+        Account(SimHost speaker, Member member, PoolView view, String metrics, List<Lie> lies) {
             this.speaker = speaker;
             this.member = member;
             this.view = view;
@@ -268,12 +280,16 @@ final class Accounts extends Checker {
                             && pool.hosts().stream()
                                     .anyMatch(host ->
                                             !host.isOnline() && problem.host().equals(Optional.of(id(host))));
-            require(hasCause, "its " + where + " still has " + problem.code() + ": " + problem.message());
+            if (!hasCause) {
+                lies.add(new Lie(
+                        speaker.name() + ": its " + where + " still has " + problem.code() + ": " + problem.message(),
+                        MEASURED.contains(problem.code()) ? MEASUREMENT_NANOS : LAG_NANOS));
+            }
         }
 
         void require(boolean isTrue, String otherwise) {
             if (!isTrue) {
-                lies.add(speaker.name() + ": " + otherwise);
+                lies.add(new Lie(speaker.name() + ": " + otherwise, LAG_NANOS));
             }
         }
     }
