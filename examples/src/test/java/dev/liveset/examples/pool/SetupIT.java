@@ -9,6 +9,9 @@ import dev.liveset.LivesetException;
 import dev.liveset.examples.CommandRun;
 import dev.liveset.examples.ToolProcess;
 import dev.liveset.io.libvirt.LibvirtHypervisor;
+import dev.liveset.member.HostView;
+import dev.liveset.member.PoolClient;
+import dev.liveset.member.control.SocketClient;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,9 +22,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -115,6 +120,58 @@ class SetupIT {
     }
 
     @Test
+    void shouldSetUpAndOperateAPoolForAnotherScheduler() throws Exception {
+        String created = setUp(
+                0,
+                "alpha",
+                "alpha",
+                "127.0.0.41",
+                "pool",
+                "create",
+                directory.resolve("shared").toString(),
+                "--timings",
+                "fast",
+                "--set",
+                "liveset-only=yes",
+                "--set",
+                "libvirt=test:///default");
+        ToolProcess alpha = start("alpha");
+        setUp(
+                0,
+                "beta",
+                "beta",
+                "127.0.0.42",
+                "pool",
+                "join",
+                created.substring(created.indexOf("lvt1-")).strip());
+        start("beta");
+        assertSays("PROBLEM  No watchdog is configured", run(1, "beta", "doctor"));
+        run(0, "beta", "ha", "off");
+        run(0, "beta", "ha", "on");
+
+        alpha.signal("TERM"); // Its domain 'test' is running.
+        assertEquals(0, alpha.awaitExit(60), alpha::output);
+        try (PoolClient pool = PoolClient.connect(directory.resolve("beta"))) {
+            while (pool.view().get().host("alpha").orElseThrow().state() != HostView.State.SUSPENDED) {
+                LockSupport.parkNanos(200_000_000);
+            }
+        }
+    }
+
+    private void assertEarlierRequests() throws IOException {
+        String line = NEW_ID + " memory=64 name=earlier";
+        assertEquals("0\nearlier", ask("vm\tcheck\t" + line));
+        assertEquals("0\nearlier was added to the pool.", ask("vm\timport\t" + line));
+        assertSays("0\nNo migration is planned.", ask("rebalance\tmoves"));
+        assertSays("0\n", ask("why-all\talpha"));
+    }
+
+    private String ask(String request) throws IOException {
+        return SocketClient.ask(directory.resolve("alpha"), request, Duration.ofSeconds(60))
+                .strip();
+    }
+
+    @Test
     void shouldCreateAPoolProtectARunningVmAndAddAHost() throws Exception {
         Path shared = directory.resolve("shared");
         String[] create = {
@@ -147,6 +204,7 @@ class SetupIT {
         assertSays("There is no VM", run(1, "alpha", "vm", "unprotect", "test"));
         assertSays("keeps running on alpha", run(0, "alpha", "vm", "protect", "test", "shutdown-timeout=5min"));
         assertFalse(alpha.output().contains("test stopped"), alpha::output);
+        assertEarlierRequests();
 
         assertSays("has not joined", setUp(1, "beta", "alpha", "127.0.0.42", "pool", "join", token));
         assertFalse(Files.exists(Path.of(config("beta"))));

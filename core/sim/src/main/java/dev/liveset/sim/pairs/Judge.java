@@ -88,6 +88,7 @@ final class Judge extends Checker {
     @Override
     public void onHostDied(SimHost host, String cause) {
         homes.values().removeIf(host::equals);
+        wishes.set(host, Absence.SUSPENDED, false);
         if (suffers(host, Fault.Cost.HOST)) {
             ownResets++;
         } else if (wishes.hasPower(host)) {

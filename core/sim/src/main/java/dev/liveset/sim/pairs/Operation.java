@@ -28,6 +28,8 @@ enum Operation implements Happening {
     POWER_ON(Target.ONE_HOST, State.DEAD, 2.5, 8),
     CONFIRM_OFF(Target.ONE_HOST, State.DEAD, 0.1, 3),
     RESTART_DAEMON(Target.EACH_HOST, State.IDLE, 1, 4),
+    SUSPEND(Target.EACH_HOST, State.IDLE, 0.3, 1, 4),
+    RESUME(Target.ONE_HOST, State.SUSPENDED, 1, 4, 8),
     YIELD_MASTER(Target.POOL, State.IDLE, 0.3, 3),
     CHANGE_KEY(Target.POOL, State.IDLE, 7, 30),
     CHANGE_TIMINGS(Target.POOL, State.IDLE, 1, 4, 9, 100, 230),
@@ -56,7 +58,7 @@ enum Operation implements Happening {
 
     @Override
     public boolean needsPoolVms() {
-        return compareTo(POOL_ON) <= 0;
+        return compareTo(EVACUATE) <= 0 || this == POOL_OFF || this == POOL_ON;
     }
 
     @Override
@@ -89,6 +91,8 @@ enum Operation implements Happening {
             case POWER_ON -> pool.powerOn(host);
             case CONFIRM_OFF -> pool.confirmOff(host);
             case RESTART_DAEMON -> pool.restartDaemon(host);
+            case SUSPEND -> pool.suspend(host);
+            case RESUME -> pool.resume(host);
             case YIELD_MASTER -> pool.yieldMaster();
             case CHANGE_KEY -> pool.changeKey();
             case CHANGE_TIMINGS -> pool.changeTimings();

@@ -140,7 +140,11 @@ final class Procedures {
     }
 
     CompletableFuture<Boolean> maintenance(SimHost host) {
-        return takeOut(host, Absence.MAINTENANCE, member -> member.enterMaintenance(id(host)));
+        wishes.set(host, Absence.SHUTTING_DOWN, pool.births().hasOwnScheduler());
+        return emptyFirst(host).thenCompose(any -> {
+            wishes.set(host, Absence.SHUTTING_DOWN, false);
+            return takeOut(host, Absence.MAINTENANCE, member -> member.enterMaintenance(id(host)));
+        });
     }
 
     /** Only the host itself can end an absence that began without a master. */
@@ -158,8 +162,12 @@ final class Procedures {
                 .whenComplete((done, failure) -> wishes.set(host, Absence.SHUTTING_DOWN, false));
     }
 
+    private CompletableFuture<?> emptyFirst(SimHost host) {
+        return pool.births().hasOwnScheduler() ? stack.evacuate(host) : now(() -> {});
+    }
+
     private CompletableFuture<Boolean> leave(SimHost host) {
-        CompletableFuture<?> empty = pool.births().hasOwnScheduler() ? stack.evacuate(host) : now(() -> {});
+        CompletableFuture<?> empty = emptyFirst(host);
         int life = host.life();
         return empty.thenCompose(any -> console.ask(host, Member::leaveForReboot))
                 .thenApply(status -> {
@@ -206,6 +214,26 @@ final class Procedures {
             } else {
                 host.powerOn(); // The simulator takes an end without a watchdog for a departure.
             }
+            return console.when(() -> isAlive(host), Pace.BOOT_NANOS);
+        });
+    }
+
+    CompletableFuture<Boolean> suspend(SimHost host) {
+        int life = host.life();
+        boolean before = wishes.is(host, Absence.SUSPENDED);
+        wishes.set(host, Absence.SUSPENDED, host.isUp());
+        return console.ask(host, Member::suspend).thenApply(status -> {
+            // The simulator ends the process with its member, which may be just before the answer.
+            boolean hasEnded = status != Status.REFUSED && host.life() == life && !host.isMeantToRun();
+            wishes.set(host, Absence.SUSPENDED, hasEnded || before && host.life() == life);
+            return hasEnded;
+        });
+    }
+
+    CompletableFuture<Boolean> resume(SimHost host) {
+        return then(CompletableFuture.completedFuture(wishes.is(host, Absence.SUSPENDED)), () -> {
+            wishes.set(host, Absence.SUSPENDED, false);
+            host.powerOn();
             return console.when(() -> isAlive(host), Pace.BOOT_NANOS);
         });
     }

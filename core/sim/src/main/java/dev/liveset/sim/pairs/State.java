@@ -13,6 +13,8 @@ enum State implements Happening {
     /** The host has shut down cleanly. */
     SWITCHED_OFF,
     REMOVED,
+    /** Its member has ended, and its VMs run on. */
+    SUSPENDED,
     /** Its VM returns to the host whenever it can. */
     PREFERRED,
     HA_IS_OFF,
@@ -26,7 +28,7 @@ enum State implements Happening {
 
     @Override
     public boolean needsPoolVms() {
-        return this == IN_MAINTENANCE || this == PREFERRED || this == HA_IS_OFF || this == POOL_IS_OFF;
+        return this == PREFERRED || this == POOL_IS_OFF;
     }
 
     @Override
@@ -42,6 +44,7 @@ enum State implements Happening {
             case IN_MAINTENANCE -> List.of(() -> pool.maintenance(host));
             case SWITCHED_OFF -> List.of(() -> pool.shutDown(host));
             case REMOVED -> List.of(() -> pool.shutDown(host), () -> pool.remove(host));
+            case SUSPENDED -> List.of(() -> pool.suspend(host));
             case PREFERRED -> List.of(() -> pool.prefer(host));
             case HA_IS_OFF -> List.of(() -> pool.enableHa(false));
             case POOL_IS_OFF -> List.of(pool::poolOff);

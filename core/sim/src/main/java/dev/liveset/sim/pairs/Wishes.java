@@ -22,6 +22,8 @@ final class Wishes {
         /** It has left for a shutdown, but the answer was lost, so nobody switches it off. */
         LEFT,
         MAINTENANCE,
+        /** Until the host is resumed or its machine dies. */
+        SUSPENDED,
         REMOVED
     }
 

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Answers four requests of release 0.2.0 with today's commands, for the scripts that still send them. */
+@SuppressWarnings("deprecation") // The requests carry the lines of VmList.
 public final class EarlierRequests {
     private EarlierRequests() {}
 
