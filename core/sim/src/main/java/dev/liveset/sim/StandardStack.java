@@ -43,7 +43,9 @@ final class StandardStack {
     }
 
     private boolean takesVms(TestHost host) {
-        return host.isRunning() && !machine(host).standsStill() && ownFate(host).kind() == Fate.Kind.ALIVE;
+        return host.isRunning()
+                && !machine(host).standsStill()
+                && host.member().protectedIncarnation().isPresent();
     }
 
     private void start(UUID vm, TestHost host) throws IOException {
