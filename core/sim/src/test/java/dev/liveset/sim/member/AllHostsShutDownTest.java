@@ -139,7 +139,7 @@ class AllHostsShutDownTest {
     @Test
     void shouldForgetTheHomeOfAVmOnceItsHostIsBack() {
         start(3);
-        pool.play("reboot h1").run(Duration.ofSeconds(120));
+        pool.play("reboot h1").run(Duration.ofMinutes(2));
         List<String> before = layout();
         assertTrue(!before.contains("h1") && !before.contains("down"), before::toString);
         shutDown(hosts(false), Duration.ZERO);
