@@ -31,22 +31,13 @@ class PairMatrixTest {
     @Test
     @Tag("slow")
     void aSampleDoesNoHarmBeyondTheLimits() {
-        checkCleanFaults(MATRIX.sample(80).run());
+        MATRIX.sample(80).run().check();
     }
 
     @Test
     @Tag("slow")
     void aHealthyPoolSurvivesEachFaultAndCarriesOutEachOperation() {
-        checkCleanFaults(MATRIX.only("3/xenserver/pool/idle/*").run());
-    }
-
-    /** The protocol does not survive slow storage and lossy cards yet. */
-    private static void checkCleanFaults(PairReport report) {
-        assertEquals(
-                List.of(),
-                report.failures().stream()
-                        .filter(line -> !line.matches(".*/(slow-|lossy-).*"))
-                        .toList());
+        MATRIX.only("3/xenserver/pool/idle/*").run().check();
     }
 
     @Test
@@ -95,6 +86,8 @@ class PairMatrixTest {
                 "3/xenserver/pool/power-on:h2/switch-down/+1.3",
                 // A VM has arrived on a host that is about to arm.
                 "3/xenserver/pool/reboot:h1/ha-on/+20.88",
+                // A start waits for a member that has just lost the storage.
+                "3/majority/pool/start-vm:h2/storage-path:h2/-2",
                 // A released VM is a foreign one, so its host may disarm.
                 "3/xenserver/pool/release-vm:h2/reboot:h2/+0.3",
                 // The next process finishes a departure whose answer is lost.

@@ -26,21 +26,22 @@ final class Sweep {
     private int played;
     private int failed;
 
-    /** Takes the name of one case, whose log it prints; or a pattern, seeds such as 2-5, and the size of a sample. */
-    public static void main(String[] args) {
+    /**
+     * Plays a sample of the cases that match the pattern, or the one case that it names. That one's log is printed.
+     *
+     * @param seeds one seed, or a range such as 2-5
+     */
+    static Sweep run(String pattern, String seeds, int sample) {
         Sweep sweep = new Sweep();
-        String pattern = args.length > 0 ? args[0] : "*";
         if (SweepCase.isName(pattern)) {
             System.out.println(sweep.play(SweepCase.parse(pattern), log -> log.forEach(System.out::println)));
         } else {
-            int sample = args.length > 2 ? Integer.parseInt(args[2]) : Integer.MAX_VALUE;
-            select(pattern, args.length > 1 ? args[1] : "1", sample).forEach(of -> sweep.play(of, log -> {}));
+            select(pattern, seeds, sample).forEach(of -> sweep.play(of, log -> {}));
         }
-        System.out.println(sweep);
-        System.exit(sweep.hasPassed() ? 0 : 1);
+        return sweep;
     }
 
-    static List<SweepCase> select(String pattern, String seeds, int sample) {
+    private static List<SweepCase> select(String pattern, String seeds, int sample) {
         String[] range = seeds.split("-", 2);
         long first = Long.parseLong(range[0]);
         NamePattern wanted = new NamePattern(pattern);
@@ -57,7 +58,7 @@ final class Sweep {
         return cases.subList(0, Math.min(sample, cases.size()));
     }
 
-    Cost play(SweepCase of, Consumer<List<String>> log) {
+    private Cost play(SweepCase of, Consumer<List<String>> log) {
         boolean isTotal = of.degree() == SweepFamily.TOTAL;
         Cost cost = isTotal ? totals.computeIfAbsent(of, any -> SweepRun.play(of, log)) : SweepRun.play(of, log);
         String harm = harm(of, cost);
@@ -144,8 +145,8 @@ final class Sweep {
                             TreeMap::new,
                             Collectors.mapping(of -> of.degreeWord() + "/" + of.seed(), Collectors.joining(" "))))
                     .forEach((kind, degrees) -> report.append("    " + kind + "/ " + degrees + "\n"));
-            report.append("  Replay: java dev.liveset.sim.Sweep "
-                    + failures.get(0).of() + "  # " + failures.get(0).sentence() + "\n");
+            report.append("  Replay: -Dliveset.sweep=" + failures.get(0).of() + "  # "
+                    + failures.get(0).sentence() + "\n");
         });
         return report + "cases=" + played + " failed=" + failed;
     }

@@ -1,0 +1,61 @@
+package dev.liveset.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.sim.SweepRun.Cost;
+import dev.liveset.sim.SweepRun.Reset;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Plays a sample of the sweep, or the cases that {@code -Dliveset.sweep} selects. */
+class SweepTest {
+    private static final SweepCase CARD = SweepCase.parse("3/xenserver/balanced/card-loss:h1/90/1");
+    private static final List<Reset> SICK = List.of(new Reset(0, "fence", 20));
+
+    @Test
+    @Tag("slow")
+    void noDegreeCostsMoreThanTheTotalFailure() {
+        String chosen = System.getProperty("liveset.sweep");
+        String seed = Long.toString(Campaign.FIRST_SEED);
+        Sweep sweep = chosen == null ? Sweep.run("*", seed, 40) : Sweep.run(chosen, seed, Integer.MAX_VALUE);
+
+        assertTrue(sweep.hasPassed(), sweep::toString);
+    }
+
+    @Test
+    void measuresWhatADeadLinkCosts() {
+        Cost cost = SweepRun.play(SweepCase.parse("2/xenserver/balanced/card-loss:h2/total/1"), log -> {});
+
+        assertEquals(List.of(1), cost.resets().stream().map(Reset::host).toList());
+        assertEquals(1, cost.restarts());
+        assertTrue(cost.downSeconds() > 0 && cost.downSeconds() < 30, cost::toString);
+    }
+
+    @Test
+    void reportsEachKindOfHarm() {
+        assertEquals("", Sweep.harm(CARD, new Cost("", SICK, 1, 10, 40, 0b001)));
+        assertCause("a healthy host was reset", new Cost("", List.of(new Reset(1, "fence", 20)), 1, 10, 40, 0));
+        assertCause("a healthy host left", new Cost("", SICK, 1, 10, 40, 0b010));
+        assertCause("VMs were restarted too often", new Cost("", SICK, 2, 10, 40, 0));
+        assertCause("a VM stayed down", new Cost("", SICK, 1, 200, 40, 0));
+        assertCause("commands did not work", new Cost("", SICK, 1, 10, 200, 0));
+    }
+
+    private static void assertCause(String cause, Cost cost) {
+        String harm = Sweep.harm(CARD, cost);
+        assertTrue(harm.startsWith(cause), harm);
+    }
+
+    @Test
+    void comparesADegreeWithTheTotalFailure() {
+        Cost total = new Cost("", SICK, 1, 10, 40, 0);
+
+        assertEquals("", Sweep.excess(CARD, new Cost("", SICK, 1, 26, 96, 0), total));
+        assertTrue(Sweep.excess(CARD, new Cost("", SICK, 1, 27, 40, 0), total).startsWith("a VM was down"));
+        assertTrue(Sweep.excess(CARD, new Cost("", SICK, 1, 10, 97, 0), total).startsWith("commands failed"));
+        assertTrue(
+                Sweep.excess(CARD, total, new Cost("", List.of(), 0, 0, 40, 0)).startsWith("more VM restarts"));
+    }
+}
