@@ -109,11 +109,11 @@ class MemberTest {
     @Test
     @Tag("slow")
     void shouldCreateAWholePoolAndUndoNothingAtTheNextBoot() {
-        List<TestMachine> machines = List.of(machine("a", 1), machine("b", 2));
+        List<TestMachine> machines = List.of(machine("a", 1), machine("b", 2), machine("c", 3));
         List<String> hosts = machines.stream()
                 .map(one -> "127.0.0.1:" + one.address.getPort())
                 .toList();
-        Supplier<List<Member>> boot = () -> Stream.of(1, 0)
+        Supplier<List<Member>> boot = () -> Stream.of(1, 2, 0)
                 .map(at -> start(machines.get(at)
                         .builder()
                         .createIfMissing("Office", hosts)
@@ -126,20 +126,25 @@ class MemberTest {
         done(member.operations().start(VM.uuid()).done());
         PoolView view = member.view().join();
         assertEquals(
-                List.of(true, 1, 2),
+                List.of(true, 1, 3),
                 List.of(
                         view.haEnabled(),
                         view.failuresToTolerate(),
                         view.hosts().size()));
         done(member.operations().stop(VM.uuid()).done());
         done(member.operations().tolerate(0));
+        Member third = members.get(1).joined().join();
+        third.enterMaintenance().join();
+        member.eject(third.id()).join();
         closeMembers();
         members.clear();
 
         member = boot.get().get(0).joined().join();
         done(member.operations().protect(db));
         view = member.view().join();
-        assertEquals(0, view.failuresToTolerate());
+        assertEquals(
+                List.of(0, 2), List.of(view.failuresToTolerate(), view.hosts().size()));
+        assertEquals(MemberState.JOINING, members.get(1).state(), members.get(1).problem()::toString);
         assertEquals(VmView.State.STOPPED, view.vm("db").orElseThrow().state());
     }
 
