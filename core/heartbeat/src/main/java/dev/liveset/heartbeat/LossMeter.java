@@ -104,15 +104,21 @@ public final class LossMeter {
         return HostSet.size(hosts) > 1;
     }
 
-    /** Returns whether there are several peers, and each is quiet or has lost half of its last 32 packets to this host. */
+    /**
+     * Returns whether there are several peers, and each is quiet or has lost half of its last 32 packets to this host.
+     * Three packets in a row from every peer show that the network is back.
+     */
     public boolean isMostlyDeaf(long nowNanos, long hosts, long quietNanos) {
+        boolean isBack = true;
         for (long rest = hosts; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            if (Integer.bitCount((int) taken[host]) > Integer.SIZE / 2 && nowNanos - takenNanos[host] < quietNanos) {
+            boolean isHeard = nowNanos - takenNanos[host] < quietNanos;
+            if (isHeard && Integer.bitCount((int) taken[host]) > Integer.SIZE / 2) {
                 return false;
             }
+            isBack &= isHeard && (taken[host] & 0b111) == 0b111;
         }
-        return HostSet.size(hosts) > 1;
+        return !isBack && HostSet.size(hosts) > 1;
     }
 
     /** Returns whether this host is losing packets from any of the given hosts, and should ask for more heartbeats. */

@@ -116,6 +116,12 @@ class LossMeterTest {
         arrive(4, 4);
         assertTrue(meter.isLossyWithAll(now, 0b110, 10 * BEAT));
         assertTrue(meter.isMostlyDeaf(now, 0b110, 10 * BEAT));
+        for (int i = 0; i < 2; i++) {
+            sequence++;
+            comes(1, false);
+            comes(2, false);
+        }
+        assertFalse(meter.isMostlyDeaf(now, 0b110, 10 * BEAT), "the network is back");
     }
 
     @Test

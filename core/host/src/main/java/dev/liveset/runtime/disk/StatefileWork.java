@@ -34,6 +34,9 @@ public final class StatefileWork implements Runnable, AutoCloseable {
     /** The agent has one request in progress. The last words and the request to end may be queued as well. */
     private static final int CAPACITY = 16;
 
+    /** On slow storage the disk is never idle, so a wish also runs after this many cycles. */
+    private static final int READS_PER_WISH = 4;
+
     private record Words(LastWords words, Farewell farewell, long endNanos, CountDownLatch done) {}
 
     private record Wish(int host, RegionKind kind, Consumer<Object> found) {}
@@ -55,7 +58,7 @@ public final class StatefileWork implements Runnable, AutoCloseable {
      */
     private final ArrayBlockingQueue<Wish> wishes = new ArrayBlockingQueue<>(2 * HostSet.MAX_HOSTS);
 
-    private boolean hasTimeForWishes = true;
+    private int readsSinceWish = 1;
     private boolean hasResealFailed;
     private boolean isResealDue;
     private final HostSection section = new HostSection();
@@ -211,8 +214,8 @@ public final class StatefileWork implements Runnable, AutoCloseable {
     }
 
     private Object next(boolean mayWait) {
-        if (hasTimeForWishes && !ending && requests.isEmpty()) {
-            hasTimeForWishes = false;
+        if (!ending && readsSinceWish >= (requests.isEmpty() ? 1 : READS_PER_WISH)) {
+            readsSinceWish = 0;
             Wish wish = wishes.poll();
             if (wish != null) {
                 return wish;
@@ -257,7 +260,7 @@ public final class StatefileWork implements Runnable, AutoCloseable {
     public void end() {
         Event told = answer;
         answer = null;
-        hasTimeForWishes |= request instanceof Effect.ReadStatefile;
+        readsSinceWish += request instanceof Effect.ReadStatefile ? 1 : 0;
         isResealDue |= hasResealFailed && told instanceof Event.StatefileRead;
         if (request instanceof Effect.WriteSection) {
             figures.sectionWriteTook(clock.getAsLong() - beganNanos);
