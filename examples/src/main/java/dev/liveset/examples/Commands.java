@@ -12,6 +12,7 @@ import dev.liveset.daemon.cli.UpgradeCommand;
 import dev.liveset.daemon.cli.VerbCommand;
 import dev.liveset.daemon.cli.VmCommand;
 import dev.liveset.daemon.cli.XeCommand;
+import dev.liveset.daemon.config.HostFileParser;
 import dev.liveset.daemon.control.Verb;
 import dev.liveset.daemon.fence.FenceAgentCommand;
 import dev.liveset.daemon.process.HostCommand;
@@ -249,6 +250,9 @@ final class Commands {
     private static final class Factory implements CommandLine.IFactory {
         @Override
         public <T> T create(Class<T> type) throws Exception {
+            if (type == HostFileParser.class) {
+                return type.cast((HostFileParser) HostCommand::check);
+            }
             return type == HostCommand.class
                     ? type.cast(new HostCommand(Cables::new))
                     : CommandLine.defaultFactory().create(type);

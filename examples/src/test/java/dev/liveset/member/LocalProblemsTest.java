@@ -42,14 +42,14 @@ class LocalProblemsTest {
     }
 
     @Test
-    void shouldEndWhatIsNotToldAgainWithinTheHour() {
+    void shouldEndANearTimeoutThatIsNotReportedAgain() {
         PoolNews disk = new PoolNews.LimitNear(SELF, true, "The heartbeat disk did not answer. Check the storage.");
         take(disk);
-        clock.addAndGet(TimeUnit.MINUTES.toMillis(60));
+        clock.addAndGet(25_000);
         take(disk);
-        clock.addAndGet(TimeUnit.MINUTES.toMillis(60));
+        clock.addAndGet(25_000);
         assertEquals(List.of("HA_STATEFILE_APPROACHING_TIMEOUT"), codes());
-        clock.addAndGet(TimeUnit.MINUTES.toMillis(6));
+        clock.addAndGet(6_000);
         assertEquals(List.of(), codes());
     }
 

@@ -40,7 +40,6 @@ final class RealMachine implements Machine {
     private final ResumeNotes resumeNotes = new ResumeNotes();
     private final List<ThreadPoolExecutor> pools = new CopyOnWriteArrayList<>();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
-    private final Thread.UncaughtExceptionHandler onFailure = (thread, thrown) -> failure.set(thrown);
     private StateDirectory directory;
     private BoundedLog log;
     private HostAgent agent;
@@ -117,7 +116,7 @@ final class RealMachine implements Machine {
 
     @Override
     public ExecutorService threads(String name, int most, int waiting) {
-        return own(DaemonThreads.pool(name, most, waiting, onFailure));
+        return own(DaemonThreads.pool(name, most, waiting, this::onFailure));
     }
 
     @Override
@@ -137,7 +136,12 @@ final class RealMachine implements Machine {
 
     @Override
     public void start(String name, StatefileWork work) {
-        DaemonThreads.startOnce(name, work, onFailure);
+        DaemonThreads.startOnce(name, work, this::onFailure);
+    }
+
+    @SuppressWarnings("UnusedVariable") // The signature is that of an UncaughtExceptionHandler.
+    private void onFailure(Thread thread, Throwable thrown) {
+        failure.set(thrown);
     }
 
     @Override

@@ -86,7 +86,7 @@ class AdmissionControlTest {
         assertBreaks(
                 Status.DONE,
                 "only 0 host failures, but its target is 1: after a loss of h",
-                member.orders().start(third).done());
+                member.operations().start(third.uuid()).done());
         assertTrue(pool.hostOf(third.uuid()).isPresent());
     }
 

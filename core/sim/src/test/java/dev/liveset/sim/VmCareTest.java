@@ -174,7 +174,9 @@ class VmCareTest {
 
     @Test
     void aForcedStopIsReportedAndALongerTimeoutAvoidsIt() {
-        assertTrue(pool.await(orders().stop(db).done()).sentence().contains("power was cut"));
+        assertTrue(pool.await(pool.member("h1").operations().stop(db.uuid()).done())
+                .sentence()
+                .contains("power was cut"));
         assertTrue(pool.member("h2").host().why(db).get(0).sentence().contains("stopped by force"));
 
         pool.await(orders().define(VmSpec.builder(db, "db")
@@ -183,7 +185,9 @@ class VmCareTest {
                 .build()));
         pool.await(orders().start(db).done());
 
-        assertEquals(CommandResult.OK, pool.await(orders().stop(db).done()));
+        assertEquals(
+                CommandResult.OK,
+                pool.await(pool.member("h1").operations().stop(db.uuid()).done()));
         assertEquals(Duration.ofMinutes(15), shutdowns.get(1));
     }
 

@@ -5,6 +5,7 @@ import dev.liveset.ShellWords;
 import dev.liveset.TimingPresets;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.daemon.admin.statefile.StatefileFormatter;
+import dev.liveset.daemon.config.HostFileParser;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
@@ -86,7 +87,7 @@ public final class PoolCreateCommand implements Callable<Integer> {
         }
         HostStorage storage = HostStorage.ofThisMachine();
         Settings settings = settings(shared, storage);
-        PoolFile file = settings.check(host.config());
+        PoolFile file = settings.check(host.config(), HostFileParser.of(spec));
         Path disk = StatefileDisk.locate(file.statefile());
         if (!force && StatefileDisk.exists(disk) && (StatefileDisk.isFile(disk) || hasData(disk))) {
             throw Settings.invalid("The statefile " + StatefileDisk.words(disk)

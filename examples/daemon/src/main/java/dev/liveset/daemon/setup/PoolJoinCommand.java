@@ -8,6 +8,7 @@ import dev.liveset.codec.PoolEditions;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.daemon.config.HostFile;
+import dev.liveset.daemon.config.HostFileParser;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.ControlClient;
@@ -65,8 +66,9 @@ public final class PoolJoinCommand implements Callable<Integer> {
                     + ". Mount the shared storage as on the other hosts.");
         }
         // Without the key, this only guides the checks of the machine. The daemon verifies what it reads.
-        PoolConfig pool =
-                current(isAgain ? HostFile.pool(host.config()) : settings.check(host.config()), PoolKeys.none());
+        PoolConfig pool = current(
+                isAgain ? HostFile.pool(host.config()) : settings.check(host.config(), HostFileParser.of(spec)),
+                PoolKeys.none());
         if (!isAgain || !isMember(settings, pool) || !Files.exists(settings.keyFile())) {
             add(settings, token.invitation(), pool, isAgain);
         }

@@ -5,10 +5,10 @@ import dev.liveset.LivesetException;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.config.HostFile;
+import dev.liveset.daemon.config.HostFileParser;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.SettingsFile;
 import dev.liveset.daemon.config.StatePaths;
-import dev.liveset.daemon.process.HostCommand;
 import dev.liveset.recovery.settings.Spellings;
 import dev.liveset.runtime.files.AtomicFiles;
 import java.io.IOException;
@@ -123,11 +123,11 @@ public final class Settings {
     }
 
     /** Reads the entries as the daemon would read them from the given file, without writing that file. */
-    PoolFile check(Path file) throws IOException {
+    PoolFile check(Path file, HostFileParser parser) throws IOException {
         Path draft = Files.createTempFile(file.toAbsolutePath().getParent(), ".liveset", ".conf");
         try {
             Files.writeString(draft, text());
-            return HostCommand.check(draft);
+            return parser.parse(draft);
         } catch (LivesetException e) {
             throw invalid(e.getMessage().replace(draft + ", ", "The new configuration is not valid in "));
         } finally {
