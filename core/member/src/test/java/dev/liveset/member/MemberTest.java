@@ -169,6 +169,27 @@ class MemberTest {
 
     @Test
     @Tag("slow")
+    void shouldAllowMaintenanceOfOneOfTwoHostsUnderTheDefaultTarget() {
+        List<TestMachine> machines = List.of(machine("a", 1), machine("b", 2));
+        List<String> hosts = machines.stream()
+                .map(one -> "127.0.0.1:" + one.address.getPort())
+                .toList();
+        Member first =
+                start(machines.get(0).builder().createIfMissing("Office", hosts).self(hosts.get(0)));
+        Member second =
+                start(machines.get(1).builder().createIfMissing("Office", hosts).self(hosts.get(1)));
+        PoolOperations operations = first.joined().join().operations();
+        done(operations.protect(VmSpec.builder(VM, "db").memoryMib(64).build()));
+        done(operations.start(VM.uuid()).done());
+        await(() -> first.view().join().failuresTolerated().orElse(0) == 1);
+
+        done(operations.beginMaintenance(second.id()));
+
+        assertEquals(1, first.view().join().failuresToTolerate());
+    }
+
+    @Test
+    @Tag("slow")
     void shouldBlameTheWatchdogAndNotTheMemoryForAHostThatTakesNoVm() {
         TestMachine armed = machine("a", 1);
         TestMachine trial = machine("b", 2);

@@ -6,6 +6,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.recovery.settings.ExportLines;
+import dev.liveset.recovery.settings.FirstTable;
 import dev.liveset.recovery.settings.HostWords;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,10 +60,9 @@ public final class VmList {
             text.append(write(record, pool)).append('\n');
         }
         // Last, because the master checks the pool's targets against the VMs that it has.
-        if (!table.poolAttributes().isEmpty()) {
-            text.append("pool")
-                    .append(ExportLines.text(values(table.poolAttributes(), pool)))
-                    .append('\n');
+        Attributes ofPool = FirstTable.withoutNote(table.poolAttributes());
+        if (!ofPool.isEmpty()) {
+            text.append("pool").append(ExportLines.text(values(ofPool, pool))).append('\n');
         }
         return text.toString();
     }

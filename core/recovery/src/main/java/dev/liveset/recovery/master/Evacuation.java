@@ -23,6 +23,7 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmRecord.Hold;
 import dev.liveset.recovery.master.Planning.Stage;
+import dev.liveset.recovery.settings.FirstTable;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -352,7 +353,17 @@ final class Evacuation {
         return new Question(
                 drain(placement, HostSet.with(others, host), view),
                 drain(placement, others, view),
-                table.isHaEnabled() ? Optional.of(model.targets(view)) : Optional.empty());
+                table.isHaEnabled()
+                        ? Optional.of(targetsFor(view.liveset & ~HostSet.with(others, host), view))
+                        : Optional.empty());
+    }
+
+    /** A target that nobody has chosen must not keep one of two hosts from ever being serviced. */
+    private Targets targetsFor(long remaining, RecoveryView view) {
+        Targets all = model.targets(view);
+        return FirstTable.hasDefaultTarget(table.poolAttributes())
+                ? new Targets(FirstTable.defaultTarget(remaining), all.rack(), all.unfit(), all.mostAtOnce())
+                : all;
     }
 
     /**

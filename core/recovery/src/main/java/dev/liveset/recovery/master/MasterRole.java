@@ -296,13 +296,13 @@ public final class MasterRole {
         }
     }
 
-    /** A new pool gets its target with its second host. After a host has been removed, the target may be impossible. */
+    /** The default target follows the number of hosts. After a host has been removed, another may be impossible. */
     private void limitTolerance(RecoveryView view) {
         int most = view.hostCount - HostSet.size(view.vacant) - 1;
-        if (view.vacant != 0 && table.hostFailuresToTolerate() > most) {
+        if (FirstTable.hasDefaultTarget(table.poolAttributes())) {
+            table.tolerate(FirstTable.defaultTarget(view.countedHosts()));
+        } else if (view.vacant != 0 && table.hostFailuresToTolerate() > most) {
             table.tolerate(most);
-        } else if (most > 0 && FirstTable.awaitsSecondHost(table.poolAttributes())) {
-            table.tolerate(1);
         }
     }
 

@@ -15,7 +15,6 @@ import dev.liveset.recovery.local.OwnManifest;
 import dev.liveset.recovery.regions.AttributeSpace;
 import dev.liveset.recovery.regions.OwnTable;
 import dev.liveset.recovery.regions.VmNote;
-import dev.liveset.recovery.settings.FirstTable;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -343,7 +342,6 @@ public final class MasterTable {
     void tolerate(int target) {
         changeIf(target != hostFailuresToTolerate);
         hostFailuresToTolerate = target;
-        setPoolAttributes(FirstTable.withoutNote(poolAttributes));
     }
 
     List<ConfirmedDead> confirmedDead() {

@@ -19,6 +19,7 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
 import dev.liveset.recovery.regions.VmNote;
+import dev.liveset.recovery.settings.FirstTable;
 import dev.liveset.recovery.settings.Protect;
 import java.nio.charset.StandardCharsets;
 
@@ -112,6 +113,7 @@ final class TableEditor {
             return Refusal.TOO_FEW_HOSTS.of(hosts, hosts - 1, target);
         }
         table.tolerate(target);
+        table.setPoolAttributes(FirstTable.withoutNote(table.poolAttributes()));
         return null;
     }
 
