@@ -17,7 +17,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -55,7 +54,7 @@ final class Connection {
     private final ThreadPoolExecutor wire = DaemonThreads.growing("liveset-client-transport");
 
     private final Semaphore freeWires = new Semaphore(8 * THREADS);
-    private final Set<Future<?>> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<FutureTask<?>> underWay = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
     Connection(PoolClient.Transport transport) {

@@ -756,6 +756,11 @@ public final class Member implements Pool, AutoCloseable {
          * @param hosts each as for {@link #self(String)}
          */
         public Builder createIfMissing(String poolName, List<String> hosts) {
+            return createIfMissing(poolName, hosts, TimingPresets.balanced());
+        }
+
+        /** Like {@link #createIfMissing(String, List)}, with other timings. */
+        public Builder createIfMissing(String poolName, List<String> hosts, Timings timings) {
             List<HostAddress> all = hosts.stream().map(HostAddress::parse).toList();
             if (all.isEmpty()
                     || all.size() > HostSet.MAX_HOSTS
@@ -763,7 +768,10 @@ public final class Member implements Pool, AutoCloseable {
                 throw new IllegalArgumentException("a pool has 1 to 64 different hosts, not " + hosts);
             }
             newPool = new MemberSettings.NewPool(
-                    Objects.requireNonNull(poolName, "poolName"), TimingPresets.balanced(), USUAL_MAX_VMS, all);
+                    Objects.requireNonNull(poolName, "poolName"),
+                    Objects.requireNonNull(timings, "timings"),
+                    USUAL_MAX_VMS,
+                    all);
             return this;
         }
 

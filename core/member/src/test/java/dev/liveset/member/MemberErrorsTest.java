@@ -63,9 +63,11 @@ class MemberErrorsTest {
                 .vms(new FailingList(), 4096)
                 .join()
                 .join();
+        Journal journal = member.journal(); // It is kept from this call on.
         member.operations().setPool("ha", "yes").join();
         member.operations().add(VM, "db", 64, Map.of()).join();
         assertEquals(CommandResult.OK, member.operations().start(VM).done().join());
+        until(() -> journal.after(0).stream().anyMatch(event -> event.type() == JournalEvent.Type.VM_STARTED));
     }
 
     @AfterEach

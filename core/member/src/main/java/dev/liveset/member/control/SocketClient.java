@@ -12,10 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** Sends one request to a {@link SocketServer}. */
 public final class SocketClient {
     private static final int MAX_REPLY_BYTES = 256 << 20;
+    private static final long RETRY_NANOS = 10_000_000;
 
     /** No server has accepted the connection, so the request has no effect. */
     public static final class NotSent extends IOException {
@@ -37,8 +39,27 @@ public final class SocketClient {
         try (SocketChannel probe = connect(directory)) {
             return probe.isOpen();
         } catch (IOException e) {
-            // The queue of a frozen server fills up.
-            return String.valueOf(e.getMessage()).contains("temporarily unavailable");
+            return isQueueFull(e);
+        }
+    }
+
+    /** The server's queue of connections fills up while it is frozen, and for a moment if many clients come at once. */
+    private static boolean isQueueFull(IOException e) {
+        return String.valueOf(e.getMessage()).contains("temporarily unavailable");
+    }
+
+    private static SocketChannel connect(Path directory, long deadlineNanos) throws IOException {
+        while (true) {
+            try {
+                return connect(directory);
+            } catch (NotSent e) {
+                if (!isQueueFull(e)
+                        || System.nanoTime() - deadlineNanos > 0
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
         }
     }
 
@@ -60,7 +81,7 @@ public final class SocketClient {
     /** Returns all that the server has sent when it closes the connection. An interrupt ends the wait too. */
     public static String ask(Path directory, String request, Duration limit) throws IOException {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
-        try (SocketChannel server = connect(directory);
+        try (SocketChannel server = connect(directory, deadlineNanos);
                 Selector selector = Selector.open()) {
             SelectionKey key = server.register(selector, SelectionKey.OP_WRITE);
             ByteBuffer bytes = StandardCharsets.UTF_8.encode(request + "\n");

@@ -108,7 +108,7 @@ public final class FaultPrices {
         return switch (action.verb()) {
             case SLOW_STORAGE -> schedule.settings().diskLatency().toNanos() * StorageLink.SLOWDOWN;
             // A request has several I/Os, and a random one can take several times the mean.
-            case STORAGE_LATENCY, RANDOM_LATENCY -> 10 * action.number() * 1_000_000L;
+            case STORAGE_LATENCY, RANDOM_LATENCY -> action.number() * 10_000_000L;
             default -> 0;
         };
     }

@@ -3,7 +3,6 @@ package dev.liveset.sim.pairs;
 import dev.liveset.VmId;
 import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
-import dev.liveset.member.JournalEvent.Type;
 import dev.liveset.member.Member;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
@@ -40,9 +39,12 @@ final class Accounts extends Checker {
 
     private static final long AGAIN_NANOS = 4 * Pace.SECOND;
 
-    private static final Set<Type> UP = EnumSet.of(Type.VM_STARTED, Type.VM_MIGRATED, Type.VM_RESTARTED);
-    private static final Set<Type> VM_STATES = EnumSet.range(Type.VM_ADDED, Type.VM_REMOVED);
-    private static final Set<Type> HOST_STATES = EnumSet.range(Type.HOST_ADDED, Type.HOST_REMOVED);
+    private static final Set<JournalEvent.Type> UP =
+            EnumSet.of(JournalEvent.Type.VM_STARTED, JournalEvent.Type.VM_MIGRATED, JournalEvent.Type.VM_RESTARTED);
+    private static final Set<JournalEvent.Type> VM_STATES =
+            EnumSet.range(JournalEvent.Type.VM_ADDED, JournalEvent.Type.VM_REMOVED);
+    private static final Set<JournalEvent.Type> HOST_STATES =
+            EnumSet.range(JournalEvent.Type.HOST_ADDED, JournalEvent.Type.HOST_REMOVED);
 
     /** These can be true of a pool in which everything works. */
     private static final Set<Problem.Code> LAYOUT = EnumSet.of(
@@ -121,13 +123,14 @@ final class Accounts extends Checker {
             if (lies.isEmpty() || overdue.isPresent() || pool.claims().violation() != null) {
                 return overdue;
             }
-            await.test(() -> false, AGAIN_NANOS);
+            boolean unused = await.test(() -> false, AGAIN_NANOS);
         }
     }
 
     private static Optional<JournalEvent> difference(List<JournalEvent> one, List<JournalEvent> other) {
         return Stream.concat(one.stream(), other.stream())
-                .filter(event -> event.type() != Type.GAP && !(one.contains(event) && other.contains(event)))
+                .filter(event ->
+                        event.type() != JournalEvent.Type.GAP && !(one.contains(event) && other.contains(event)))
                 .findFirst();
     }
 
@@ -188,8 +191,8 @@ final class Accounts extends Checker {
         private void checkPast(VmView vm) {
             long moved = moves.getOrDefault(vm.id(), 0);
             long started = starts.getOrDefault(vm.id(), 0);
-            long migrations = count(Type.VM_MIGRATED, vm.id());
-            long restarts = count(Type.VM_RESTARTED, vm.id());
+            long migrations = count(JournalEvent.Type.VM_MIGRATED, vm.id());
+            long restarts = count(JournalEvent.Type.VM_RESTARTED, vm.id());
             boolean isTrue = pool.otherHands().movesLive()
                     ? migrations <= moved && restarts <= started
                     : migrations + restarts <= started;
@@ -200,13 +203,13 @@ final class Accounts extends Checker {
         }
 
         private void checkPast(SimHost host) {
-            long failures = count(Type.HOST_FAILED, id(host));
+            long failures = count(JournalEvent.Type.HOST_FAILED, id(host));
             require(
                     failures <= ends.getOrDefault(id(host), 0),
                     "its journal has " + failures + " failures of " + host.name() + ", more than it had");
         }
 
-        private long count(Type type, UUID subject) {
+        private long count(JournalEvent.Type type, UUID subject) {
             return history.stream()
                     .filter(event -> event.type() == type && isAbout(event, subject))
                     .count();
@@ -216,7 +219,7 @@ final class Accounts extends Checker {
             return event.vm().or(event::host).equals(Optional.of(subject));
         }
 
-        private Optional<JournalEvent> last(Set<Type> types, UUID subject) {
+        private Optional<JournalEvent> last(Set<JournalEvent.Type> types, UUID subject) {
             return history.stream()
                     .filter(event -> types.contains(event.type()) && isAbout(event, subject))
                     .reduce((earlier, later) -> later);
@@ -229,9 +232,9 @@ final class Accounts extends Checker {
 
         private void checkHost(SimHost host, HostView shown, boolean isHealed) {
             require(shown.isLive() == host.isOnline(), "its view has " + shown);
-            Optional<Type> last = last(HOST_STATES, id(host)).map(JournalEvent::type);
+            Optional<JournalEvent.Type> last = last(HOST_STATES, id(host)).map(JournalEvent::type);
             require(
-                    !hasJournal(isHealed) || last.equals(Optional.of(Type.HOST_JOINED)) == host.isOnline(),
+                    !hasJournal(isHealed) || last.equals(Optional.of(JournalEvent.Type.HOST_JOINED)) == host.isOnline(),
                     "its journal's last word on " + host.name() + " is " + last.orElse(null));
             boolean isShown =
                     view.problems().stream().anyMatch(problem -> problem.host().equals(Optional.of(id(host))));

@@ -1,12 +1,14 @@
 package org.example.stack.demo;
 
 import dev.liveset.HostId;
+import dev.liveset.TimingPresets;
 import dev.liveset.io.KeeperConfig;
 import dev.liveset.io.KeeperWatchdog;
 import dev.liveset.io.ProcessGroup;
 import dev.liveset.member.Member;
 import dev.liveset.recovery.VmSpec;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Scanner;
 import java.util.Set;
@@ -41,7 +43,7 @@ public final class DemoHost {
                 .toList();
         Member member = Member.builder()
                 .statefile(shared.resolve("statefile").toString())
-                .createIfMissing("demo", hosts)
+                .createIfMissing("demo", hosts, TimingPresets.from(Duration.ofSeconds(3)))
                 .self(hosts.get(self - 1))
                 .directory(shared.resolve("h" + self))
                 .watchdog(() -> KeeperWatchdog.start(KeeperConfig.guarding(machine), shared.resolve("keeper" + self)))
