@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.LivesetException;
 import dev.liveset.TimingPresets;
 import dev.liveset.member.HostView;
-import dev.liveset.member.JournalEvent.Type;
+import dev.liveset.member.JournalEvent;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.observer.Fate;
@@ -71,7 +71,7 @@ class SuspensionTest {
 
     private void assertAllBack(String... resumed) {
         Stream.of(resumed).forEach(host -> pool.play("power-on " + host));
-        pool.run(Duration.ofSeconds(120)).play("expect-online all", "expect-died none");
+        pool.run(Duration.ofMinutes(2)).play("expect-online all", "expect-died none");
         vms.forEach((host, vm) -> {
             assertEquals(Set.of(vm), pool.host(host).runningVms());
             assertEquals(Fate.Kind.ALIVE, fate(host));
@@ -83,7 +83,11 @@ class SuspensionTest {
         assertEquals(
                 List.of(),
                 pool.journal().history().stream()
-                        .filter(event -> Set.of(Type.HOST_FAILED, Type.VM_LOST, Type.VM_DOWN, Type.VM_STOPPED)
+                        .filter(event -> Set.of(
+                                        JournalEvent.Type.HOST_FAILED,
+                                        JournalEvent.Type.VM_LOST,
+                                        JournalEvent.Type.VM_DOWN,
+                                        JournalEvent.Type.VM_STOPPED)
                                 .contains(event.type()))
                         .toList());
     }

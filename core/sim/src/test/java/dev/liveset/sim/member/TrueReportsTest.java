@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.member.JournalEvent;
-import dev.liveset.member.JournalEvent.Type;
 import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
 import dev.liveset.recovery.VmRecord;
@@ -22,9 +21,9 @@ import org.junit.jupiter.api.Test;
 
 /** The view, the journal and the metrics say only what is so. The matrix checks the same for every pair. */
 class TrueReportsTest extends SmallPool {
-    private List<Type> story(UUID vm) {
+    private List<JournalEvent.Type> story(UUID vm) {
         return pool.member("h2").journal().history(vm).stream()
-                .filter(event -> event instanceof JournalEvent.VmEvent && event.type() != Type.VM_NOTICE)
+                .filter(event -> event instanceof JournalEvent.VmEvent && event.type() != JournalEvent.Type.VM_NOTICE)
                 .map(JournalEvent::type)
                 .toList();
     }
@@ -58,11 +57,11 @@ class TrueReportsTest extends SmallPool {
         done(stop);
         pass(5);
         assertEquals("h1", hostOf(DB));
-        assertFalse(story(DB).contains(Type.VM_MIGRATED), story(DB)::toString);
+        assertFalse(story(DB).contains(JournalEvent.Type.VM_MIGRATED), story(DB)::toString);
 
         done(operations().migrate(DB, id("h2")).done());
         pass(5);
-        assertEquals(Type.VM_MIGRATED, story(DB).get(story(DB).size() - 1));
+        assertEquals(JournalEvent.Type.VM_MIGRATED, story(DB).get(story(DB).size() - 1));
     }
 
     @Test
@@ -74,7 +73,13 @@ class TrueReportsTest extends SmallPool {
         done(operations().start(DB).done());
         pass(5);
 
-        assertEquals(List.of(Type.VM_ADDED, Type.VM_STARTED, Type.VM_LOST, Type.VM_STARTED), story(DB));
+        assertEquals(
+                List.of(
+                        JournalEvent.Type.VM_ADDED,
+                        JournalEvent.Type.VM_STARTED,
+                        JournalEvent.Type.VM_LOST,
+                        JournalEvent.Type.VM_STARTED),
+                story(DB));
         assertEquals(List.of(), pool.member("h2").journal().failovers().get(0).restarted());
     }
 
@@ -93,7 +98,7 @@ class TrueReportsTest extends SmallPool {
         assertEquals(
                 List.of(),
                 pool.journal().history(DB).stream()
-                        .filter(event -> event.type() == Type.PROBLEM_ENDED)
+                        .filter(event -> event.type() == JournalEvent.Type.PROBLEM_ENDED)
                         .toList());
     }
 
