@@ -35,7 +35,7 @@ class LabIT {
     void shouldNoticeAVmThatIsStartedTwiceBehindItsBack() throws Exception {
         Path state = directory.resolve("lab");
         try (ToolProcess lab = ToolProcess.start("lab", "--steps", "1", "--state-dir", state.toString())) {
-            lab.awaitLine(line -> line.contains("ok: Minion 1 runs on lab1"), 60);
+            lab.awaitLine(line -> line.contains("ok: Minion 1 is down"), 60);
             ShellVm twin = ShellVm.start(onlyDisk(state), "twin", "elsewhere", directory.resolve("halt"));
             int exit = lab.awaitExit(60); // the twin runs to the end, so it meets all of the next life of Minion 1
             twin.kill();
