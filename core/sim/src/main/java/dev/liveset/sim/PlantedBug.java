@@ -356,7 +356,7 @@ public enum PlantedBug {
      */
     LAST_WORDS_READ_FIRST(edit(
             "runtime/disk/StatefileWork",
-            "if (hasTimeForWishes && !ending && requests.isEmpty()) {",
+            "if (!ending && readsSinceWish >= (requests.isEmpty() ? 1 : READS_PER_WISH)) {",
             "if (!ending) {")),
     /**
      * The master accepts a new VM even though the statefile has no room to record it. The master should refuse the VM.

@@ -13,11 +13,17 @@ public final class PacketLoss {
     /** One or two gaps are an outage or chance, not a lossy link. */
     private static final int GAPS = 3;
 
+    /** A link has been repaired once its run of packets times its loss in percent reaches this, which chance hardly does. */
+    private static final int UNLIKELY_RUN = 900;
+
+    private static final int SHORTEST_RUN = 20;
+
     private final long[] incarnation = new long[HostSet.MAX_HOSTS];
     private final long[] newest = new long[HostSet.MAX_HOSTS];
     private final long[] sent = new long[HostSet.MAX_HOSTS];
     private final int[] arrived = new int[HostSet.MAX_HOSTS];
     private final int[] gaps = new int[HostSet.MAX_HOSTS];
+    private final int[] inARow = new int[HostSet.MAX_HOSTS];
     private final AtomicIntegerArray percent = new AtomicIntegerArray(HostSet.MAX_HOSTS);
 
     /** Records a heartbeat. One that comes twice, or after a later one, is ignored, as the agent ignores it. */
@@ -32,7 +38,10 @@ public final class PacketLoss {
             sent[host] += step;
             arrived[host]++;
             gaps[host] += step > 1 ? 1 : 0;
-            if (sent[host] >= BATCH) {
+            inARow[host] = step > 1 ? 1 : Math.min(BATCH, inARow[host] + 1);
+            if (inARow[host] >= SHORTEST_RUN && inARow[host] * percent.get(host) >= UNLIKELY_RUN) {
+                endBatch(host, 0);
+            } else if (sent[host] >= BATCH) {
                 // A link that was lossy stays so until a whole batch arrives.
                 boolean isLossy = gaps[host] >= GAPS || percent.get(host) > 0;
                 endBatch(host, isLossy ? (int) (100 - 100L * arrived[host] / sent[host]) : 0);

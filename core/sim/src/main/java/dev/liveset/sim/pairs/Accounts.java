@@ -32,8 +32,8 @@ final class Accounts extends Checker {
     /** The journal raises and ends a problem only after several scans. */
     private static final long LAG_NANOS = 40 * Pace.SECOND;
 
-    /** A loss rate or a usual write time is measured over a few hundred heartbeats or writes, and falls no sooner. */
-    private static final long MEASUREMENT_NANOS = 10 * 60 * Pace.SECOND;
+    /** A loss rate or a usual write time is a measurement. A slight loss takes two hundred heartbeats to end. */
+    private static final long MEASUREMENT_NANOS = 150 * Pace.SECOND;
 
     private static final Set<Problem.Code> MEASURED = EnumSet.of(Problem.Code.PACKETS_LOST, Problem.Code.STORAGE_SLOW);
 
