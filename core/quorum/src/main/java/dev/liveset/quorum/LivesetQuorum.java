@@ -32,8 +32,10 @@ public interface LivesetQuorum extends QuorumInput, QuorumView {
      * function, and it merges the views and applies the survival rules with the code that a running host uses.
      *
      * <p>It describes one round of fault handling: all hosts were members, none has an advisor or a witness, and all of
-     * the fault was noticed at once. A running pool may notice the parts of a combined fault in separate rounds, and a
-     * watchdog may reset a host before its policy is asked. The simulator covers both.
+     * the fault was noticed at once. A running pool may notice the parts of a combined fault in separate rounds, a
+     * watchdog may reset a host before its policy is asked, and a host that has fenced itself already is in no domain.
+     * The majority policy later resets a member without the statefile that blocks the pool, such as the master. The
+     * simulator covers all of this.
      *
      * @param connectivity what still works after the fault
      * @param host the index of the host that decides

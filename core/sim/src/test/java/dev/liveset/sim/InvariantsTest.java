@@ -16,7 +16,7 @@ class InvariantsTest {
     @ParameterizedTest
     @CsvSource({
         "CLAIM_AFTER_START, 2, 1, a claim before a start",
-        "LOWER_EPOCH_ACCEPTED, 3, 113, a permit of the promised epoch",
+        "LOWER_EPOCH_ACCEPTED, 3, 408, a permit of the promised epoch",
         "FED_BEFORE_SUCCESS, 2, 1, no deadline beyond its evidence"
     })
     void shouldStopTheAgent(PlantedBug bug, int hosts, long first, String invariant) {

@@ -35,7 +35,7 @@ class PlantedBugTest {
                 Arguments.of(PlantedBug.FED_BEFORE_SUCCESS, 2, 1, 20, "FedByWrites"),
                 Arguments.of(PlantedBug.GRANT_GIVEN_TWICE, 3, 1, 20, "OneMaster"),
                 Arguments.of(PlantedBug.CLAIM_AFTER_START, 2, 1, 10, "ClaimBeforeStart"),
-                Arguments.of(PlantedBug.LOWER_EPOCH_ACCEPTED, 3, 113, 20, "ClaimBeforeStart"),
+                Arguments.of(PlantedBug.LOWER_EPOCH_ACCEPTED, 3, 408, 20, "ClaimBeforeStart"),
                 Arguments.of(PlantedBug.ASSIGNED_BEFORE_ALL_PROMISED, 2, 12, 20, "AssignedAfterPromises"),
                 Arguments.of(PlantedBug.ANSWER_NOT_AWAITED, 2, 1, 20, "VmsRun"),
                 Arguments.of(PlantedBug.TIMED_OUT_START_GIVEN_AWAY, 2, 60, 80, "ClaimBeforeStart"),
