@@ -11,10 +11,10 @@ import java.util.List;
 final class VmLauncher {
     /**
      * Resets the OOM score and a negative nice value, which a VM would inherit from this process. The real-time priority of
-     * the agent's thread is not inherited.
+     * the agent's thread is not inherited. A minimal system may lack {@code nice}.
      */
     private static final String ORDINARY =
-            "echo 0 2>/dev/null >/proc/self/oom_score_adj; n=$(nice); exec nice -n $((n < 0 ? -n : 0)) ";
+            "echo 0 2>/dev/null >/proc/self/oom_score_adj; n=$(nice 2>/dev/null); lower=; [ \"${n:-0}\" -lt 0 ] && lower=\"nice -n ${n#-}\"; exec $lower ";
 
     private final String prefix;
 
