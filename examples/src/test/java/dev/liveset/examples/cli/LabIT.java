@@ -40,7 +40,10 @@ class LabIT {
             int exit = lab.awaitExit(60); // the twin runs to the end, so it meets all of the next life of Minion 1
             twin.kill();
             assertEquals(1, exit, lab::output);
-            assertTrue(lab.output().contains("ran on lab1 and on elsewhere at once"), lab::output);
+            // The instance that began first is named first.
+            assertTrue(
+                    lab.output().matches("(?s).*ran on (lab1 and on elsewhere|elsewhere and on lab1) at once.*"),
+                    lab::output);
         }
     }
 
