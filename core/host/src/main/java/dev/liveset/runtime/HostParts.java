@@ -63,7 +63,9 @@ final class HostParts {
         boolean hasTable = managesVms();
         CompletableFuture<StartResult> whole = hasTable ? futures.startedWhole(WHOLE_MILLIS) : futures.started();
         CompletableFuture<StartResult> unused = start(ownThread);
-        if (hasTable) {
+        if (hasTable && resumes) {
+            unused = futures.started().whenComplete((result, failure) -> PlannerWarmUp.begin()); // The watchdog first.
+        } else if (hasTable) {
             PlannerWarmUp.begin();
         }
         return whole;

@@ -27,42 +27,39 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
         boolean mayGoOn = spec.pool().mode() == PoolConfig.Mode.STRICT; // xhad cannot handle a resume
         LifeNote former = mayGoOn ? ResumeNotes.read(files, spec.pool(), bootId) : null;
         long process = former == null ? 0 : former.incarnation + former.successions;
-        IncarnationFile.Start start;
+        machine.resumeNotes().noteReach(spec.bootId() == null && endsEveryVm(spec, files));
         if (former != null
                 && former.mayGoOn(self, spec.clock().getAsLong())
                 && incarnations.isLast(process, bootId)
                 && takeUp(spec, files, former)) {
-            start = incarnations.goOn(former.incarnation, process + 1, bootId);
-        } else {
-            if (!spec.letIn() && spec.pool().mode() == PoolConfig.Mode.STRICT) {
-                Quarantine.check(files, self, spec.pool().idsOf(spec.pool().allHosts()), machine.wallClockMillis());
-            }
-            if (former != null && former.mayBeDisarmed(self) && takeUp(spec, files, former)) {
-                spec.watchdog().disarm();
-            } else if (former != null
-                    && former.awaitsReset(self, spec.clock().getAsLong())
-                    && endsEveryVm(spec, files)) {
-                // The other hosts would treat a new incarnation as proof of a reset that has not happened. The manifest
-                // may not show the watchdog as armed yet, so the resume record decides.
-                throw new LivesetException(
-                        LivesetException.Code.INVALID_LOCALHOST_STATE,
-                        "The former agent of this host ended with the watchdog armed and the machine has not been reset"
-                                + " since; nobody may feed that watchdog now, so let it reset the machine, or reboot it.");
-            } else if (spec.bootId() == null
-                    && endsOnlyProcesses(spec, files)
-                    && ResumeNotes.deadlineNanos(files, bootId) != 0) {
-                // A new incarnation would overwrite the record by which a later start recognizes the fence.
-                throw new LivesetException(
-                        LivesetException.Code.INVALID_LOCALHOST_STATE,
-                        "The former process of this host ended with the watchdog armed. The host can join when that"
-                                + " watchdog has expired, and the processes that it guarded have exited.");
-            }
-            former = null;
-            start = incarnations.next(machine.wallClockMillis(), bootId);
+            // The record first: if this process dies in between, the next one must not take it for a later agent.
+            machine.resumeNotes().begin(files, spec.pool(), bootId, former.incarnation, former);
+            return new StartOrResume(incarnations.goOn(former.incarnation, process + 1, bootId), former);
         }
-        machine.resumeNotes().noteReach(spec.bootId() == null && endsEveryVm(spec, files));
-        machine.resumeNotes().begin(files, spec.pool(), bootId, start.incarnation(), former);
-        return new StartOrResume(start, former);
+        if (!spec.letIn() && spec.pool().mode() == PoolConfig.Mode.STRICT) {
+            Quarantine.check(files, self, spec.pool().idsOf(spec.pool().allHosts()), machine.wallClockMillis());
+        }
+        if (former != null && former.mayBeDisarmed(self) && takeUp(spec, files, former)) {
+            spec.watchdog().disarm();
+        } else if (former != null && former.awaitsReset(self, spec.clock().getAsLong()) && endsEveryVm(spec, files)) {
+            // The other hosts would treat a new incarnation as proof of a reset that has not happened. The manifest
+            // may not show the watchdog as armed yet, so the resume record decides.
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_LOCALHOST_STATE,
+                    "The former agent of this host ended with the watchdog armed and the machine has not been reset"
+                            + " since; nobody may feed that watchdog now, so let it reset the machine, or reboot it.");
+        } else if (spec.bootId() == null
+                && endsOnlyProcesses(spec, files)
+                && ResumeNotes.deadlineNanos(files, bootId) != 0) {
+            // A new incarnation would overwrite the record by which a later start recognizes the fence.
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_LOCALHOST_STATE,
+                    "The former process of this host ended with the watchdog armed. The host can join when that"
+                            + " watchdog has expired, and the processes that it guarded have exited.");
+        }
+        IncarnationFile.Start start = incarnations.next(machine.wallClockMillis(), bootId);
+        machine.resumeNotes().begin(files, spec.pool(), bootId, start.incarnation(), null);
+        return new StartOrResume(start, null);
     }
 
     /** Predicts, before the start, whether the host will resume with an unchanged configuration. */

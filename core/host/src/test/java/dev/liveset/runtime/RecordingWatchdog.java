@@ -10,6 +10,7 @@ final class RecordingWatchdog implements Watchdog {
     volatile boolean closed;
 
     final List<String> told = new CopyOnWriteArrayList<>();
+    boolean isLeftRunning;
     boolean works = true;
     boolean tellsItsEnd = true;
 
@@ -22,10 +23,9 @@ final class RecordingWatchdog implements Watchdog {
         return timeoutNanos;
     }
 
-    /** No test starts a second agent with it, but a host agrees to a change only if its watchdog knows this call. */
     @Override
     public boolean takeUp() {
-        return false;
+        return isLeftRunning;
     }
 
     @Override
