@@ -64,6 +64,10 @@ final class JoinMailbox {
         return true;
     }
 
+    boolean hasRequests() throws IOException {
+        return list().stream().anyMatch(file -> file.endsWith(REQUEST));
+    }
+
     void answerAll(UnaryOperator<String> answer) throws IOException {
         for (String file : list()) {
             if (file.endsWith(REQUEST) && Files.isRegularFile(directory.resolve(file))) {

@@ -39,15 +39,27 @@ final class JoinService {
         }
     }
 
+    /** The look is repeated if it hangs, as on a mount that was replaced. */
     private void look() {
+        if (member.master().isEmpty()) {
+            watch();
+            return;
+        }
+        var unused = world.read(() -> new Tasks(world).call(mailbox::hasRequests))
+                .thenAccept(hasRequests -> {
+                    if (hasRequests) {
+                        answerAll();
+                    }
+                })
+                .whenComplete((any, failure) -> watch());
+    }
+
+    private void answerAll() {
         try {
-            if (member.master().isPresent()) {
-                mailbox.answerAll(this::answer);
-            }
+            mailbox.answerAll(this::answer);
         } catch (IOException | UncheckedIOException e) {
             // The next look tries again, and the machine reports a request that stays unanswered.
         }
-        watch();
     }
 
     private String answer(String text) {
