@@ -68,9 +68,7 @@ public final class PageServer implements AutoCloseable {
      * @param tokenFile the file that holds the token; created if it does not exist
      */
     public static PageServer start(int port, PageSource pool, Path tokenFile) throws IOException {
-        if (port < 0 || port > 65535) {
-            throw invalid("The page's port " + port + " is invalid; give 1 to 65535, or 0 for a free one.");
-        }
+        checkPort(port);
         PageToken token = PageToken.in(tokenFile);
         HttpServer server;
         try {
@@ -86,6 +84,13 @@ public final class PageServer implements AutoCloseable {
         server.createContext("/", page::handle);
         server.start();
         return page;
+    }
+
+    /** Throws {@link LivesetException} unless the number is a port, or 0. */
+    public static void checkPort(int port) {
+        if (port < 0 || port > 65535) {
+            throw invalid("The page's port " + port + " is invalid; give 1 to 65535, or 0 for a free one.");
+        }
     }
 
     public int port() {

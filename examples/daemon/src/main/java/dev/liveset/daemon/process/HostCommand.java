@@ -19,6 +19,7 @@ import dev.liveset.daemon.output.Message;
 import dev.liveset.daemon.output.MessageOutput;
 import dev.liveset.daemon.output.OutputQueue;
 import dev.liveset.daemon.output.PlainOutput;
+import dev.liveset.daemon.page.PageServer;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.daemon.support.LogOptions;
 import dev.liveset.daemon.vms.LibvirtOptions;
@@ -312,6 +313,9 @@ public final class HostCommand implements Callable<Integer> {
                     "The options about a watchdog's proof need --watchdog, for example --watchdog /dev/watchdog.");
         }
         libvirt.check();
+        if (page != null) {
+            PageServer.checkPort(page);
+        }
         if (libvirt.given() && vmProgram != null) {
             throw new LivesetException(
                     Code.INVALID_CONFIG, "VMs are run either by a program or by libvirt: --vm-program or --domains.");
@@ -373,9 +377,6 @@ public final class HostCommand implements Callable<Integer> {
                             .checkTakeover();
                     WarmUp.run();
                 });
-        if (!tookOver && !inLab) {
-            WarmUp.forFailover();
-        }
         if (tookOver) {
             System.err.println("This process has taken over "
                     + current.host(current.indexOf(options.self())).name() + "; the previous one has ended.");

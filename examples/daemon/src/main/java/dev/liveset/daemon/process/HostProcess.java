@@ -34,7 +34,7 @@ final class HostProcess implements MemberHooks {
     private final Function<PoolConfig, HostOutput> outputs;
     private final CompletableFuture<Member> member = new CompletableFuture<>();
 
-    private volatile boolean hasWarnedOfKey;
+    private volatile boolean hasJoined;
     private Preparation preparation;
     private HostRun.Options options;
     /** Null until the pool's configuration is known. */
@@ -174,10 +174,13 @@ final class HostProcess implements MemberHooks {
 
     @Override
     public void joined(LivesetHost joined) {
-        if (!keys.isPresent() && !inLab && !hasWarnedOfKey) {
-            hasWarnedOfKey = true;
-            System.err.println("warning: This pool has no key, so anyone on its network can forge heartbeats and"
-                    + " commands. Set key-file on all hosts.");
+        if (!inLab && !hasJoined) {
+            hasJoined = true;
+            WarmUp.forFailover();
+            if (!keys.isPresent()) {
+                System.err.println("warning: This pool has no key, so anyone on its network can forge heartbeats and"
+                        + " commands. Set key-file on all hosts.");
+            }
         }
         run.joined();
     }

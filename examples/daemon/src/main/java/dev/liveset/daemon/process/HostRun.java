@@ -47,7 +47,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -258,7 +257,7 @@ final class HostRun {
         Signals.onTermination(this::onSignal);
 
         if (options.reporting().page() != null) {
-            page().ifPresent(page -> open.add(page::close));
+            open.add(page());
         }
         isOpen = true;
     }
@@ -323,25 +322,14 @@ final class HostRun {
         }
     }
 
-    /**
-     * Returns empty if the page cannot start while VMs may be running here. Exiting would let the watchdog reset the
-     * machine.
-     */
-    private Optional<PageServer> page() throws IOException {
-        try {
-            PageServer page = PageServer.start(
-                    options.reporting().page(),
-                    pageSource,
-                    options.stateDirectory().resolve("page-token"));
-            System.err.println(page.sentence());
-            return Optional.of(page);
-        } catch (LivesetException e) {
-            if (!isSuccessor) {
-                throw e;
+    private RetriedPage page() throws IOException {
+        Path token = options.stateDirectory().resolve("page-token");
+        return RetriedPage.open(() -> PageServer.start(options.reporting().page(), pageSource, token), failure -> {
+            if (!isSuccessor && !options.retry()) {
+                throw failure;
             }
-            output.warning("The status page is not available. " + e.getMessage());
-            return Optional.empty();
-        }
+            output.warning("The status page is not available yet. " + failure.getMessage());
+        });
     }
 
     void startsAfresh() {

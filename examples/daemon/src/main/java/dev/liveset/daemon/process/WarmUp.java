@@ -14,6 +14,7 @@ import dev.liveset.member.PoolView;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.support.DaemonThreads;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -53,9 +54,21 @@ final class WarmUp {
         load(PACKAGES);
     }
 
-    /** Loads what a host first needs when it becomes master and restarts VMs, so that they do not wait for that. */
-    static void forFailover() throws IOException {
-        load(List.of(PoolTable.class, SearchingPlanner.class, PoolView.class));
+    /**
+     * Loads, in the background, what a host first needs when it becomes master and restarts VMs. Call it after the
+     * join: a process that follows a crash must take the watchdog first.
+     */
+    static void forFailover() {
+        DaemonThreads.startOnce(
+                "warm-up",
+                () -> {
+                    try {
+                        load(List.of(PoolTable.class, SearchingPlanner.class, PoolView.class));
+                    } catch (IOException e) {
+                        // The classes are then loaded when they are needed.
+                    }
+                },
+                null);
     }
 
     private static void load(List<Class<?>> packages) throws IOException {
