@@ -2,8 +2,10 @@ package dev.liveset.daemon.admin;
 
 import dev.liveset.daemon.support.OwnProcess;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -29,6 +31,18 @@ public final class PackagedTool {
                 "-Xmx" + heapMib + "m",
                 "-jar",
                 JAR.toString()));
+    }
+
+    /** Returns the command line of {@code liveset} with the priority and the Java options of the daemon's unit. */
+    public static List<String> asInTheUnit() throws IOException {
+        try (InputStream unit = ClassArchive.class.getResourceAsStream("liveset.service")) {
+            String options = new String(unit.readAllBytes(), StandardCharsets.UTF_8)
+                    .replaceFirst("(?s).*\nExecStart=/usr/bin/env java (.*?) -jar .*", "$1");
+            List<String> command = new ArrayList<>(List.of("nice", "-n", "-20", OwnProcess.java()));
+            command.addAll(List.of(options.split(" ", -1)));
+            command.addAll(List.of("-XX:SharedArchiveFile=" + archive(), "-jar", JAR.toString()));
+            return command;
+        }
     }
 
     /** Returns the class archive, which is valid only for {@link #JAR}. */

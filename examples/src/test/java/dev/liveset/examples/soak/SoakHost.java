@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,8 +19,8 @@ final class SoakHost {
     private static final int LOG_LINES = 40;
 
     final String name;
+    final Path directory;
     private final Path config;
-    private final Path directory;
     private final Path log;
     /** What the daemons have started. A keeper outlives its daemon, and works in another directory. */
     private final Set<ProcessHandle> children = new HashSet<>();
@@ -34,7 +35,11 @@ final class SoakHost {
     }
 
     static ProcessBuilder liveset(String... arguments) {
-        List<String> command = PackagedTool.command(128);
+        return liveset(PackagedTool.command(128), arguments);
+    }
+
+    private static ProcessBuilder liveset(List<String> tool, String... arguments) {
+        List<String> command = new ArrayList<>(tool);
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)
                 .redirectInput(Path.of("/dev/null").toFile())
@@ -43,9 +48,24 @@ final class SoakHost {
 
     /** Starts a daemon. If one runs already, the new one takes over from it. Returns the new one's process id. */
     long startDaemon() throws IOException {
+        return startDaemon(PackagedTool.command(128));
+    }
+
+    /** @param tool the command line of {@code liveset} */
+    long startDaemon(List<String> tool) throws IOException {
         note("a daemon starts");
         rememberChildren();
-        daemon = liveset("host", "--config", config.toString(), "--name", name, "--state-dir", ".", "--run-dir", "run")
+        daemon = liveset(
+                        tool,
+                        "host",
+                        "--config",
+                        config.toString(),
+                        "--name",
+                        name,
+                        "--state-dir",
+                        ".",
+                        "--run-dir",
+                        "run")
                 .directory(directory.toFile())
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();

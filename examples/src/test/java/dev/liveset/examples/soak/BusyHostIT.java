@@ -1,0 +1,114 @@
+package dev.liveset.examples.soak;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.daemon.admin.PackagedTool;
+import dev.liveset.daemon.commands.Handover;
+import dev.liveset.member.HostView;
+import dev.liveset.member.PoolClient;
+import dev.liveset.recovery.VmSpec;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Restarts and kills a daemon beside six busy loops for each processor. It needs root for the unit's priority, and the
+ * whole machine, so it runs only with {@code -Dliveset.busy.rounds=20}.
+ */
+@Tag("slow")
+@Timeout(value = 1, unit = TimeUnit.HOURS)
+@EnabledIfSystemProperty(named = "liveset.busy.rounds", matches = "[0-9]+")
+class BusyHostIT {
+    private static final int ROUNDS = Integer.getInteger("liveset.busy.rounds", 0);
+
+    /** The unit's {@code RestartSec}. */
+    private static final long RESTART_MILLIS = 200;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    private final List<Process> loops = new ArrayList<>();
+    private ShippedPool pool;
+    private SoakHost beta;
+
+    @BeforeEach
+    void startThePool() throws Exception {
+        pool = new ShippedPool(directory, 21998);
+        pool.start();
+        beta = pool.hosts.get(1);
+        try (PoolClient client = pool.client()) {
+            UUID vm = new UUID(1, 1);
+            UUID host = client.view().get().host(beta.name).orElseThrow().id();
+            client.operations()
+                    .protect(VmSpec.builder(vm, "db").memoryMib(128).build())
+                    .get()
+                    .orThrow();
+            client.operations().start(vm, host).done().get().orThrow();
+        }
+        while (loops.size() < 6 * Runtime.getRuntime().availableProcessors()) {
+            loops.add(new ProcessBuilder("sh", "-c", "while :; do :; done").start());
+        }
+    }
+
+    @AfterEach
+    void end() throws IOException {
+        loops.forEach(Process::destroyForcibly);
+        pool.close();
+    }
+
+    @Test
+    void shouldResetNoHost() throws Exception {
+        Random random = new Random(1);
+        for (int round = 1; round <= ROUNDS; round++) {
+            takeOver("a planned restart");
+            crash();
+            if (round % 2 == 0) {
+                beta.startDaemon(PackagedTool.asInTheUnit());
+                assertFalse(beta.daemon().waitFor(random.nextInt(2_000), TimeUnit.MILLISECONDS));
+                crash();
+            }
+            takeOver(round % 2 == 0 ? "two crashes" : "a crash");
+        }
+        // A deadline that the last takeover has missed would pass now.
+        assertFalse(beta.daemon().waitFor(20, TimeUnit.SECONDS));
+        assertEquals(List.of("db on beta"), pool.starts());
+    }
+
+    private void crash() throws Exception {
+        beta.crashDaemon();
+        assertFalse(pool.first().daemon().waitFor(RESTART_MILLIS, TimeUnit.MILLISECONDS));
+    }
+
+    private void takeOver(String occasion) throws Exception {
+        Instant begun = Instant.now();
+        String pid = Long.toString(beta.startDaemon(PackagedTool.asInTheUnit()));
+        while (!beta.ask("host process").text().equals(pid)) {
+            assertFalse(beta.daemon().waitFor(100, TimeUnit.MILLISECONDS), beta.endOfLog());
+        }
+        assertEquals(0, beta.ask("host " + Handover.AWAIT).code());
+        System.out.println("After " + occasion + ", the new process was online in "
+                + Duration.between(begun, Instant.now()).toMillis() + " ms");
+        pool.await("beta is online", view -> view.host(beta.name).orElseThrow().state() == HostView.State.ONLINE);
+        while (beta.ask("host " + Handover.CHECK).code() != 0) {
+            pool.pause();
+        }
+        assertTrue(beta.daemon().isAlive(), beta.endOfLog());
+        assertEquals(List.of("db on beta"), pool.starts(), occasion);
+    }
+}
