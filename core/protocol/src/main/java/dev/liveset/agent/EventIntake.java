@@ -126,7 +126,8 @@ final class EventIntake implements Event.Taker {
     private void takeGlobal(StatefileSnapshot snapshot) {
         if (snapshot.globalStatus == SectionStatus.VALID) {
             int self = parts.config.self();
-            global.onRead(snapshot.global, quorum.online(), self, quorum.master() == self, parts.effects);
+            boolean namesItself = quorum.master() == self && !statefile.isNeededForFailover(nowNanos);
+            global.onRead(snapshot.global, quorum.online(), self, namesItself, parts.effects);
             if (lifecycle.is(AgentState.READING)) {
                 reason = startup.firstRead(nowNanos, snapshot);
             }
@@ -152,6 +153,7 @@ final class EventIntake implements Event.Taker {
     @Override
     public void take(Event.SectionWritten written) {
         statefile.onWritten(written.ok);
+        statefile.onWriteTook(nowNanos - written.beganNanos);
         parts.proof.manifest.onSectionWritten(written.ok);
         if (written.ok) {
             parts.lease.written(written.beganNanos);
@@ -162,15 +164,22 @@ final class EventIntake implements Event.Taker {
         }
     }
 
+    private void onRequestDone() {
+        statefile.onRequestDone();
+        if (statefile.slowIoNanos() > 0) {
+            parts.outages.onCycleDeferred(nowNanos);
+        }
+    }
+
     @Override
     public void take(Event.GlobalWritten written) {
-        statefile.onRequestDone();
+        onRequestDone();
         global.onWritten();
     }
 
     @Override
     public void take(Event.RegionRead read) {
-        statefile.onRequestDone();
+        onRequestDone();
         if (read.kind() == RegionKind.MANIFEST) {
             if (!parts.fates.onManifest(nowNanos, read)) {
                 recovery.onManifest(read.host(), read.beganNanos(), read.status(), read.manifest());
@@ -182,7 +191,7 @@ final class EventIntake implements Event.Taker {
 
     @Override
     public void take(Event.RegionWritten written) {
-        statefile.onRequestDone();
+        onRequestDone();
         if (written.kind() == RegionKind.MANIFEST) {
             if (!parts.proof.manifest.onWritten(written.ok())) {
                 parts.invariants.onManifestWritten(written.sequence(), written.ok());

@@ -76,6 +76,7 @@ final class RecoveryLink implements RecoveryActions, FateActions {
         view.handlesFault = isConnected && quorum.inRound();
         view.watchdogTimeoutMillis = watchdogMillis;
         view.leaves = leaves;
+        view.slowIoNanos = statefile.slowIoNanos();
         view.lockHolder = quorum.master();
         view.withoutStatefile = quorum.withoutStatefile();
         if (view.writing != countedHosts && readsSeen != statefile.reads()

@@ -12,9 +12,10 @@ import java.util.List;
  * all sections, so the read confirms the write. Nothing is written while reads fail. The first successful read is
  * followed by a write and another read.
  *
- * <p>Requests for regions and for the global section run between cycles. If the disk is so slow that cycles run back to
- * back, one request runs between each pair. Only one request is in progress at a time, so a request that hangs stops
- * the loop, and the watchdog is no longer fed.
+ * <p>Requests for regions and for the global section run between cycles, at least one between each pair. On a disk that
+ * exceeds the I/O bound, the cycles would take most of its time, so requests may put the next cycle off until T2/2 after
+ * the last. Only one request is in progress at a time, so a request that hangs stops the loop, and the watchdog is no
+ * longer fed.
  */
 final class StatefileLoop {
     private enum Stage {
@@ -34,7 +35,17 @@ final class StatefileLoop {
     /** If cycles in hurry mode are this close together, an extra one is not worth its I/O. */
     private static final long SOON_NANOS = 200_000_000L;
 
+    /** A region is read, and then both of its slots are written. */
+    private static final int IOS_OF_A_WRITE = 3;
+
+    /** A new master needs about this many I/Os until the lost master's VMs run. */
+    private static final int IOS_OF_A_FAILOVER = 60;
+
     private final long intervalNanos;
+    private final long ioBoundNanos;
+    /** How far apart requests may push two cycles; 0 beside xhad. */
+    private final long longestGapNanos;
+
     private final long acceleratedNanos;
     private final boolean addsCycles;
     private final long seed;
@@ -54,9 +65,14 @@ final class StatefileLoop {
     private long usualNanos;
     private long rushUntilNanos = Long.MIN_VALUE;
     private long reads;
+    /** How long the last section write took, if that was beyond the I/O bound; otherwise 0. */
+    private long slowIoNanos;
 
     StatefileLoop(PoolConfig pool, int self, long incarnation) {
         intervalNanos = pool.paceNanos(Timings::statefileIntervalNanos);
+        ioBoundNanos = pool.timings().ioBoundNanos();
+        longestGapNanos =
+                pool.mode() == PoolConfig.Mode.STRICT ? pool.paceNanos(Timings::statefileTimeoutNanos) / 2 : 0;
         acceleratedNanos = accelerated(pool);
         addsCycles = acceleratedNanos > SOON_NANOS && pool.mode() == PoolConfig.Mode.STRICT;
         this.seed = incarnation * 0x9E3779B97F4A7C15L + self;
@@ -108,6 +124,19 @@ final class StatefileLoop {
         stage = Stage.READ_DUE;
     }
 
+    void onWriteTook(long nanos) {
+        slowIoNanos = nanos > ioBoundNanos ? nanos : 0;
+    }
+
+    long slowIoNanos() {
+        return slowIoNanos;
+    }
+
+    /** Whether a write that nothing waits for would delay the failover of a lost master. */
+    boolean isNeededForFailover(long nowNanos) {
+        return slowIoNanos > 0 && nowNanos - IOS_OF_A_FAILOVER * slowIoNanos < rushUntilNanos;
+    }
+
     void onRequestDone() {
         stage = Stage.IDLE;
     }
@@ -132,7 +161,7 @@ final class StatefileLoop {
     }
 
     void beginWhenDue(long nowNanos, boolean accelerate) {
-        boolean idle = stage == Stage.IDLE && (served || requests.isEmpty());
+        boolean idle = stage == Stage.IDLE && (requests.isEmpty() || served && (accelerate || !fitsRequest(nowNanos)));
         boolean rushes = nowNanos < rushUntilNanos && requests.isEmpty();
         if (idle && (isAwaited || nowNanos - cycleNanos >= (rushes ? intervalNanos / RUSH : interval(accelerate)))) {
             isAwaited = false;
@@ -143,6 +172,12 @@ final class StatefileLoop {
             wroteInCycle = false;
             stage = writing && readable ? Stage.WRITE_DUE : Stage.READ_DUE;
         }
+    }
+
+    /** Whether the next request may put off a cycle that is due. */
+    private boolean fitsRequest(long nowNanos) {
+        int ios = requests.element() instanceof Effect.ReadRegion ? 1 : IOS_OF_A_WRITE;
+        return slowIoNanos > 0 && !failed && !isAwaited && nowNanos + ios * slowIoNanos - cycleNanos < longestGapNanos;
     }
 
     /** Whether {@link #advance} would issue the read of a cycle. */

@@ -236,6 +236,29 @@ public class StatefileLoopTest {
     }
 
     @Test
+    void shouldLetRequestsPutOffACycleOfASlowDiskForHalfTheTimeout() {
+        long halfMillis = pool.timings().statefileTimeoutNanos() / MILLI / 2;
+        long ioMillis = pool.timings().ioBoundNanos() / MILLI + 1;
+        show();
+        loop.onWriteTook(ioMillis * MILLI);
+        long began = now;
+        for (int i = 0; i < 100; i++) {
+            loop.request(REGION);
+        }
+        while (asked().equals("region 1")) {
+            now += ioMillis;
+            loop.onRequestDone();
+        }
+        assertTrue(now - began < halfMillis && now - began >= halfMillis - ioMillis, now - began + " ms");
+
+        writtenAndRead();
+        assertEquals("region 1", asked());
+        now += 200;
+        loop.onRequestDone();
+        assertEquals("write", asked(loop, true), "a round cannot wait");
+    }
+
+    @Test
     void shouldLetOneRequestGoBetweenTwoCyclesOfADiskThatIsNeverIdle() {
         show();
         loop.request(REGION);

@@ -42,6 +42,9 @@ public final class RecoveryView {
      */
     public int watchdogTimeoutMillis;
 
+    /** How long this host's last write to the statefile took, if it exceeded the I/O bound; otherwise 0. */
+    public long slowIoNanos;
+
     /** Whether this host is leaving the pool. */
     public boolean leaves;
     /** Whether this host {@link #leaves} with its VMs running. */

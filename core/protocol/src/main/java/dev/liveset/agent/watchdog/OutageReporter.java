@@ -63,6 +63,11 @@ public final class OutageReporter {
         }
     }
 
+    /** Called when a slow disk has answered a request for which the next cycle may have waited. That is no silence. */
+    public void onCycleDeferred(long nowNanos) {
+        readBackNanos = readBackNanos == Sightings.NEVER ? readBackNanos : nowNanos;
+    }
+
     /** Called when this host has read back one of its writes, which started at the given time. */
     void onReadBack(long nowNanos, long beganNanos) {
         note(nowNanos, self, readBackNanos, timings.statefileTimeoutNanos());

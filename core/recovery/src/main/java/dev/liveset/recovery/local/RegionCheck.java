@@ -21,6 +21,11 @@ public final class RegionCheck {
     /** How often to check a pool table that this agent never wrote. Only a failing disk can change it. */
     static final long RESTING_EVERY_NANOS = 600_000_000_000L;
 
+    /** On slow storage, this many I/Os pass between two checks, because a failover waits behind them. */
+    private static final int PAUSE_IOS = 60;
+
+    private static final long LONGEST_PAUSE_NANOS = 300_000_000_000L;
+
     private final RecoverySettings settings;
     private final OwnManifest own;
     private final OwnTable ownTable;
@@ -77,8 +82,9 @@ public final class RegionCheck {
         if (underWay || tableUnderWay) {
             return;
         }
-        if (view.nowNanos - askedNanos < EVERY_NANOS) {
-            wake.at(askedNanos + EVERY_NANOS);
+        long pauseNanos = Math.max(EVERY_NANOS, Math.min(LONGEST_PAUSE_NANOS, PAUSE_IOS * view.slowIoNanos));
+        if (view.nowNanos - askedNanos < pauseNanos) {
+            wake.at(askedNanos + pauseNanos);
         } else if (view.statefileUsable && !own.isWriteUnderWay()) {
             underWay = true;
             askedNanos = view.nowNanos;
@@ -117,7 +123,7 @@ public final class RegionCheck {
             repairedBy = 0;
             if (!tableUnderWay && ownTable.durable() != null) {
                 // A restore rolls back the table too, so it is checked at once.
-                askedNanos -= EVERY_NANOS;
+                askedNanos -= LONGEST_PAUSE_NANOS;
                 tableAskedNanos -= RESTING_EVERY_NANOS;
             }
             return RuleBranch.OWN_MANIFEST_WRITTEN_AGAIN;

@@ -102,8 +102,10 @@ final class EpochAcquisition {
         if (missing == HostSet.EMPTY) {
             return take(actions);
         }
-        if (view.nowNanos - beganNanos < REPORT_AFTER_NANOS) {
-            wake.at(beganNanos + REPORT_AFTER_NANOS);
+        // On slow storage, each host's two regions may each wait for a cycle.
+        long patienceNanos = REPORT_AFTER_NANOS + 6L * settings.hostCount() * view.slowIoNanos;
+        if (view.nowNanos - beganNanos < patienceNanos) {
+            wake.at(beganNanos + patienceNanos);
             return null;
         }
         for (long rest = missing & ~told; rest != 0; rest &= rest - 1) {
