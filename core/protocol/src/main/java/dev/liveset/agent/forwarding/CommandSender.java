@@ -218,7 +218,7 @@ final class CommandSender {
                                 master,
                                 next.order)); // The master is alive, but its release does not know this command.
             } else {
-                send(nowNanos, next);
+                send(nowNanos, next, status);
             }
         }
     }
@@ -272,12 +272,16 @@ final class CommandSender {
         if (removed || nowNanos - passed.heardNanos >= Math.max(SILENCE_NANOS, heartbeatTimeoutNanos + ANSWER_NANOS)) {
             end(passed, unknown("Host " + names.apply(passed.to) + " got the order and does not answer any more"));
         } else if (nowNanos - passed.nextNanos >= 0) {
-            send(nowNanos, passed);
+            send(nowNanos, passed, status);
         }
     }
 
-    private void send(long nowNanos, Passed passed) {
-        passed.nextNanos = nowNanos + passed.pauseNanos;
+    private void send(long nowNanos, Passed passed, PoolStatus status) {
+        // A master that is heard and does not answer is behind a lossy link, where few round trips are complete.
+        boolean isLossy = nowNanos - passed.heardNanos >= ANSWER_NANOS
+                && HostSet.contains(status.hbdomain(), passed.to)
+                && passed.number == onTheirWay.firstKey();
+        passed.nextNanos = nowNanos + (isLossy ? FIRST_REPEAT_NANOS : passed.pauseNanos);
         passed.pauseNanos = Math.min(2 * passed.pauseNanos, passed.isUnderWay ? REPEAT_SLOWLY_NANOS : REPEAT_NANOS);
         network.accept(CommandPacket.of(self, passed.to, incarnation, passed.number, passed.ticket, passed.order));
         passed.mayBeBegun |= !passed.ticket.equals(Ticket.NONE);

@@ -240,6 +240,17 @@ class CommandForwardingTest {
     }
 
     @Test
+    void shouldRepeatOnlyTheOldestCommandOftenWhileAMasterIsHeardAndDoesNotAnswer() {
+        begin(2);
+        sent.clear();
+        for (long now = 2 * SECOND; now < 3 * SECOND; now += CommandSender.FIRST_REPEAT_NANOS) {
+            sender.advance(now, status(0, 1));
+        }
+        assertEquals(100, sent.stream().filter(packet -> packet.number() == 1).count());
+        assertEquals(3, sent.stream().filter(packet -> packet.number() == 2).count());
+    }
+
+    @Test
     void shouldBoundWhatIsOnItsWayAtOnce() {
         List<CommandPacket> begun = begin(CommandSender.WINDOW);
         pass(CommandSender.WINDOW + 1, 30 * SECOND);

@@ -69,7 +69,7 @@ final class DomainEnds {
         this.nanoTime = nanoTime;
     }
 
-    /** @param changes is told of every event that may have changed a domain's definition or disks */
+    /** @param changes gets every event that may have changed a domain's definition or disks */
     Map<Integer, Callback> listeners(Consumer<VmId> changes) {
         Libvirt.Event reboots = (connection, domain) -> onBoot(Domains.id(domain));
         Libvirt.Event disks = (connection, domain) -> changes.accept(Domains.id(domain));

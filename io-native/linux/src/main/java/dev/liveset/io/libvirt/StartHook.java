@@ -61,7 +61,7 @@ final class StartHook {
         }
     }
 
-    /** Replaces the script of another release, once. libvirt reads it anew for each call. */
+    /** Replaces the script of another release, once. libvirt reads it again for each call. */
     void update() throws IOException {
         if (!isCurrent) {
             write();
