@@ -4,6 +4,8 @@ import dev.liveset.member.PoolView;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /** The user of the README's example. It carries out the order that a test puts into /run/order, and prints the result. */
 class Operator {
@@ -16,24 +18,27 @@ class Operator {
     }
 
     static void serve(Member member) {
-        Thread thread = new Thread(() -> {
-            while (true) {
-                String order = "";
-                try {
-                    Thread.sleep(200);
-                    if (Files.exists(ORDER)) {
-                        order = Files.readString(ORDER).strip();
-                        Files.delete(ORDER);
-                        System.out.println("order " + order + " done: " + carryOut(member, order.split(" ")));
-                    }
-                } catch (Exception e) {
-                    System.out.println("order " + order + " failed: " + e);
-                }
-            }
-        });
-        thread.setDaemon(true);
-        thread.start();
+        // The thread is a daemon, so that only the member keeps the JVM alive.
+        Executors.newSingleThreadScheduledExecutor(task -> {
+                    Thread thread = new Thread(task);
+                    thread.setDaemon(true);
+                    return thread;
+                })
+                .scheduleWithFixedDelay(() -> takeOrder(member), 0, 200, TimeUnit.MILLISECONDS);
         System.out.println("the operator listens");
+    }
+
+    private static void takeOrder(Member member) {
+        String order = "";
+        try {
+            if (Files.exists(ORDER)) {
+                order = Files.readString(ORDER).strip();
+                Files.delete(ORDER);
+                System.out.println("order " + order + " done: " + carryOut(member, order.split(" ")));
+            }
+        } catch (Exception e) {
+            System.out.println("order " + order + " failed: " + e);
+        }
     }
 
     private static Object carryOut(Member member, String[] words) throws Exception {

@@ -82,6 +82,8 @@ public final class Demo {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"));
+        // Six JVMs start at once, and verifying the classes that Maven has just built would take a fifth of that time.
+        command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
         command.addAll(List.of("-Djna.tmpdir=" + directory, "-cp", System.getProperty("java.class.path")));
         command.addAll(List.of(DemoHost.class.getName(), directory.toString(), "" + port, "" + host));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -101,6 +103,9 @@ public final class Demo {
             });
         } catch (UncheckedIOException e) {
             // The host has been killed.
+        }
+        if (log.stream().noneMatch(line -> line.startsWith(host + " " + Step.JOINED))) {
+            incoming.add(new Report(host, Step.FAILED, host + " has ended before it joined"));
         }
     }
 

@@ -67,7 +67,7 @@ public final class DemoHost {
         } else if (self == 2) {
             UUID first = member.view().get().host(hosts.get(0)).orElseThrow().id();
             await(() -> member.fate(first).isFenced());
-            Step.FENCED.report(member.fate(first).evidence());
+            Step.FENCED.report(member.fate(first).evidence().replace(hosts.get(0), "h1"));
         }
     }
 
