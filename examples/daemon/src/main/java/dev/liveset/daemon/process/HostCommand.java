@@ -371,7 +371,7 @@ public final class HostCommand implements Callable<Integer> {
     private HostRun.Options takeOver(HostRun.Options options) throws IOException, InterruptedException {
         PoolConfig current = options.file().pool();
         boolean tookOver = !inLab
-                && Predecessor.end(stateDirectory, current, watchdog != null, () -> {
+                && Predecessor.end(stateDirectory, current, () -> {
                     options.check();
                     HostProcess.inPool(Member.builder().directory(stateDirectory), options.file(), options.keys())
                             .checkTakeover();

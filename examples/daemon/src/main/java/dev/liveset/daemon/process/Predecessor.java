@@ -24,17 +24,16 @@ final class Predecessor {
      * Ends the running process of this host, and leaves its VMs running. Returns whether there was such a process.
      * Throws {@link LivesetException} with the reason when that process does not end.
      *
-     * @param resetsMachine whether a late takeover would reset the machine
      * @param prepare runs first, so that the pause is short; if it fails, the running process is left alone
      */
-    static boolean end(Path stateDirectory, PoolConfig pool, boolean resetsMachine, Preparation prepare)
+    static boolean end(Path stateDirectory, PoolConfig pool, Preparation prepare)
             throws IOException, InterruptedException {
         if (!ControlClient.isAnswered(stateDirectory)) {
             return false;
         }
         long preparedNanos = System.nanoTime();
         prepare.run();
-        boolean suspends = resetsMachine && isSlow(System.nanoTime() - preparedNanos, pool);
+        boolean suspends = isSlow(System.nanoTime() - preparedNanos, pool);
         Reply ready = ControlClient.ask(stateDirectory, List.of("host", Handover.READY, Handover.digest(pool)));
         if (ready.code() != 0) {
             throw new LivesetException(Code.INVALID_LOCALHOST_STATE, ready.text());
