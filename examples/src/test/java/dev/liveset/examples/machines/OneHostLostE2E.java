@@ -22,7 +22,6 @@ class OneHostLostE2E extends MachinesTest {
     }
 
     @Test
-    @Tag("short")
     void shouldRunTheVmElsewhereWhenAHostLosesItsPower() {
         survive(Fault.POWER_CUT, ordinaryHost());
     }
