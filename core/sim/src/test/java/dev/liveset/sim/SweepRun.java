@@ -66,6 +66,7 @@ final class SweepRun extends Checker {
     private long refusedNanos;
     private long nextCommandNanos;
     private CompletableFuture<CommandResult> answer = CompletableFuture.completedFuture(CommandResult.OK);
+    private int commanded = -1;
     private boolean wantsProbe;
     private boolean awaitsEffect;
 
@@ -81,7 +82,8 @@ final class SweepRun extends Checker {
         TestPool kit = TestPool.of(
                         SimPools.withTimings(of.hosts(), of.timings()).withPolicy(of.policy()),
                         SimSettings.calm(),
-                        of.toString().hashCode())
+                        // Each degree gets the pool of the total failure, with the same master.
+                        of.withDegree(SweepFamily.TOTAL).toString().hashCode())
                 .allowExtraResets();
         try (SimPool world = kit.world()) {
             world.births().keepProductionSettings();
@@ -163,6 +165,7 @@ final class SweepRun extends Checker {
     }
 
     private void command(TestHost host) {
+        commanded = kit.hosts().indexOf(host);
         wantsProbe = isDown(PROBE);
         awaitsEffect = true;
         try {
@@ -191,6 +194,9 @@ final class SweepRun extends Checker {
 
     @Override
     public void onHostDied(SimHost host, String cause) {
+        if (host.index() == commanded) {
+            answer.complete(CommandResult.refused("The host that had the command is gone."));
+        }
         resets.add(new Reset(host.index(), cause, (now() - beginNanos) / SECOND));
     }
 
