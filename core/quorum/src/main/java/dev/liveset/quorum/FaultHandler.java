@@ -206,7 +206,7 @@ final class FaultHandler {
      * heartbeat domain under rule 3. In a strict pool, a member that is heard has a grace period for the statefile.
      */
     private long missing() {
-        state.withoutStatefile &= ~state.sfdomain;
+        state.withoutStatefile &= ~state.sfdomain | state.grace.overdue();
         long writing = state.sfdomain | state.withoutStatefile;
         long inGrace = state.isStrict() ? ~state.grace.overdue() : HostSet.EMPTY;
         long present = state.sr2 ? state.hbdomain : state.networkLost ? writing : state.hbdomain & (writing | inGrace);
@@ -300,7 +300,10 @@ final class FaultHandler {
     private RuleBranch finishViews(long nowNanos) {
         boolean consistent = ViewAgreement.isConsistent(state);
         boolean split = !consistent && SplitViews.areSettled(state);
-        if (!consistent && !split && nowNanos - stepNanos < limits.longestTimeoutNanos()) {
+        long waitNanos = ViewAgreement.allShareTheStatefile(state)
+                ? limits.heartbeatTimeoutNanos()
+                : limits.longestTimeoutNanos();
+        if (!consistent && !split && nowNanos - stepNanos < waitNanos) {
             return null;
         }
         state.meetsOnStatefile = ViewAgreement.settle(state, network, view);

@@ -119,16 +119,26 @@ final class StorageGrace {
         }
         long peers = state.online() ? HostSet.without(state.current, state.self) : HostSet.EMPTY;
         for (int host = 0; host < seen.hostCount; host++) {
-            long movedNanos = seen.movedNanos[host];
-            // A change is seen up to one of this host's own cycles late.
-            boolean isTimely =
-                    movedNanos != sectionNanos[host] && movedNanos - sectionNanos[host] <= lateNanos + ownGapNanos;
-            sectionNanos[host] = movedNanos;
-            peerUsedNanos[host] = isTimely || !HostSet.contains(peers, host)
-                    ? 0
-                    : used(nowNanos, peerUsedNanos[host], host, state.self, ownGapNanos);
+            long gapNanos = seen.movedNanos[host] - sectionNanos[host];
+            sectionNanos[host] = seen.movedNanos[host];
+            if (!HostSet.contains(peers, host)) {
+                peerUsedNanos[host] = 0;
+            } else if (gapNanos != 0 && gapNanos <= lateNanos + ownGapNanos) { // A change is seen up to a cycle late.
+                peerUsedNanos[host] = repaid(peerUsedNanos[host], gapNanos);
+            } else {
+                peerUsedNanos[host] = used(nowNanos, peerUsedNanos[host], host, state.self, ownGapNanos);
+            }
             overdue = put(overdue, host, peerUsedNanos[host] >= graceNanos + timeoutNanos);
         }
+    }
+
+    /**
+     * Returns how much of a peer's grace stays used up after a timely cycle. The majority policy keeps a sick host, so
+     * a lucky cycle only wins back its own length. Otherwise a master that is late most of the time would stay.
+     */
+    private long repaid(long usedNanos, long cycleNanos) {
+        long mostNanos = graceNanos + timeoutNanos + 2 * lateNanos;
+        return state.majority ? Math.max(0, Math.min(usedNanos, mostNanos) - 2 * cycleNanos) : 0;
     }
 
     /** Returns the time since the host's previous cycle, or 0 for its first. */

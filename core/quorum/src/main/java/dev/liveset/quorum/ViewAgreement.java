@@ -48,6 +48,15 @@ final class ViewAgreement {
         return true;
     }
 
+    /** Whether every member of a strict pool sees every other on the statefile, so that only the network is in doubt. */
+    static boolean allShareTheStatefile(LivesetState state) {
+        long everywhere = state.sfdomain;
+        for (long rest = HostSet.without(state.current, state.self); rest != 0; rest &= rest - 1) {
+            everywhere &= state.seen.readSfdomain[HostSet.lowest(rest)];
+        }
+        return state.isStrict() && HostSet.isSubset(state.current, everywhere);
+    }
+
     /**
      * Whether the views differ only because one of the two hosts has lost the statefile and both know it. The majority
      * policy accepts that.

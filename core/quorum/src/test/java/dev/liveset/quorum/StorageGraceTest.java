@@ -18,9 +18,8 @@ public class StorageGraceTest {
     private static final long HANGS = Long.MAX_VALUE;
     private static final long HOUR = 3_600_000;
 
-    private final LivesetState state = new LivesetState(
-            QuorumPools.pool(3, TimingPresets.balanced(), PoolConfig.Mode.STRICT), 0, QuorumRules.OURS);
-    private final StorageGrace grace = state.grace;
+    private LivesetState state;
+    private StorageGrace grace;
     private final long[] cycle = {HEALTHY, HEALTHY, HEALTHY};
     private final long[] completed = new long[3];
     private final long[] shown = new long[3];
@@ -28,6 +27,13 @@ public class StorageGraceTest {
     private long now;
 
     StorageGraceTest() {
+        begin(PoolConfig.Policy.XENSERVER);
+    }
+
+    private void begin(PoolConfig.Policy policy) {
+        PoolConfig pool = QuorumPools.pool(3, TimingPresets.balanced(), PoolConfig.Mode.STRICT);
+        state = new LivesetState(pool.withPolicy(policy), 0, QuorumRules.OURS);
+        grace = state.grace;
         state.starting = false;
         state.current = 0b111;
         pass(10_000);
@@ -121,6 +127,25 @@ public class StorageGraceTest {
         cycle[0] = HEALTHY;
         cycle[1] = HEALTHY;
         assertEquals(126_500, until(() -> grace.overdue() == 0b100), 1_000);
+    }
+
+    @Test
+    void shouldFindAPeerOverdueThatIsLateMostOfTheTimeOnlyUnderTheMajorityPolicy() {
+        assertFalse(becomesOverdueBetweenLuckyCycles());
+        begin(PoolConfig.Policy.MAJORITY);
+        assertTrue(becomesOverdueBetweenLuckyCycles());
+        cycle[2] = HEALTHY;
+        assertTrue(within(15_000, () -> grace.overdue() == 0));
+    }
+
+    private boolean becomesOverdueBetweenLuckyCycles() {
+        for (int stall = 0; stall < 3; stall++) {
+            cycle[2] = HEALTHY;
+            pass(2_000);
+            cycle[2] = HANGS;
+            pass(20_000);
+        }
+        return grace.overdue() == 0b100;
     }
 
     private void outage() {
