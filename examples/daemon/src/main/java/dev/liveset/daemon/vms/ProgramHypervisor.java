@@ -117,7 +117,7 @@ final class ProgramHypervisor implements Hypervisor {
 
     private void launch(VmRecord vm, Permit permit) throws IOException, InterruptedException {
         boolean runs;
-        Path logFile = directory.resolve(vm.vm() + ".log");
+        Path logFile = logOf(vm.vm());
         try {
             pids.forget(vm.vm());
             List<String> command = List.of(program.toString(), "start", vm.vm().toString(), vm.name(), host);
@@ -128,10 +128,11 @@ final class ProgramHypervisor implements Hypervisor {
             throw VmNotStartedException.because(e);
         }
         if (!runs) {
+            String said = lastLine(logFile);
             stop(vm.vm(), permit);
             // This proves nothing: the program may have asked a service for the VM, which starts it later.
             throw new IOException("its program did not write its pid to the file that " + VmProcesses.PID_FILE
-                    + " names within " + startLimitNanos / 1_000_000_000L + " s" + lastLine(logFile));
+                    + " names within " + startLimitNanos / 1_000_000_000L + " s" + said);
         }
     }
 
@@ -157,6 +158,13 @@ final class ProgramHypervisor implements Hypervisor {
         Path file = pids.file(vm);
         VmProcesses.end(file::equals);
         pids.forget(vm);
+        if (logOf(vm).toFile().length() == 0) {
+            Files.deleteIfExists(logOf(vm)); // Otherwise every VM that ever ran here would leave a file.
+        }
+    }
+
+    private Path logOf(VmId vm) {
+        return directory.resolve(vm + ".log");
     }
 
     private static String lastLine(Path logFile) throws IOException {
