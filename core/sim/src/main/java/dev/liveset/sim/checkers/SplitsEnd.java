@@ -101,12 +101,18 @@ final class SplitsEnd extends Checker {
                 if (other != host
                         && sends(host, now)
                         && sends(other, now)
-                        && pool.network().reaches(host.index(), other.index())) {
+                        && pool.network().reaches(host.index(), other.index())
+                        && !losesHalf(host.index(), other.index())) {
                     return false;
                 }
             }
         }
         return members > 2;
+    }
+
+    /** Hosts drop a link that works in one direction only. */
+    private boolean losesHalf(int one, int other) {
+        return pool.network().losesHalf(one, other) || pool.network().losesHalf(other, one);
     }
 
     private boolean sends(SimHost host, long now) {

@@ -96,6 +96,11 @@ public final class SimNetwork {
         extraLoss += chance;
     }
 
+    /** Whether the link loses at least half of its packets, which survival rule 3 counts as lost. */
+    public boolean losesHalf(int from, int to) {
+        return extraLoss + linkLoss[link(from, to, 0)] / 100.0 >= 0.5;
+    }
+
     /** Adds to the probability that a datagram arrives twice. */
     public void repeatMore(double chance) {
         extraRepeat += chance;
