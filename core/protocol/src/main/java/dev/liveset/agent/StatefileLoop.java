@@ -14,7 +14,7 @@ import java.util.List;
  *
  * <p>Requests for regions and for the global section run between cycles, at least one between each pair. On a disk that
  * exceeds the I/O bound, the cycles would take most of its time, so requests may put the next cycle off until T2/2 after
- * the last. Only one request is in progress at a time, so a request that hangs stops the loop, and the watchdog is no
+ * the last, and after two late cycles they skip a turn. Only one request is in progress at a time, so a request that hangs stops the loop, and the watchdog is no
  * longer fed.
  */
 final class StatefileLoop {
@@ -37,6 +37,8 @@ final class StatefileLoop {
 
     /** A region is read, and then both of its slots are written. */
     private static final int IOS_OF_A_WRITE = 3;
+
+    private static final int MOST_LATE_CYCLES = 2;
 
     /** A new master needs about this many I/Os until the lost master's VMs run. */
     private static final int IOS_OF_A_FAILOVER = 60;
@@ -67,6 +69,8 @@ final class StatefileLoop {
     private long reads;
     /** How long the last section write took, if that was beyond the I/O bound; otherwise 0. */
     private long slowIoNanos;
+    /** How many cycles in a row have come late after a request. */
+    private int lateCycles;
 
     StatefileLoop(PoolConfig pool, int self, long incarnation) {
         intervalNanos = pool.paceNanos(Timings::statefileIntervalNanos);
@@ -161,10 +165,13 @@ final class StatefileLoop {
     }
 
     void beginWhenDue(long nowNanos, boolean accelerate) {
-        boolean idle = stage == Stage.IDLE && (requests.isEmpty() || served && (accelerate || !fitsRequest(nowNanos)));
+        boolean idle = stage == Stage.IDLE && (requests.isEmpty() || yieldsToCycle(nowNanos, accelerate));
         boolean rushes = nowNanos < rushUntilNanos && requests.isEmpty();
         if (idle && (isAwaited || nowNanos - cycleNanos >= (rushes ? intervalNanos / RUSH : interval(accelerate)))) {
             isAwaited = false;
+            boolean isLate =
+                    served && slowIoNanos > 0 && longestGapNanos > 0 && nowNanos - cycleNanos > longestGapNanos;
+            lateCycles = isLate ? lateCycles + 1 : 0;
             cycleNanos = nowNanos;
             cycle++;
             usualNanos = drawInterval();
@@ -172,6 +179,11 @@ final class StatefileLoop {
             wroteInCycle = false;
             stage = writing && readable ? Stage.WRITE_DUE : Stage.READ_DUE;
         }
+    }
+
+    /** A host whose requests made all its cycles late would use up its grace period, although its disk is no slower. */
+    private boolean yieldsToCycle(long nowNanos, boolean accelerate) {
+        return served ? accelerate || !fitsRequest(nowNanos) : lateCycles >= MOST_LATE_CYCLES;
     }
 
     /** Whether the next request may put off a cycle that is due. */

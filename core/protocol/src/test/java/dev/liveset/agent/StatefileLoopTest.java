@@ -259,6 +259,26 @@ public class StatefileLoopTest {
     }
 
     @Test
+    void shouldSkipATurnOfTheRequestsAfterTwoLateCycles() {
+        long timeoutMillis = pool.timings().statefileTimeoutNanos() / MILLI;
+        show();
+        loop.onWriteTook(timeoutMillis * MILLI / 4);
+        List<String> turns = new ArrayList<>();
+        for (int cycle = 0; cycle < 6; cycle++) {
+            loop.request(REGION);
+            turns.add(asked());
+            if (turns.get(cycle).equals("region 1")) {
+                now += timeoutMillis;
+                loop.onRequestDone();
+                assertEquals("write", asked());
+            }
+            now += timeoutMillis / 4;
+            writtenAndRead();
+        }
+        assertEquals(List.of("region 1", "region 1", "write", "region 1", "region 1", "write"), turns);
+    }
+
+    @Test
     void shouldLetOneRequestGoBetweenTwoCyclesOfADiskThatIsNeverIdle() {
         show();
         loop.request(REGION);
