@@ -118,7 +118,7 @@ final class JournalKeeper {
             @Override
             public void onEvent(PoolEvent event) {
                 if (isStarted() && event instanceof PoolEvent.StatusChanged changed) {
-                    moves.onTable(changed.status().table());
+                    moves.onStatus(changed.status());
                     record(restarts.onStatus(changed.status(), store.log(), world.wallClockMillis()));
                     changedNanos = world.nanoTime();
                     link.advance();

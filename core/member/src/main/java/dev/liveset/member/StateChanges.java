@@ -217,6 +217,9 @@ final class StateChanges {
         if (isSameBoot && vm.host() == host && picture.isIn(host) && vm.state() != PoolPicture.VmState.STARTS) {
             return last;
         }
+        if (vm.host() != host && hasArrived(vm)) {
+            return last; // It had left before its former host ended.
+        }
         String name = last.get(Field.HOST_NAME);
         JournalEntry failure = failures.get(last.get(Field.HOST));
         if (failure != null) {
@@ -259,9 +262,14 @@ final class StateChanges {
                 .with(Field.FROM, entry.type() == JournalEvent.Type.VM_STARTED ? null : last.get(Field.HOST)));
     }
 
-    /** A VM that another tool has brought runs without a permit at first. */
     private boolean hasMoved(PoolPicture.Vm vm) {
-        return moves.hasMoved(vm.record().vm(), vm.host())
+        return moves.hasMoved(vm.record().vm(), vm.host()) || hasArrived(vm);
+    }
+
+    /** Whether the VM's host has seen it come alive. One that another tool has brought has no permit at first. */
+    private boolean hasArrived(PoolPicture.Vm vm) {
+        return vm.host() == picture.status().host()
+                        && moves.hasArrivedHere(vm.record().vm())
                 || vm.claim() != null
                         && (vm.claim().hasAppearedSinceBoot() || vm.claim().hasMovedIn());
     }

@@ -33,17 +33,22 @@ final class JournalExchange {
     /** A host with an earlier release never answers, and logs each question. It asks itself once it is upgraded. */
     private static final long LAST_QUESTION_NANOS = 3_600_000_000_000L;
 
+    /** Until then, a lossy link is the likelier reason why no answer has come. */
+    private static final long DOUBT_NANOS = 600_000_000_000L;
+
     private static final long PATIENCE_NANOS = 2_000_000_000L;
 
     private static final class Partner {
         /** Null until it has stated them. */
         long[] stamps;
 
+        final long sinceNanos;
         long dueNanos;
         long retryNanos = FIRST_RETRY_NANOS;
         long awaitedUntilNanos;
 
         Partner(long nowNanos) {
+            sinceNanos = nowNanos;
             dueNanos = nowNanos;
             awaitedUntilNanos = nowNanos + PATIENCE_NANOS;
         }
@@ -118,8 +123,8 @@ final class JournalExchange {
                 (isUnknown ? List.of(stamps(QUESTION)) : entriesFor(partner.stamps.clone()))
                         .forEach(content -> out.accept(host, content));
                 partner.dueNanos = nowNanos + partner.retryNanos;
-                partner.retryNanos =
-                        Math.min(2 * partner.retryNanos, isUnknown ? LAST_QUESTION_NANOS : LAST_RETRY_NANOS);
+                boolean isOlder = isUnknown && nowNanos - partner.sinceNanos > DOUBT_NANOS;
+                partner.retryNanos = Math.min(2 * partner.retryNanos, isOlder ? LAST_QUESTION_NANOS : LAST_RETRY_NANOS);
             }
         });
     }
