@@ -50,7 +50,6 @@ final class HostTable {
     private long unread;
     private int master = -1;
     private boolean isBusy;
-    private long askedNanos;
     private long pollNanos = RecoveryView.NEVER;
     private long nowNanos;
     /** The table that is being written, or null. */
@@ -99,7 +98,7 @@ final class HostTable {
             read(HostSet.lowest(unread), RegionKind.MASTER, actions);
         } else if (!waiting.isEmpty()) {
             carryOut(view, actions);
-        } else if (master >= 0 && nowNanos >= pollNanos) {
+        } else if (master >= 0 && nowNanos >= pollNanos + PAUSE_PER_READ_TIME * view.slowIoNanos) {
             pollNanos = nowNanos + CYCLES_PER_POLL * view.timings.statefileIntervalNanos();
             poll(view, actions);
         }
@@ -221,7 +220,6 @@ final class HostTable {
 
     private void read(int host, RegionKind kind, RecoveryActions actions) {
         isBusy = true;
-        askedNanos = nowNanos;
         actions.readRegion(host, kind);
     }
 
@@ -235,7 +233,6 @@ final class HostTable {
     /** @param table null if the region is blank or unreadable */
     void onTable(int host, RegionStatus status, PoolTable table) {
         isBusy = false;
-        pollNanos = Math.max(pollNanos, nowNanos + PAUSE_PER_READ_TIME * (nowNanos - askedNanos));
         if (table != null) {
             sequence = Math.max(sequence, table.sequence());
             adopt(table);

@@ -94,7 +94,9 @@ public final class LivesetOnlyRecovery implements VmRecovery {
 
     /** A host that the table takes out of the pool leaves once the application says that no VM runs here. */
     private void followDrain(RecoveryView view, RecoveryActions actions) {
-        if (view.online && view.lockHolder >= 0 && ledNanos == RecoveryView.NEVER) {
+        if (!view.statefileUsable && !view.handlesFault) {
+            ledNanos = RecoveryView.NEVER; // The table may have changed unseen.
+        } else if (view.online && view.lockHolder >= 0 && ledNanos == RecoveryView.NEVER) {
             ledNanos = view.nowNanos;
         }
         PoolIntent intent = table.table().intent();

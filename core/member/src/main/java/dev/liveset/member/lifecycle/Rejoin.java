@@ -10,6 +10,7 @@ import dev.liveset.recovery.PoolCommand;
  */
 public final class Rejoin implements Procedure {
     private boolean isLetIn;
+    private boolean isOrdered;
 
     @Override
     public Goal goal() {
@@ -26,17 +27,24 @@ public final class Rejoin implements Procedure {
         boolean isDone = answer.status() == Status.DONE;
         if (now.stage() == Situation.Stage.ENDED) {
             return Step.refused("The member has ended; start a new one.");
-        } else if (!isLetIn) {
-            isLetIn = true;
+        } else if (!isLetIn || now.stage() == Situation.Stage.LEFT && last == Step.Plain.WAIT) {
+            isLetIn = true; // Again if the host has joined and left before a master took the command.
             return Step.Plain.LET_IN;
         } else if (last == Step.Plain.LET_IN && !isDone) {
             return new Step.Finish(answer);
-        } else if (last instanceof Step.Order && isDone || !isKeptOut(now)) {
-            return Step.done();
+        }
+        isOrdered |= last instanceof Step.Order && isDone;
+        if (isOrdered || !isKeptOut(now)) {
+            return mayStillLeave(now) ? Step.Plain.WAIT : Step.done();
         }
         return now.stage().hasNoAgent() || now.status() == null
                 ? Step.Plain.WAIT
                 : new Step.Order(PoolCommand.hostOn(now.self()), SECOND);
+    }
+
+    /** An agent that has not read the new table yet would leave, and that would end the member. */
+    private static boolean mayStillLeave(Situation now) {
+        return now.stage().isInPool() && now.status().table().intent().isInMaintenance(now.self());
     }
 
     /** The master clears the reboot flag by itself once the host has left. An agent that is leaving must end first. */
