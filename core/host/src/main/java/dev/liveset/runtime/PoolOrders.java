@@ -127,8 +127,18 @@ public final class PoolOrders {
                         : order(unmanaged(vm, true), new VmGoal(vm, VmGoal.Kind.RELEASED, ANY))
                                 .done(LivesetHost.COMMAND_PATIENCE)
                                 .thenCompose(released -> released.status() == CommandResult.Status.DONE
-                                        ? remove(vm)
+                                        ? remove(vm).thenApply(PoolOrders::afterRelease)
                                         : submit(unmanaged(vm, false)).thenApply(undone -> released)));
+    }
+
+    /** The host has let go of the VM by now, so a failed removal does not mean that nothing has changed. */
+    private static CommandResult afterRelease(CommandResult removed) {
+        return removed.status() == CommandResult.Status.DONE
+                ? removed
+                : new CommandResult(
+                        CommandResult.Status.UNKNOWN,
+                        "The VM is no longer protected, but may still be listed; release it again. "
+                                + removed.sentence());
     }
 
     private static PoolCommand unmanaged(VmId vm, boolean value) {

@@ -83,8 +83,8 @@ final class OrderWatch {
         private Optional<CommandResult> verdict(PoolView now) {
             Optional<CommandResult> verdict = now.vm(vm.uuid())
                     .filter(any -> !now.isStale())
-                    .flatMap(VmView::whyNotRunning)
-                    .map(why -> answer(why, now));
+                    .flatMap(shown ->
+                            shown.whyNotRunning().map(why -> answer(why, now)).or(() -> waitsForSuspended(shown, now)));
             String before = lastReason;
             lastReason = verdict.map(CommandResult::sentence).orElse("");
             return verdict.filter(any -> lastReason.equals(before));
@@ -104,6 +104,19 @@ final class OrderWatch {
             case VM_START_FAILED, VM_NOT_RESTARTED, VM_HA_OFF -> CommandResult.refused(reason);
             default -> null;
         };
+    }
+
+    /** A VM on a suspended host, or on its way there, waits for as long as that host is away. */
+    private static Optional<CommandResult> waitsForSuspended(VmView vm, PoolView view) {
+        return view.hosts().stream()
+                .filter(host -> host.state() == HostView.State.SUSPENDED)
+                .filter(host -> vm.state() == VmView.State.UNKNOWN
+                        || vm.assignedHost().map(HostView::id).equals(Optional.of(host.id())))
+                .findFirst()
+                .map(host -> new CommandResult(
+                        Status.UNKNOWN,
+                        "VM " + vm.name() + " may be on " + host.name() + ", which is suspended. The command remains in"
+                                + " effect until that host is back."));
     }
 
     private static boolean isLeaving(VmView vm) {

@@ -328,7 +328,14 @@ final class PoolPicture {
         boolean isAwaited = claim.state() == ClaimState.UNKNOWN
                 && (claim.problem() == Claim.Problem.KEEPS_ENDING || claim.problem() == Claim.Problem.DISK_LOCKED);
         VmState here = !isIn(host) ? VmState.UNCLEAR : isAwaited ? VmState.STARTS : stateOf(vm.record, claim.state());
-        boolean counts = claim.state() != ClaimState.INCOMING && (vm.host == NOWHERE || here.compareTo(vm.state) < 0);
+        if (here == VmState.MOVES && status.statefileAccess() && !HostSet.contains(status.sfdomain(), host)) {
+            here = VmState.UNCLEAR; // The source could not record that the VM has left.
+        }
+        // If only its destination claims a VM, that host has not recorded yet whether it has arrived.
+        boolean isFirst = vm.host == NOWHERE || vm.claim.state() == ClaimState.INCOMING;
+        boolean counts = claim.state() == ClaimState.INCOMING
+                ? vm.state == VmState.DOWN && (isIn(host) || isSuspended(host))
+                : isFirst || here.compareTo(vm.state) < 0;
         return counts ? new Vm(vm.record, here, host, claim) : vm;
     }
 

@@ -239,37 +239,56 @@ final class VmProcedures {
         return all;
     }
 
+    /** The command is stored by now, so no later outcome is a refusal unless another command undoes it. */
     CompletableFuture<CommandResult> awaitAllStopped() {
-        return await(table -> table.intent().poolOff())
-                .thenCompose(any -> awaitAllStopped(List.of(), world.nanoTime()));
+        return tasks.until(() -> table().intent().poolOff() || current.status().isEmpty(), RETRY_NANOS)
+                .thenCompose(isRead -> isRead
+                        ? awaitAllStopped(List.of(), world.nanoTime())
+                        : completedFuture(stillStopping(List.of(), "")));
     }
 
     private CompletableFuture<CommandResult> awaitAllStopped(List<String> before, long progressNanos) {
         return current.view().thenCompose(view -> {
             if (current.status().isEmpty() || world.nanoTime() - progressNanos > STOP_NANOS) {
-                return completedFuture(CommandResult.refused("Some VMs have not stopped"
-                        + (before.isEmpty() ? "" : ": " + Words.few(before)) + ". The pool is still stopping them."));
+                return completedFuture(stillStopping(before, ""));
             }
             PoolPicture picture = view.picture();
             boolean isCurrent = !view.isStale() && picture.hasDisk();
             if (isCurrent && !picture.intent().poolOff()) {
                 return completedFuture(CommandResult.refused(Refusal.POOL_ON_AGAIN.of()));
             }
-            List<String> up = isCurrent ? stillUp(picture) : before;
-            return isCurrent && up.isEmpty()
-                    ? completedFuture(CommandResult.OK)
-                    : tasks.after(POLL_NANOS)
-                            .thenCompose(any ->
-                                    awaitAllStopped(up, up.size() == before.size() ? progressNanos : world.nanoTime()));
+            List<String> up = isCurrent ? names(stillUp(picture)) : before;
+            if (isCurrent && up.isEmpty()) {
+                return completedFuture(CommandResult.OK);
+            } else if (isCurrent && stillUp(picture).stream().allMatch(vm -> isOnSuspendedHost(vm, picture))) {
+                return completedFuture(stillStopping(up, " They are on a suspended host; start Liveset there."));
+            }
+            return tasks.after(POLL_NANOS)
+                    .thenCompose(
+                            any -> awaitAllStopped(up, up.size() == before.size() ? progressNanos : world.nanoTime()));
         });
     }
 
-    private static List<String> stillUp(PoolPicture picture) {
+    private static boolean isOnSuspendedHost(PoolPicture.Vm vm, PoolPicture picture) {
+        return vm.host() >= 0 && picture.isSuspended(vm.host());
+    }
+
+    private static CommandResult stillStopping(List<String> vms, String advice) {
+        return new CommandResult(
+                Status.UNKNOWN,
+                "Some VMs have not stopped" + (vms.isEmpty() ? "" : ": " + Words.few(vms))
+                        + ". The pool is still stopping them." + advice);
+    }
+
+    private static List<String> names(List<PoolPicture.Vm> vms) {
+        return vms.stream().map(vm -> vm.record().name()).toList();
+    }
+
+    private static List<PoolPicture.Vm> stillUp(PoolPicture picture) {
         return picture.vms().stream()
                 .filter(vm -> vm.record().hold() == VmRecord.Hold.OFF_PENDING
                         || !vm.record().shouldRun() && vm.state() == PoolPicture.VmState.STOPS
                         || vm.record().hold() == VmRecord.Hold.OFF && vm.state() != PoolPicture.VmState.OFF)
-                .map(vm -> vm.record().name())
                 .toList();
     }
 

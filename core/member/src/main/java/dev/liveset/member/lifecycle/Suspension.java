@@ -16,6 +16,8 @@ public final class Suspension implements Procedure {
 
     private final long begunNanos;
     private final boolean leavesIfEmpty;
+    /** Whether the agent was asked to suspend, and has not refused. */
+    private boolean mayTakeEffect;
 
     public Suspension(long nowNanos) {
         this(nowNanos, false);
@@ -41,6 +43,7 @@ public final class Suspension implements Procedure {
         Situation.Stage stage = now.stage();
         long spentNanos = now.nowNanos() - begunNanos;
         boolean isBusy = answer.equals(CommandResult.POOL_BUSY);
+        mayTakeEffect = last instanceof Step.Suspend ? answer.status() != Status.REFUSED : mayTakeEffect;
         if (stage == Situation.Stage.ENDED) {
             return last instanceof Step.Suspend && answer.status() != Status.DONE
                     ? Step.unknown("The member has ended before the host was suspended.")
@@ -50,7 +53,7 @@ public final class Suspension implements Procedure {
         } else if (stage.hasNoAgent() && !stage.isBlind()) {
             return Step.Plain.END;
         } else if (spentNanos >= LIMIT_NANOS) {
-            return last instanceof Step.Suspend && answer.status() != Status.REFUSED
+            return mayTakeEffect
                     ? Step.unknown("The host has not stopped in time, but may still do so.")
                     : Step.refused("The host cannot record its suspension, so it stays in the pool. Try again when it"
                             + " is online and the pool has no problems.");
