@@ -97,6 +97,7 @@ final class Accounts extends Checker {
      */
     Optional<String> findLie(boolean isHealed, BiPredicate<BooleanSupplier, Long> await) {
         long begun = pool.queue().now();
+        Map<String, Long> firstSeen = new HashMap<>();
         while (true) {
             long spent = pool.queue().now() - begun;
             List<Lie> lies = new ArrayList<>();
@@ -117,7 +118,8 @@ final class Accounts extends Checker {
                 }
             }
             Optional<String> overdue = lies.stream()
-                    .filter(lie -> spent >= lie.excusedNanos)
+                    .filter(lie -> spent - firstSeen.computeIfAbsent(lie.sentence, any -> spent) >= lie.excusedNanos
+                            || spent >= MEASUREMENT_NANOS + LAG_NANOS)
                     .map(Lie::sentence)
                     .findFirst();
             if (lies.isEmpty() || overdue.isPresent() || pool.claims().violation() != null) {
@@ -245,8 +247,10 @@ final class Accounts extends Checker {
 
         private void checkVm(VmView vm, boolean isHealed) {
             Optional<UUID> host = hostOf(vm.id());
-            boolean isUp = vm.state() == VmView.State.RUNNING || vm.state() == VmView.State.MIGRATING;
-            if (vm.state() != VmView.State.UNKNOWN || isHealed && !isOnAbsentHost(vm)) {
+            boolean isUp = vm.state() == VmView.State.RUNNING
+                    || vm.state() == VmView.State.MIGRATING
+                    || vm.state() == VmView.State.STOPPING && host.isPresent();
+            if (vm.state() != VmView.State.UNKNOWN || isHealed && !isOnAbsentHost(vm) && !isOnSuspendedHost(host)) {
                 require(vm.host().filter(any -> isUp).map(HostView::id).equals(host), "its view has " + vm);
             }
             if (vm.state() != VmView.State.UNKNOWN
@@ -261,12 +265,19 @@ final class Accounts extends Checker {
             }
         }
 
+        /** A VM may arrive on a host after its suspension, where no member sees it. */
+        private boolean isOnSuspendedHost(Optional<UUID> truth) {
+            return pool.hosts().stream()
+                    .anyMatch(host -> wishes.is(host, Wishes.Absence.SUSPENDED) && truth.equals(Optional.of(id(host))));
+        }
+
         private boolean isOnAbsentHost(VmView vm) {
             return vm.host().filter(host -> !host.isLive()).isPresent();
         }
 
         private void checkSample(String family, String label, long truth) {
-            if (view.vms().stream().noneMatch(vm -> vm.state() == VmView.State.UNKNOWN)) {
+            if (view.vms().stream()
+                    .noneMatch(vm -> vm.state() == VmView.State.UNKNOWN || vm.state() == VmView.State.STOPPING)) {
                 Optional<String> sample = metrics.lines()
                         .filter(line -> line.startsWith(family) && line.contains(label))
                         .findFirst();
@@ -279,6 +290,13 @@ final class Accounts extends Checker {
         private void checkCause(String where, Problem problem) {
             boolean hasCause = LAYOUT.contains(problem.code())
                     || problem.vm().filter(vm -> hostOf(vm).isEmpty()).isPresent()
+                    || problem.code() == Problem.Code.VM_STATE_UNKNOWN
+                            && isOnSuspendedHost(problem.vm().flatMap(Accounts.this::hostOf))
+                    || problem.code() == Problem.Code.VM_UNMANAGED
+                            && problem.vm()
+                                    .map(VmId::of)
+                                    .filter(wishes::isReleased)
+                                    .isPresent()
                     || !problem.isLocal()
                             && pool.hosts().stream()
                                     .anyMatch(host ->

@@ -83,7 +83,9 @@ public final class PairRun {
                         ? first.what().needs() == second.what().needs()
                         : first.what().needs() != State.IDLE);
         List<Half> halves = (clash ? Stream.of(first) : Stream.of(first, second))
-                .sorted(Comparator.comparing(half -> half.what().needs()))
+                // The pool cannot stop the VMs of a host that is suspended already.
+                .sorted(Comparator.comparing((Half half) -> half.what().needs() == State.SUSPENDED)
+                        .thenComparing(half -> half.what().needs()))
                 .toList();
         for (Half half : halves) {
             State state = half.what().needs();

@@ -226,6 +226,12 @@ final class Procedures {
             // The simulator ends the process with its member, which may be just before the answer.
             boolean hasEnded = status != Status.REFUSED && host.life() == life && !host.isMeantToRun();
             wishes.set(host, Absence.SUSPENDED, hasEnded || before && host.life() == life);
+            if (status == Status.UNKNOWN && !hasEnded) {
+                var unused = console.when(
+                                () -> host.life() == life && !host.isMeantToRun(),
+                                Pace.recoveryNanos(pool.config().timings()))
+                        .thenAccept(late -> wishes.set(host, Absence.SUSPENDED, late));
+            }
             return hasEnded;
         });
     }
