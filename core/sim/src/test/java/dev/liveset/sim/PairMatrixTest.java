@@ -97,6 +97,36 @@ class PairMatrixTest {
         assertEquals(Map.of(), MATRIX.play(Pair.parse(pair), log -> {}).harms());
     }
 
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                // Nine packets in ten are lost, from before the hosts' journals have met.
+                "2/xenserver/outside/idle/lossy-card:h1/+0",
+                "2/xenserver/pool/migrate-by-hand:h2/lossy-card:h1/+0.424",
+                // The source of a migration is the master, and is reset after the VM has left.
+                "2/majority/pool/maintenance:h1/storage-path:h1/+7.78",
+                "2/majority/pool/migrate-by-hand:h2/cable:h1/+1.592",
+                // One end of a migration cannot record how it ended.
+                "2/majority/pool/migrate:h1/storage-path:h2/+15.867",
+                "2/majority/pool/migrate:h2/storage-path:h2/+2",
+                // A command has taken effect, although its last step has failed or is late.
+                "2/majority/pool/release-vm:h2/switch-down/+0.144",
+                "3/xenserver/pool/pool-off/slow-storage/-3.188",
+                "3/xenserver/outside/suspend:h1/slow-path:h1/+0.298",
+                // A command waits for a suspended host.
+                "2/majority/pool/suspended:h2/pool-off/+0",
+                "3/xenserver/pool/suspend:h2/evacuate:h2/+0.401",
+                "3/majority/pool/evacuate:h2/suspend:h1/+8.63",
+                // A host of a liveset-only pool reads the table late.
+                "2/majority/outside/host-on:h2/storage-outage/+0.82",
+                "2/majority/outside/host-on:h2/slow-path:h1/-3.808",
+                "2/majority/outside/ha-on/storage-stall/-23.912",
+            })
+    void answersTruthfully(String pair) {
+        doesNoHarm(pair);
+    }
+
     @Test
     void aRestartedDaemonOutlastsAnOutageThatIsNoticedLaterThanALostNetwork() {
         PairMatrix.of(TimingPresets.patient())
