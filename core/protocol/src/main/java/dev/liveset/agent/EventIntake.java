@@ -84,6 +84,7 @@ final class EventIntake implements Event.Taker {
         long beforeNanos = quorum.heardNanos(host);
         lifecycle.obey(nowNanos, parts.packets.take(nowNanos, packet.message()));
         parts.outages.onHeard(nowNanos, host, beforeNanos);
+        statefile.onPeerCycle(nowNanos, packet.message().sinceStatefileMillis[host]);
         startup.compareConfig(packet.message());
     }
 

@@ -71,6 +71,8 @@ final class StatefileLoop {
     private long slowIoNanos;
     /** How many cycles in a row have come late after a request. */
     private int lateCycles;
+    /** Until when a peer's storage counts as slow too. */
+    private long sharedUntilNanos = Long.MIN_VALUE;
 
     StatefileLoop(PoolConfig pool, int self, long incarnation) {
         intervalNanos = pool.paceNanos(Timings::statefileIntervalNanos);
@@ -132,6 +134,13 @@ final class StatefileLoop {
         slowIoNanos = nanos > ioBoundNanos ? nanos : 0;
     }
 
+    /** Takes the age of a peer's last cycle from its heartbeat. */
+    void onPeerCycle(long nowNanos, int ageMillis) {
+        if (ageMillis * 1_000_000L > 2 * (intervalNanos + ioBoundNanos)) {
+            sharedUntilNanos = nowNanos + 2 * longestGapNanos;
+        }
+    }
+
     long slowIoNanos() {
         return slowIoNanos;
     }
@@ -181,9 +190,14 @@ final class StatefileLoop {
         }
     }
 
-    /** A host whose requests made all its cycles late would use up its grace period, although its disk is no slower. */
+    /**
+     * A host whose requests made all its cycles late would use up its grace period, although its disk is no slower than
+     * its peers'. One that is slow alone should use it up.
+     */
     private boolean yieldsToCycle(long nowNanos, boolean accelerate) {
-        return served ? accelerate || !fitsRequest(nowNanos) : lateCycles >= MOST_LATE_CYCLES;
+        return served
+                ? accelerate || !fitsRequest(nowNanos)
+                : lateCycles >= MOST_LATE_CYCLES && nowNanos < sharedUntilNanos;
     }
 
     /** Whether the next request may put off a cycle that is due. */

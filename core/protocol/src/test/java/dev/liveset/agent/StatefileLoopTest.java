@@ -259,12 +259,13 @@ public class StatefileLoopTest {
     }
 
     @Test
-    void shouldSkipATurnOfTheRequestsAfterTwoLateCycles() {
+    void shouldSkipATurnOfTheRequestsAfterTwoLateCyclesWhileAPeerIsSlowToo() {
         long timeoutMillis = pool.timings().statefileTimeoutNanos() / MILLI;
         show();
         loop.onWriteTook(timeoutMillis * MILLI / 4);
         List<String> turns = new ArrayList<>();
         for (int cycle = 0; cycle < 6; cycle++) {
+            loop.onPeerCycle(now * MILLI, (int) timeoutMillis);
             loop.request(REGION);
             turns.add(asked());
             if (turns.get(cycle).equals("region 1")) {
