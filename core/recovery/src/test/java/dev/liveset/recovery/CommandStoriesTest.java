@@ -100,10 +100,13 @@ class CommandStoriesTest {
         run(fixture, vm(ONE, 512, Protection.RESTART), 1);
         assertSays("shut it down first", refused(fixture, new PoolCommand.RemoveVm(ONE)));
         done(fixture, new PoolCommand.ShutdownVm(ONE));
-        assertSays("may still run on a host", refused(fixture, new PoolCommand.RemoveVm(ONE)));
+        assertNull(fixture.command(new PoolCommand.RemoveVm(ONE)));
+        fixture.pass(3000);
+        assertSays("may still run on a host", fixture.lastAnswer().sentence());
+        assertNull(fixture.command(new PoolCommand.RemoveVm(ONE)), "it has overtaken the host's manifest");
         MasterFixture.answers(fixture, ONE, Answer.Kind.STOPPED);
+        assertEquals(CommandResult.OK, fixture.lastAnswer());
         done(fixture, new PoolCommand.RemoveVm(TWO));
-        done(fixture, new PoolCommand.RemoveVm(ONE));
         assertEquals(
                 List.of(THREE),
                 fixture.ownTable.vms().stream().map(VmRecord::vm).toList());

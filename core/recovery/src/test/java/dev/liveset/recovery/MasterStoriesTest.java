@@ -94,7 +94,6 @@ class MasterStoriesTest {
         Permit former = assignment(fixture, ONE);
         done(fixture, new PoolCommand.ShutdownVm(ONE));
         assertFalse(record(fixture, ONE).desiredRunning());
-        refused(fixture, new PoolCommand.RemoveVm(ONE));
         fixture.promise(1, List.of(), List.of(new Answer(ONE, former, Answer.Kind.STOPPED)));
         fixture.pass(2000);
         assertEquals(former, assignment(fixture, ONE), "it stays down");

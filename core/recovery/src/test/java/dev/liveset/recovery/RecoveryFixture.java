@@ -358,6 +358,10 @@ final class RecoveryFixture implements RecoveryActions {
         return answers.get(id);
     }
 
+    CommandResult lastAnswer() {
+        return answers.get(commands);
+    }
+
     void started(Call call, CallOutcome outcome) {
         recovery.onVmStarted(call.vm(), call.id(), outcome, "");
         settle();

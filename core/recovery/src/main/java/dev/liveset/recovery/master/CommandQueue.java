@@ -27,6 +27,9 @@ public final class CommandQueue {
     public static final int CAPACITY = 256;
     static final long PATIENCE_NANOS = 30_000_000_000L;
 
+    /** A sender may have read a host's manifest before the master does. The master gets this long to catch up. */
+    static final long CATCH_UP_NANOS = 3_000_000_000L;
+
     /**
      * A command, with the incarnation of the host that it confirms to be off. The confirmation does not apply to a
      * newer incarnation.
@@ -99,6 +102,11 @@ public final class CommandQueue {
         while (!waiting.isEmpty() && view.nowNanos < waiting.peek().untilNanos()) {
             Waiting next = waiting.peek();
             Operation operation = Operation.of(next.command());
+            long caughtUpNanos = next.untilNanos() - PATIENCE_NANOS + CATCH_UP_NANOS;
+            if (view.nowNanos < caughtUpNanos && editor.awaitsManifest(operation, view)) {
+                wake.at(caughtUpNanos);
+                return;
+            }
             VmChanges.Change change = admission.changeBy(operation, view);
             if (change != null && verdicts == null) {
                 verdicts = admission.ask(next.id(), batch(), view, actions);

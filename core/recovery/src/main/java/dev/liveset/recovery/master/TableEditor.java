@@ -208,15 +208,25 @@ final class TableEditor {
         if (record.desiredRunning() || record.hold().isOff()) {
             return Refusal.NOT_SHUT_DOWN.of(record.name());
         }
-        int keeper = record.attributes().isSet(Attribute.UNMANAGED) ? assignmentFacts.finder(vm, -1, view) : -1;
-        boolean nowhere = assignmentFacts.isEnded(vm, record.assignment(), view)
-                && assignmentFacts.isEnded(vm, record.move(), view)
-                && assignmentFacts.isClear(vm, keeper, view);
-        if (!nowhere) {
+        if (mayStillRun(record, view)) {
             return Refusal.MAY_STILL_RUN.of(record.name());
         }
         table.remove(vm);
         return null;
+    }
+
+    /** Whether the operation would be refused for what a manifest says, which the next read may change. */
+    boolean awaitsManifest(Operation operation, RecoveryView view) {
+        VmRecord record = operation instanceof Operation.RemoveVm remove ? table.find(remove.vm()) : null;
+        return record != null && !record.desiredRunning() && mayStillRun(record, view);
+    }
+
+    private boolean mayStillRun(VmRecord record, RecoveryView view) {
+        VmId vm = record.vm();
+        int keeper = record.attributes().isSet(Attribute.UNMANAGED) ? assignmentFacts.finder(vm, -1, view) : -1;
+        return !(assignmentFacts.isEnded(vm, record.assignment(), view)
+                && assignmentFacts.isEnded(vm, record.move(), view)
+                && assignmentFacts.isClear(vm, keeper, view));
     }
 
     private String start(VmId vm, int preferredHost, RecoveryView view) {
