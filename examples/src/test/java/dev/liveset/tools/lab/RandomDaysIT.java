@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class RandomDaysIT {
-    private static final String SEEDS = System.getProperty("liveset.days", "13,14");
+    private static final String SEEDS = System.getProperty("liveset.days", "13,2124");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;

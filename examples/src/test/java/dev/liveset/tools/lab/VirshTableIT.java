@@ -436,6 +436,20 @@ class VirshTableIT {
         at(there, "destroy other");
     }
 
+    @Test
+    void theHookGuardsTheRunningDiskAfterAnEditHasNamedAnother() throws Exception {
+        String disk = disk();
+        startProtected(disk);
+        run("qemu-img", "create", "-f", "qcow2", fill("@next"), "1M");
+        virsh("define " + xml("", disk.replace("@disk", "@next")));
+        await(() -> Files.readString(shared(".xml")).contains(fill("@next")));
+        pair.host(there).inspect(vm);
+
+        for (String image : List.of("@disk", "@next")) {
+            assertRefused(there, create("other", disk.replace("@disk", image)), "a disk of " + vm.name());
+        }
+    }
+
     private String create(String name, String devices) throws IOException {
         String xml = Files.readString(Path.of(xml("", devices)));
         return "create --paused " + file("other", xml.replaceFirst("<name>.*</uuid>", "<name>" + name + "</name>"));

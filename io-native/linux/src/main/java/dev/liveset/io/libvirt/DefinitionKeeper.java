@@ -44,6 +44,11 @@ final class DefinitionKeeper {
     private final LongSupplier watchedNanos;
     private final VmWarnings warnings;
 
+    /**
+     * The definition that this host has started the domain from, until its run has begun. A domain that resumes saved
+     * memory cannot be read at first, and then carries the mark and the disks of its former run.
+     */
+    private Xml createdFrom;
     /** The first record of a run that this host has started or adopted, until that record is stored. */
     private RunRecord unstored;
     /** The record that the domain is compared with; null until the domain is known to be the VM. */
@@ -96,14 +101,7 @@ final class DefinitionKeeper {
 
     /** Records that this host has created the domain from the definition. A failure here does not fail the start. */
     synchronized void onCreated(Xml definition) throws InterruptedException {
-        try {
-            Optional<String> xml = domain.xml();
-            if (xml.isPresent()) {
-                begin(definition, parse(xml.get()), readRecord());
-            }
-        } catch (IOException e) {
-            // The next call adopts the domain.
-        }
+        createdFrom = definition;
         follow();
     }
 
@@ -199,14 +197,16 @@ final class DefinitionKeeper {
         String run = Domains.runOf(running);
         Optional<RunRecord> kept = copies.run(vm).filter(record -> record.run().equals(run));
         RunRecord base;
-        if (kept.isPresent()) {
+        if (createdFrom != null) {
+            base = begin(createdFrom, running, stored);
+        } else if (kept.isPresent()) {
             base = kept.get();
         } else if (stored.isPresent() && stored.get().run().equals(run)) {
             base = stored.get();
         } else if (unstored != null && unstored.run().equals(run)) {
             base = unstored;
         } else if (mayAdopt(running, stored)) {
-            base = adopt(running, stored);
+            base = begin(files.parse(vm), running, stored);
         } else {
             followedRun = "";
             baseline = null;
@@ -257,26 +257,21 @@ final class DefinitionKeeper {
     }
 
     /**
-     * Adopts an unknown domain. We cannot tell its changes from edits meant for the next start, so the domain wins: it
+     * Begins a new run. We cannot tell the domain's changes from edits meant for the next start, so the domain wins: it
      * has the data.
      */
-    private RunRecord adopt(Xml running, Optional<RunRecord> stored) throws IOException, InterruptedException {
-        Xml definition = files.parse(vm);
-        RunRecord first = begin(definition, running, stored);
-        if (!DiskMerge.merge(definition, first).text().equals(definition.text())) {
-            warn("runs on other disks than its definition names. The definition now gets those; its former text is in "
-                    + files.keepCopy(vm, "replaced", definition.text()));
-        }
-        return first;
-    }
-
     private RunRecord begin(Xml definition, Xml running, Optional<RunRecord> former)
             throws IOException, InterruptedException {
         unstored = RunRecord.first(UUID.randomUUID().toString(), definition, running, former)
                 .withStamps(former.map(RunRecord::stamps).orElse(Map.of()));
         isNewHere = true;
         domain.mark(unstored.run());
+        createdFrom = null;
         baseline = unstored;
+        if (!DiskMerge.merge(definition, unstored).text().equals(definition.text())) {
+            warn("runs on other disks than its definition names. The definition now gets those; its former text is in "
+                    + files.keepCopy(vm, "replaced", definition.text()));
+        }
         return unstored;
     }
 

@@ -29,15 +29,16 @@ final class StartCheck {
     private final GuardedDisks guarded;
     private final Set<String> filters = new HashSet<>();
 
-    private StartCheck(LibvirtHost host, Xml domain) {
+    private StartCheck(LibvirtHost host, Xml domain, GuardedDisks guarded) {
         this.host = host;
         this.domain = domain;
-        guarded = new GuardedDisks(domain.child("name").content());
+        this.guarded = guarded;
     }
 
     /** Throws if libvirtd does not answer. */
     static StartCheck of(LibvirtHost host, Xml domain) throws IOException, InterruptedException {
-        StartCheck check = new StartCheck(host, domain);
+        StartCheck check = new StartCheck(
+                host, domain, new GuardedDisks(domain.child("name").content()));
         for (Xml device : domain.child("devices").children()) {
             try {
                 check.device(device);
@@ -61,6 +62,9 @@ final class StartCheck {
             host.firmware.obstacles(definition).forEach(check.problems::add);
             Optional<RunRecord> record = host.files.record(vm);
             if (record.isPresent()) {
+                if (host.files.home(vm).runningMib() > 0) {
+                    check.guardRunningDisks(record.get());
+                }
                 host.firmware.checkStamps(definition, record.get(), host.files.recordPath(vm));
             }
             new DomainHome(vm, host).resumesCopy(definition);
@@ -70,6 +74,17 @@ final class StartCheck {
             check.lacks(e.getMessage(), "");
         }
         return check;
+    }
+
+    /** An edit for the next start may name other disks than those in use. What these lack is no problem of a start. */
+    private void guardRunningDisks(RunRecord record) throws IOException, InterruptedException {
+        StartCheck running = new StartCheck(host, domain, guarded);
+        for (RunRecord.Entry entry : record.disks()) {
+            if (Disk.of(domain).stream()
+                    .noneMatch(disk -> disk.image().equals(entry.disk().image()))) {
+                running.disk(entry.disk());
+            }
+        }
     }
 
     List<StartProblem> problems() {
