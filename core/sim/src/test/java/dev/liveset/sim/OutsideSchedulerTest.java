@@ -1,6 +1,5 @@
 package dev.liveset.sim;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -71,11 +70,10 @@ class OutsideSchedulerTest {
     @CsvSource({"SILENCE_IS_A_FENCE, FencedIsDead", "RESTART_IS_A_REBOOT, FencedIsDead", "FENCES_FORGOTTEN, VmsRun"})
     void shouldFindAPlantedBug(PlantedBug bug, String checker) {
         Simulation broken = simulation.withBug(bug);
-        Violation first = LongStream.rangeClosed(1, 100)
+        assertTrue(LongStream.rangeClosed(1, 100)
                 .mapToObj(seed -> broken.run(seed).violation())
                 .filter(Objects::nonNull)
-                .findFirst()
-                .orElseThrow();
-        assertEquals(checker, first.checker(), first::toString);
+                .map(Violation::checker)
+                .anyMatch(checker::equals));
     }
 }

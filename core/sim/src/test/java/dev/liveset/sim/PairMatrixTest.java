@@ -124,7 +124,7 @@ class PairMatrixTest {
                 "2/majority/outside/ha-on/storage-stall/-23.912",
             })
     void answersTruthfully(String pair) {
-        doesNoHarm(pair);
+        new PairReport(List.of(MATRIX.play(Pair.parse(pair), log -> {})), Limit.table(), List.of()).check();
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.liveset.io.KeeperWatchdog;
 import dev.liveset.io.ProcessGroup;
 import dev.liveset.member.Member;
 import dev.liveset.recovery.VmSpec;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class DemoHost {
         ProcessGroup machine = ProcessGroup.lead();
         // The input ends with the demo, even if the demo is killed.
         new Thread(() -> {
-                    new Scanner(System.in).hasNextLine();
+                    new Scanner(System.in, StandardCharsets.UTF_8).hasNextLine();
                     machine.kill();
                 })
                 .start();
