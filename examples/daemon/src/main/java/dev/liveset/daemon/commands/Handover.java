@@ -27,7 +27,10 @@ public final class Handover {
      */
     public static final String AWAIT = "await-agent";
 
-    /** Asks whether a handover would be accepted, and changes nothing. */
+    /**
+     * Asks whether a handover would be accepted, and changes nothing. With the argument {@link #SUSPEND}, the answer
+     * repeats that word, which 0.3.0 does not know.
+     */
     public static final String CHECK = "may-hand-over";
 
     /** How long the successor has between its two requests. Then this host asks for the master lock again. */
@@ -47,7 +50,7 @@ public final class Handover {
      */
     Reply answer(List<String> words, Member member) {
         if (words.get(1).equals(CHECK)) {
-            return Replies.to(member.checkHandOver(), any -> Reply.done(""));
+            return Replies.to(member.checkHandOver(), any -> Reply.done(words.contains(SUSPEND) ? SUSPEND : ""));
         }
         if (words.get(1).equals(NOW)) {
             if (System.nanoTime() - readyUntilNanos >= 0) {

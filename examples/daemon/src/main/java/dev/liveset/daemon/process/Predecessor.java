@@ -31,9 +31,15 @@ final class Predecessor {
         if (!ControlClient.isAnswered(stateDirectory)) {
             return false;
         }
-        long preparedNanos = System.nanoTime();
+        long begunNanos = System.nanoTime();
         prepare.run();
-        boolean suspends = isSlow(System.nanoTime() - preparedNanos, pool);
+        long preparationNanos = System.nanoTime() - begunNanos;
+        long limitNanos = ReplacementRule.takeoverLimitNanos(pool.timings());
+        // The takeover takes up to as long as its preparation did, and the load may yet grow.
+        boolean suspends = preparationNanos > limitNanos / 3;
+        if (preparationNanos > Math.max(limitNanos, TIMEOUT_NANOS)) {
+            requireSuspension(stateDirectory);
+        }
         Reply ready = ControlClient.ask(stateDirectory, List.of("host", Handover.READY, Handover.digest(pool)));
         if (ready.code() != 0) {
             throw new LivesetException(Code.INVALID_LOCALHOST_STATE, ready.text());
@@ -61,9 +67,14 @@ final class Predecessor {
         return true;
     }
 
-    /** The takeover takes about as long as its preparation did, and the load may yet grow. */
-    private static boolean isSlow(long preparationNanos, PoolConfig pool) {
-        return preparationNanos > ReplacementRule.takeoverLimitNanos(pool.timings()) / 3;
+    private static void requireSuspension(Path stateDirectory) {
+        Reply check = ControlClient.ask(stateDirectory, List.of("host", Handover.CHECK, Handover.SUSPEND));
+        if (check.code() == 0 && !check.text().equals(Handover.SUSPEND)) {
+            throw new LivesetException(
+                    Code.INVALID_LOCALHOST_STATE,
+                    "This machine is too busy to take over before its watchdog fires, and the running release cannot"
+                            + " suspend the host. Put the host into maintenance first: liveset host maintenance");
+        }
     }
 
     /** Work to be done before the running process is ended. */
