@@ -100,17 +100,22 @@ note_start_call() {
 # Since watch_guest, the guest has booted that often, and just those machines have booted, once each. The guest is
 # running, and has never met a second instance.
 expect() {
-    local host wanted
     await "$guest writes" .5 has_passed "$guest" ticks "$(counter "$guest" ticks)"
-    (($(counter "$guest" clashes) == 0)) || fail "two instances of $guest wrote to its disk"
     (($(counter "$guest" boots) == guest_boots + $1)) ||
         fail "$guest booted $(($(counter "$guest" boots) - guest_boots)) times, not $1"
+    expect_no_harm "${@:2}"
+    now_on=$(host_of "$guest")
+}
+
+# usage: expect_no_harm [HOST...]   The guest has never met a second instance, and just those machines have booted.
+expect_no_harm() {
+    local host wanted
+    (($(counter "$guest" clashes) == 0)) || fail "two instances of $guest wrote to its disk"
     for host in "${HOSTS[@]}"; do
         wanted=${machine_boots[$host]}
-        if [[ " ${*:2} " == *" $host "* ]]; then wanted=$((wanted + 1)); fi
+        if [[ " $* " == *" $host "* ]]; then wanted=$((wanted + 1)); fi
         (($(boots_of "$host") == wanted)) || fail "$host has booted $(boots_of "$host") times, not $wanted"
     done
-    now_on=$(host_of "$guest")
 }
 
 expect_moved() { [[ $now_on != "$home" ]] || fail "$guest is still on $home"; }

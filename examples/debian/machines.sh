@@ -57,7 +57,7 @@ power_on() {
     hang_up "$host"
     [[ -e $RUN/$host.qcow2 ]] || qemu-img create -q -f qcow2 -F raw -b "$WORK/debian.img" "$RUN/$host.qcow2"
     inside qemu-system-x86_64 -name "$host" -uuid "00000000-0000-4000-8000-00000000010$n" -nodefaults -display none \
-        -daemonize -pidfile "$RUN/$host.pid" -machine q35 -accel tcg,tb-size=512 -cpu qemu64 -smp 1 -m 1536 \
+        -daemonize -pidfile "$RUN/$host.pid" -machine q35 -accel tcg,tb-size=512 -cpu qemu64 -smp "$((${#HOSTS[@]} > 2 ? 1 : 2))" -m 1536 \
         -kernel "$WORK/vmlinux" -initrd "$WORK/initrd.img" -append "root=/dev/vda ro host=$host number=$n console=ttyS0
             loglevel=4 net.ifnames=0 systemd.default_timeout_start_sec=300 $fast" \
         -drive "file=$RUN/$host.qcow2,if=virtio,cache=unsafe" -device virtio-rng-pci "${cards[@]}" \
@@ -87,11 +87,11 @@ start_storage() {
     truncate -s 64M "$RUN/lun"
     cat >"$RUN/ganesha.conf" <<END
 NFS_CORE_PARAM { Protocols = 3, 4; Enable_NLM = false; Enable_RQUOTA = false; Mount_Path_Pseudo = true; }
-NFSv4 { Graceless = true; RecoveryRoot = "$RUN/ganesha"; Only_Numeric_Owners = true; }
+NFSv4 { Lease_Lifetime = 20; Grace_Period = 25; RecoveryRoot = "$RUN/ganesha"; Only_Numeric_Owners = true; }
 EXPORT { Export_Id = 1; Path = "$RUN/nfs"; Pseudo = /export/pool; Access_Type = RW; Squash = No_Root_Squash;
          SecType = sys; Attr_Expiration_Time = 0; FSAL { Name = VFS; } }
 END
-    inside unshare --mount sh -e -s "$RUN" >"$RUN/storage.log" 2>&1 <<'END'
+    inside unshare --mount sh -e -s "$RUN" >>"$RUN/storage.log" 2>&1 <<'END'
 mount -t tmpfs none /run
 mkdir /run/tgtd /run/rpcbind
 cd "$1"
@@ -108,16 +108,21 @@ tgtadm --mode target --op bind --tid 1 -I ALL
 END
 }
 
-stop_everything() {
-    local host
-    for host in "${MACHINES[@]}"; do power_off "$host"; done
+stop_storage() {
     end_process ganesha
     end_process rpcbind
     end_process tgtd
+}
+
+stop_everything() {
+    local host
+    for host in "${MACHINES[@]}"; do power_off "$host"; done
+    stop_storage
+    end_process api-server
     if [[ -e /run/netns/$NETNS ]]; then ip netns delete $NETNS; fi
 }
 
-# usage: make_guest NAME   Makes the disk NAME.img and the libvirt definition NAME.xml in /srv/nfs.
+# usage: make_guest NAME [MOUNT]   Makes the disk NAME.img and the libvirt definition NAME.xml in /srv/nfs.
 make_guest() {
     install -m666 "$WORK/guest.bin" "$RUN/nfs/$1.img"
     truncate -s 1M "$RUN/nfs/$1.img"
@@ -129,7 +134,8 @@ make_guest() {
   <features><acpi/></features>
   <devices>
     <disk type='file'>
-      <driver name='qemu' type='raw' cache='none'/><source file='/srv/nfs/$1.img'/><target dev='vda' bus='virtio'/>
+      <driver name='qemu' type='raw' cache='none'/><source file='${2:-/srv/nfs}/$1.img'/>
+      <target dev='vda' bus='virtio'/>
     </disk>
     <controller type='usb' model='none'/>
     <memballoon model='none'/>

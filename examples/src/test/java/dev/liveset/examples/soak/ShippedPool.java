@@ -54,7 +54,7 @@ final class ShippedPool implements AutoCloseable {
     ShippedPool(Path directory, int port) throws IOException {
         this.directory = directory;
         Files.createDirectory(directory.resolve("locks"));
-        write("vm", VM);
+        Files.setPosixFilePermissions(write("vm", VM), PosixFilePermissions.fromString("rwx------"));
         write("key", "5e".repeat(32) + "\n");
         for (String name : List.of("alpha", "beta", "gamma")) {
             String page = hosts.isEmpty() ? "page = " + port + "\n" : "";
@@ -64,7 +64,7 @@ final class ShippedPool implements AutoCloseable {
 
     private Path write(String name, String text) throws IOException {
         Path file = Files.writeString(directory.resolve(name), text);
-        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
     SoakHost first() {
