@@ -18,13 +18,14 @@ start_api_server() {
 write_stand_ins() {
     local files=$RUN/nfs/kubernetes
     # Like runc, it makes the slice and the pod's scope without default dependencies, so no shutdown stops them.
+    # The pod's trap starts no program, because systemd would end that too.
     cat >"$files/kubelet" <<'END'
 #!/bin/sh
 echo "kubelet starts, watchdog $(cat /sys/class/watchdog/watchdog0/state)" >>/root/witness
 busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager StartTransientUnit \
     'ssa(sv)a(sa(sv))' kubepods.slice replace 1 DefaultDependencies b false 0
 systemd-run --scope --unit pod --slice kubepods.slice -p DefaultDependencies=no sh -c '
-    trap "echo pod ends, watchdog \$(cat /sys/class/watchdog/watchdog0/state) >>/root/witness; exit" TERM
+    trap "read state </sys/class/watchdog/watchdog0/state; echo pod ends, watchdog \$state >>/root/witness; exit" TERM
     while :; do sleep 5 & wait; done' &
 exec sleep infinity
 END
@@ -50,9 +51,9 @@ runs_pod() { remote alpha systemctl --quiet is-active pod.scope </dev/null; }
 
 step_kubernetes() {
     local files=$RUN/nfs/kubernetes boots
-    # The daemon's pool is of no further use, and its guest may hang on a lost lock.
-    together on "systemctl disable liveset; sed -i /nfs4/d /etc/fstab; sync"
+    # A node has no daemon, so alpha gets a fresh disk.
     together power_off
+    rm -f "$RUN/alpha.qcow2"
     boots=$(boots_of alpha)
     power_on alpha
     await_boot alpha "$boots"
@@ -65,8 +66,8 @@ step_kubernetes() {
     openssl rand -hex 32 >"$files/key"
     write_stand_ins
     start_api_server
-    on alpha "until mountpoint -q /srv/nfs; do sleep 1; done; cd /srv/nfs/kubernetes &&
-        rm -rf ~/witness /var/lib/liveset-kubernetes &&
+    mount_share alpha
+    on alpha "cd /srv/nfs/kubernetes &&
         install -m 644 kubelet liveset-kubernetes.jar /usr/local/lib &&
         install -m 644 kubelet.service witness.service liveset-kubernetes.service /etc/systemd/system &&
         install -d /etc/liveset-kubernetes /var/lib/liveset-kubernetes &&

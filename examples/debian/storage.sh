@@ -48,7 +48,7 @@ step_nfs4_power_cut() {
         echo 'nas:/export/pool /srv/nfs4 nfs vers=4.1,hard,bg,x-systemd.before=liveset.service 0 0' >>/etc/fstab && sync; }"
     if [[ ! -e $RUN/nfs/db4.img ]]; then
         make_guest db4 /srv/nfs4
-        on alpha "liveset --wait vm stop db1 && virsh define /srv/nfs/db4.xml && virsh start db4 && liveset vm protect db4"
+        on alpha "liveset vm stop db1 && virsh define /srv/nfs/db4.xml && virsh start db4 && liveset vm protect db4"
     fi
     await "db4 runs" .5 has_passed db4 boots 0
     await_healthy alpha
