@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.HostId;
 import dev.liveset.daemon.admin.PackagedTool;
 import dev.liveset.daemon.commands.Handover;
 import dev.liveset.member.HostView;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -55,11 +57,12 @@ class BusyHostIT {
         try (PoolClient client = pool.client()) {
             UUID vm = new UUID(1, 1);
             UUID host = client.view().get().host(beta.name).orElseThrow().id();
-            client.operations()
-                    .protect(VmSpec.builder(vm, "db").memoryMib(128).build())
-                    .get()
-                    .orThrow();
-            client.operations().start(vm, host).done().get().orThrow();
+            VmSpec spec = VmSpec.builder(vm, "db")
+                    .memoryMib(128)
+                    .prefer(Set.of(HostId.of(host)), false)
+                    .build();
+            client.operations().protect(spec).get().orThrow();
+            client.operations().start(vm).done().get().orThrow();
         }
         while (loops.size() < 6 * Runtime.getRuntime().availableProcessors()) {
             loops.add(new ProcessBuilder("sh", "-c", "while :; do :; done").start());
