@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Measures failovers on three emulated machines with Liveset and with Pacemaker, Corosync and SBD, both on defaults and
-# both tuned. Two rounds take about 20 minutes on two idle cores. The packages are only unpacked, into a disk for those
+# both tuned. A round takes about ten minutes on two idle cores. The packages are only unpacked, into a disk for those
 # machines.
-# usage: failover.sh [ROUNDS]
+# usage: failover.sh [ROUNDS]   Five by default.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 readonly PEER=$PWD/io-native/target/pacemaker
 readonly RESULTS=examples/target/machines/beside-pacemaker.txt
+readonly LOG=$PWD/benchmarks/target/failover.log
 PATH=$PATH:/usr/sbin:/sbin
 
 make_disk() (
@@ -32,23 +33,33 @@ make_disk() (
 
 # Reads lines of product, set-up, victim, seconds until the start call, and seconds until the first write.
 summarize() {
-    awk '{ row = $2 " " $3; rows[row]; cuts[$1, row]++; call[$1, row] += $4; write[$1, row] += $5 }
-        function mean(sum, product) { return sum[product, row] / cuts[product, row] }
+    echo '| Power cut | Cuts | Liveset | Pacemaker | Ratio of the start calls |'
+    echo '|---|---|---|---|---|'
+    awk 'function insert(values, key, count, value) {
+            for (; count > 1 && values[key, count - 1] > value; count--) values[key, count] = values[key, count - 1]
+            values[key, count] = value
+        }
+        function median(values, product,    key) {
+            key = product " " row
+            return (values[key, int((cuts[key] + 1) / 2)] + values[key, int(cuts[key] / 2) + 1]) / 2
+        }
+        { rows[$2 " " $3]; key = $1 " " $2 " " $3; insert(call, key, ++cuts[key], $4 + 0); insert(write, key, cuts[key], $5 + 0) }
         END {
-            for (row in rows) if (cuts["Liveset", row] && cuts["Pacemaker", row])
-                printf "%s: Liveset %.1f / %.1f, Pacemaker %.1f / %.1f, ratio of the start calls %.2f\n", row,
-                    mean(call, "Liveset"), mean(write, "Liveset"), mean(call, "Pacemaker"), mean(write, "Pacemaker"),
-                    mean(call, "Liveset") / mean(call, "Pacemaker")
+            for (row in rows) if (cuts["Liveset " row] && cuts["Pacemaker " row])
+                printf "| %s | %d / %d | %.1f / %.1f | %.1f / %.1f | %.2f |\n", row, cuts["Liveset " row], cuts["Pacemaker " row],
+                    median(call, "Liveset"), median(write, "Liveset"), median(call, "Pacemaker"), median(write, "Pacemaker"),
+                    median(call, "Liveset") / median(call, "Pacemaker")
         }' | sort
 }
 
-.ci/guest
-[[ -f $PEER/usr.img ]] || make_disk
+mkdir -p "${LOG%/*}"
+trap '(($? == 0)) || echo "The benchmark has failed; see $LOG" >&2' EXIT
+.ci/guest >"$LOG" 2>&1
+[[ -f $PEER/usr.img ]] || make_disk >>"$LOG" 2>&1
 rm -f "$RESULTS"
 status=0
 mvn -q -Pe2e verify -pl examples -am -Dit.test=BesidePacemakerE2E -Dfailsafe.failIfNoSpecifiedTests=false \
-    -Dliveset.rounds="${1:-2}" || status=$?
-echo "Seconds from a power cut until the start call, and until the VM's first write:"
-sort "$RESULTS"
+    -Dliveset.rounds="${1:-5}" >>"$LOG" 2>&1 || status=$?
+echo "Median seconds from a power cut until the start call / until the VM's first write. $RESULTS lists each cut."
 summarize <"$RESULTS"
 exit "$status"

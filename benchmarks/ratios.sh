@@ -7,5 +7,14 @@ target=$here/target
 [ -f "$target/benchmarks.jar" ] || (cd "$here/.." && mvn -q -pl benchmarks -am -DskipTests package)
 gcc -O3 -march=native -Wall -Wextra -o "$target/section" "$here/src/main/c/section.c" -lcrypto
 [ $# -gt 0 ] || set -- 5
-"${JAVA:-java}" -cp "$target/benchmarks.jar" dev.liveset.codec.CycleRatios "$target/section"
-"${JAVA:-java}" -cp "$target/benchmarks.jar" dev.liveset.codec.CodecRatios "$target/section" "$@"
+
+# Each of JMH's JVMs prints the start-up warnings of SLF4J and Chronicle.
+table() {
+    "${JAVA:-java}" -cp "$target/benchmarks.jar" "$@" 2>"$target/ratios.log" || {
+        cat "$target/ratios.log" >&2
+        exit 1
+    }
+}
+
+table dev.liveset.codec.CycleRatios "$target/section"
+table dev.liveset.codec.CodecRatios "$target/section" "$@"

@@ -1,10 +1,13 @@
 #!/bin/sh
-# Builds and runs everything that README.md shows, on the JVM that is `java` (or $JAVA), and the C baseline beside it.
+# Runs the JMH benchmarks on the JVM that is `java` (or $JAVA), and prints their table and the C baseline.
+# usage: run.sh [JMH-ARGUMENT...]
 set -e
 here=$(cd "$(dirname "$0")" && pwd)
 target=$here/target
 [ -f "$target/benchmarks.jar" ] || (cd "$here/.." && mvn -q -pl benchmarks -am -DskipTests package)
 gcc -O3 -march=native -Wall -Wextra -o "$target/section" "$here/src/main/c/section.c" -lcrypto
-"$target/section"
-"${JAVA:-java}" -jar "$target/benchmarks.jar" -prof gc "$@"
+echo "JMH writes its progress to $target/jmh.log" >&2
+"${JAVA:-java}" -jar "$target/benchmarks.jar" -prof gc -foe true -o "$target/jmh.log" -rf text -rff "$target/jmh.txt" "$@"
+cat "$target/jmh.txt"
+printf '\nThe sections in C:\n'
 "$target/section"
