@@ -52,8 +52,8 @@ class ClientFuzzTest {
                 .map(text -> text.getBytes(StandardCharsets.UTF_8));
     }
 
-    @FuzzTest(maxDuration = "2m")
     @MethodSource("seeds")
+    @FuzzTest(maxDuration = "2m")
     void requests(byte[] data) throws IOException {
         String request = new String(data, StandardCharsets.UTF_8).replace("--wait", "");
         try {
@@ -63,8 +63,8 @@ class ClientFuzzTest {
         }
     }
 
-    @FuzzTest(maxDuration = "2m")
     @MethodSource("seeds")
+    @FuzzTest(maxDuration = "2m")
     void replies(byte[] data) {
         List<Function<List<Line>, ?>> readers = List.of(
                 lines -> ViewText.read(lines, host -> Set.of()).vms().toString(),
