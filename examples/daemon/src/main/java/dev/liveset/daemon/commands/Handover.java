@@ -28,8 +28,8 @@ public final class Handover {
     public static final String AWAIT = "await-agent";
 
     /**
-     * Asks whether a handover would be accepted, and changes nothing. With the argument {@link #SUSPEND}, the answer
-     * repeats that word, which 0.3.0 does not know.
+     * Asks whether a handover would be accepted, and changes nothing. Add {@link #SUSPEND} to learn whether the daemon
+     * can suspend: it then answers with that word. Release 0.3.0 cannot, and answers without it.
      */
     public static final String CHECK = "may-hand-over";
 

@@ -67,6 +67,7 @@ final class Predecessor {
         return true;
     }
 
+    /** Refuses a takeover that would come too late, unless the running daemon can stop its watchdog for it. */
     private static void requireSuspension(Path stateDirectory) {
         Reply check = ControlClient.ask(stateDirectory, List.of("host", Handover.CHECK, Handover.SUSPEND));
         if (check.code() == 0 && !check.text().equals(Handover.SUSPEND)) {
