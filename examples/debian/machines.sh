@@ -56,7 +56,7 @@ power_on() {
     done
     hang_up "$host"
     [[ -e $RUN/$host.qcow2 ]] || qemu-img create -q -f qcow2 -F raw -b "$WORK/debian.img" "$RUN/$host.qcow2"
-    # With a second emulated CPU, the JVM crashes: QEMU 7.2 can run stale code after the JIT has patched it.
+    # One CPU only: with two, the JVM crashes in its compiled code under QEMU 7.2.
     inside qemu-system-x86_64 -name "$host" -uuid "00000000-0000-4000-8000-00000000010$n" -nodefaults -display none \
         -daemonize -pidfile "$RUN/$host.pid" -machine q35 -accel tcg,tb-size=512 -cpu qemu64 -smp 1 -m 1536 \
         -kernel "$WORK/vmlinux" -initrd "$WORK/initrd.img" -append "root=/dev/vda ro host=$host number=$n console=ttyS0
