@@ -46,10 +46,12 @@ final class ClassArchive {
     }
 
     void write(Path archive) throws Exception {
-        Path list = Files.copy(classList(failOver()), directory.resolve("classes"));
+        String written = Files.readString(classList(failOver()));
+        // The host was killed, perhaps in the middle of a line, and Java refuses a list with half a line.
+        Stream<String> loaded = written.substring(0, written.lastIndexOf('\n') + 1).lines();
+        Path list = directory.resolve("classes");
         try (JarFile jar = new JarFile(product.toFile())) {
             Stream<String> names = jar.stream().map(JarEntry::getName).filter(ClassArchive::isNeededByHost);
-            Stream<String> loaded = Files.readAllLines(list).stream();
             Files.write(
                     list,
                     Stream.concat(loaded, names.map(name -> name.replace(".class", "")))
