@@ -13,11 +13,21 @@ import java.util.Arrays;
 final class HmacSha256 {
     static final int BYTES = 32;
     private static final int BLOCK_BYTES = 64;
+    /** Room for a section or a packet. SHA-256 is fastest when it gets many blocks in one call. */
+    private static final int GATHERED_BYTES = 2048;
 
     private final MessageDigest digest = sha256();
-    private final byte[] innerPad = new byte[BLOCK_BYTES];
-    private final byte[] outerPad = new byte[BLOCK_BYTES];
+    /** The key's inner pad, and behind it the bytes that are not hashed yet. */
+    private final byte[] inner = new byte[BLOCK_BYTES + GATHERED_BYTES];
+    /** The key's outer pad, and behind it the inner hash. */
+    private final byte[] outer = new byte[BLOCK_BYTES + BYTES];
+
     private final byte[] result = new byte[BYTES];
+
+    /** The range of {@link #inner} that is still to be hashed. */
+    private int from;
+
+    private int to;
 
     /**
      * @param key the secret key, which is not retained
@@ -25,8 +35,8 @@ final class HmacSha256 {
     HmacSha256(byte[] key) {
         byte[] block = Arrays.copyOf(key.length > BLOCK_BYTES ? sha256().digest(key) : key, BLOCK_BYTES);
         for (int i = 0; i < BLOCK_BYTES; i++) {
-            innerPad[i] = (byte) (block[i] ^ 0x36);
-            outerPad[i] = (byte) (block[i] ^ 0x5c);
+            inner[i] = (byte) (block[i] ^ 0x36);
+            outer[i] = (byte) (block[i] ^ 0x5c);
         }
         Arrays.fill(block, (byte) 0);
     }
@@ -41,19 +51,33 @@ final class HmacSha256 {
 
     void begin() {
         digest.reset();
-        digest.update(innerPad);
+        from = 0;
+        to = BLOCK_BYTES;
     }
 
     void update(ByteBuffer bytes) {
-        digest.update(bytes);
+        int length = bytes.remaining();
+        if (length <= inner.length - to) {
+            bytes.get(inner, to, length);
+            to += length;
+        } else {
+            hashGathered();
+            digest.update(bytes);
+        }
+    }
+
+    private void hashGathered() {
+        digest.update(inner, from, to - from);
+        from = BLOCK_BYTES;
+        to = BLOCK_BYTES;
     }
 
     /** Returns the HMAC of the bytes added since {@link #begin}. The array is reused. */
     byte[] end() {
         try {
-            digest.digest(result, 0, BYTES);
-            digest.update(outerPad);
-            digest.update(result);
+            hashGathered();
+            digest.digest(outer, BLOCK_BYTES, BYTES);
+            digest.update(outer);
             digest.digest(result, 0, BYTES);
             return result;
         } catch (DigestException e) {

@@ -54,7 +54,7 @@ public final class PoolKeys {
     }
 
     /**
-     * Reads one or two keys from a file, which must have mode 600 or 400. The file has one hexadecimal key per line,
+     * Reads one or two keys from a file, which only its owner may access. The file has one hexadecimal key per line,
      * with the signing key first. Blank lines and lines that start with {@code #} are ignored.
      *
      * @throws LivesetException if the file is unreadable, malformed or accessible to other users
@@ -63,7 +63,7 @@ public final class PoolKeys {
         try {
             Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
             for (PosixFilePermission permission : permissions) {
-                if (permission != PosixFilePermission.OWNER_READ && permission != PosixFilePermission.OWNER_WRITE) {
+                if (!permission.name().startsWith("OWNER")) {
                     throw invalid("The key file " + file + " is open to others; set its mode to 600.");
                 }
             }

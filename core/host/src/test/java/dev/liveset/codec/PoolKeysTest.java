@@ -1,5 +1,6 @@
 package dev.liveset.codec;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,9 +16,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +51,12 @@ class PoolKeysTest {
                 1, PoolKeys.read(file("rw-------", "# pool key\n" + KEY + "\n")).codes().length);
         assertEquals(
                 2, PoolKeys.read(file("r--------", KEY + "\n\n" + KEY + "ff\n")).codes().length);
+    }
+
+    @Test
+    void shouldReadAKeyFileThatOnlyItsOwnerMayExecute() throws IOException {
+        assertEquals("PoolKeys[1]", PoolKeys.read(file("rwx------", KEY)).toString());
+        refused(file("rwx-----x", KEY), "open to others");
     }
 
     @Test
@@ -90,6 +101,27 @@ class PoolKeysTest {
             assertThrows(LivesetException.class, () -> PoolKeys.read(file("rw-------", content)))
                     .printStackTrace(new PrintWriter(trace));
             assertFalse(trace.toString().contains(half), trace::toString);
+        }
+    }
+
+    @Test
+    void shouldComputeTheCodesOfTheJdkForPartsOfAnyLength() throws GeneralSecurityException {
+        byte[] key = HexFormat.of().parseHex(KEY);
+        Mac expected = Mac.getInstance("HmacSHA256");
+        expected.init(new SecretKeySpec(key, "HmacSHA256"));
+        HmacSha256 hmac = new HmacSha256(key);
+        Random random = new Random(1);
+        for (int head : List.of(0, 1, 1088, 2047, 2048, 2049, 9000)) {
+            for (int tail : List.of(0, 1, 960, 961, 2048, 9000)) {
+                hmac.begin();
+                for (int length : List.of(head, tail)) {
+                    byte[] part = new byte[length];
+                    random.nextBytes(part);
+                    expected.update(part);
+                    hmac.update(ByteBuffer.wrap(part));
+                }
+                assertArrayEquals(expected.doFinal(), hmac.end(), head + " and " + tail + " bytes");
+            }
         }
     }
 
