@@ -8,12 +8,16 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
  * Wraps a disk so that calls fail at a deadline instead of hanging. A dead storage array would otherwise block the
  * statefile thread, which could then not switch to another disk. The calls use a private thread and buffer, so one that
  * returns late cannot touch the caller's memory. Until it returns, all further calls fail immediately.
+ *
+ * <p>The lock only makes callers take turns. The two threads park, because a notified thread would wake just to wait for
+ * the lock.
  */
 public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     private static final long CLOSE_MILLIS = 100;
@@ -28,9 +32,11 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     private final long deadlineNanos;
     private final Thread thread;
     private volatile StatefileVdi disk;
+    private volatile Thread caller;
+    private volatile boolean closed;
 
     /** The call in progress, or null. During a call, only the private thread may use the fields below. */
-    private Call call;
+    private volatile Call call;
 
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     /** The private buffer, or the one that the caller of {@link #readInPlace} has lent. */
@@ -39,7 +45,6 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     private long offset;
     private long size;
     private Throwable failure;
-    private boolean closed;
 
     /** Takes ownership of an open disk. */
     public DeadlineVdi(String threadName, StatefileVdi open, long deadlineNanos) {
@@ -99,10 +104,14 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
         return open == null ? "" : open.warning();
     }
 
-    private void prepare(long at, int length) throws IOException {
+    private void requireOpen() throws IOException {
         if (closed) {
             throw new IOException("the disk is closed");
         }
+    }
+
+    private void prepare(long at, int length) throws IOException {
+        requireOpen();
         if (call != null) {
             throw hangs();
         }
@@ -116,19 +125,20 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     }
 
     private void await(Call next) throws IOException {
+        caller = Thread.currentThread();
         call = next;
-        notifyAll();
+        LockSupport.unpark(thread);
+        requireOpen(); // The private thread may have ended just before it could see this call.
         long untilNanos = System.nanoTime() + deadlineNanos;
-        try {
-            while (call != null) {
-                long leftNanos = untilNanos - System.nanoTime();
-                if (leftNanos <= 0) {
-                    throw hangs();
-                }
-                TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+        while (call != null) {
+            long leftNanos = untilNanos - System.nanoTime();
+            if (leftNanos <= 0) {
+                throw hangs();
             }
-        } catch (InterruptedException e) {
-            throw new InterruptedIOException("interrupted while waiting for the disk");
+            LockSupport.parkNanos(leftNanos);
+            if (Thread.interrupted()) {
+                throw new InterruptedIOException("interrupted while waiting for the disk");
+            }
         }
         if (failure instanceof IOException e) {
             throw e;
@@ -174,30 +184,26 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     }
 
     /** Returns the next call, or null once this disk is closed. */
-    private synchronized Call take() {
+    private Call take() {
         while (call == null && !closed) {
-            try {
-                wait();
-            } catch (InterruptedException e) {
-                // Liveset never interrupts this thread, since that would close the file during an I/O. Keep waiting.
-            }
+            LockSupport.park();
+            // Liveset never interrupts this thread, since that would close the file during an I/O. Keep waiting.
+            Thread.interrupted();
         }
         return call;
     }
 
-    private synchronized void done(Throwable trouble) {
+    private void done(Throwable trouble) {
         failure = trouble;
         call = null;
-        notifyAll();
+        LockSupport.unpark(caller);
     }
 
     /** A hung disk is closed when its call returns. */
     @Override
     public void close() {
-        synchronized (this) {
-            closed = true;
-            notifyAll();
-        }
+        closed = true;
+        LockSupport.unpark(thread);
         DaemonThreads.awaitEnd(thread, CLOSE_MILLIS);
     }
 
