@@ -34,10 +34,8 @@ final class Predecessor {
         long begunNanos = System.nanoTime();
         prepare.run();
         long preparationNanos = System.nanoTime() - begunNanos;
-        long limitNanos = ReplacementRule.takeoverLimitNanos(pool.timings());
-        // The takeover takes up to as long as its preparation did, and the load may yet grow.
-        boolean suspends = preparationNanos > limitNanos / 3;
-        if (preparationNanos > Math.max(limitNanos, TIMEOUT_NANOS)) {
+        boolean suspends = ReplacementRule.advisesSuspension(pool.timings(), preparationNanos);
+        if (ReplacementRule.needsSuspension(pool.timings(), preparationNanos)) {
             requireSuspension(stateDirectory);
         }
         Reply ready = ControlClient.ask(stateDirectory, List.of("host", Handover.READY, Handover.digest(pool)));

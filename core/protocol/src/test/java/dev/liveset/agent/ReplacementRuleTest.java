@@ -1,0 +1,29 @@
+package dev.liveset.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.liveset.TimingPresets;
+import dev.liveset.Timings;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ReplacementRuleTest {
+    /** The takeover limit is 10.5 s with {@code balanced}, and about a second with {@code fast}. */
+    @ParameterizedTest
+    @CsvSource({
+        "balanced, 3400, false, false",
+        "balanced, 3600, true, false",
+        "balanced, 10400, true, false",
+        "balanced, 10600, true, true",
+        "fast, 2000, true, false",
+        "fast, 10100, true, true"
+    })
+    void shouldSuspendForASlowSuccessor(String preset, long preparationMillis, boolean advises, boolean needs) {
+        Timings timings = preset.equals("fast") ? TimingPresets.fast() : TimingPresets.balanced();
+        long preparationNanos = TimeUnit.MILLISECONDS.toNanos(preparationMillis);
+
+        assertEquals(advises, ReplacementRule.advisesSuspension(timings, preparationNanos));
+        assertEquals(needs, ReplacementRule.needsSuspension(timings, preparationNanos));
+    }
+}
