@@ -359,7 +359,10 @@ final class DownReasons {
             case NO_ROOM ->
                 new Reason(
                         Code.VM_NO_ROOM,
-                        "no host has room for it; the best candidate needs " + left.missing() + " MiB more free memory",
+                        "no host has room for it"
+                                + (left.nearestHost() == PlannerVm.NO_HOST
+                                        ? ""
+                                        : "; the best candidate needs " + left.missing() + " MiB more free memory"),
                         "Stop or shrink other VMs, or bring offline hosts back.");
         };
     }

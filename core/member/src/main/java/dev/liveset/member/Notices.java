@@ -27,6 +27,9 @@ final class Notices {
             PoolEvent event, PoolConfig pool, PoolStatus status, HostConfig self, long nowMillis) {
         String sentence;
         if (event instanceof PoolEvent.RestartFailed failed) {
+            if (status != null && status.table().find(failed.vm()) == null) {
+                return Optional.empty(); // It is being added and has never run. Its problem will tell why.
+            }
             sentence = nameOf(failed.vm(), status) + " could not be restarted: " + failed.why() + ".";
             return Optional.of(ofVm(failed.vm(), status, sentence, nowMillis));
         } else if (event instanceof PoolEvent.WouldHaveFenced fenced) {

@@ -35,6 +35,8 @@ final class AssignmentFacts {
     private final ClaimIndex claims;
     /** The hosts that some member lists as rolled back. */
     private long rolledBackForMembers;
+    /** Kept until the host is a member, because its next agent replaces the manifest before it joins. */
+    private long suspended;
 
     AssignmentFacts(
             RecoverySettings settings,
@@ -59,6 +61,11 @@ final class AssignmentFacts {
             KnownManifest known = current(HostSet.lowest(rest), view);
             rolledBackForMembers |=
                     known == null ? HostSet.EMPTY : known.manifest().rolledBack();
+        }
+        suspended &= ~view.liveset;
+        for (long rest = view.countedHosts() & ~view.liveset; rest != 0; rest &= rest - 1) {
+            KnownManifest last = regionCache.anyManifest(HostSet.lowest(rest));
+            suspended |= last != null && last.manifest().isSuspended() ? Long.lowestOneBit(rest) : HostSet.EMPTY;
         }
     }
 
@@ -392,6 +399,11 @@ final class AssignmentFacts {
                 && (claim.migration() == Claim.Migration.NONE
                         || claim.permit().epoch() == 0
                         || claim.permit().incarnation() >= last.manifest().incarnation());
+    }
+
+    /** Whether the host has left the liveset with its VMs running, and is not back yet. */
+    boolean isSuspended(int host) {
+        return HostSet.contains(suspended, host);
     }
 
     /** Whether the host is outside the liveset, is not confirmed off, and its last manifest is unknown (E4). */

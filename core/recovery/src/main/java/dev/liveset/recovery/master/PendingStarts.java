@@ -185,6 +185,9 @@ final class PendingStarts {
         if (!mayHaveIt) {
             return HostSet.contains(view.liveset, last.host()) ? null : assignmentFacts.whyHeld(record.vm(), view);
         }
+        if (assignmentFacts.isSuspended(last.host())) {
+            return null; // Nothing has failed, and an operator who confirmed that host off would start the VM twice.
+        }
         return "host " + settings.name(last.host())
                 + " was last seen without an armed watchdog, so it may still run there; confirm that the host is off";
     }

@@ -87,6 +87,7 @@ class SuspensionTest {
                                         JournalEvent.Type.HOST_FAILED,
                                         JournalEvent.Type.VM_LOST,
                                         JournalEvent.Type.VM_DOWN,
+                                        JournalEvent.Type.VM_NOTICE,
                                         JournalEvent.Type.VM_STOPPED)
                                 .contains(event.type()))
                         .toList());

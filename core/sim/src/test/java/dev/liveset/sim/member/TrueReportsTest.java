@@ -49,6 +49,19 @@ class TrueReportsTest extends SmallPool {
     }
 
     @Test
+    void shouldNotReportAFailedRestartOfAVmThatNeverRan() {
+        done(operations().protect(db(9000).build()));
+        pass(20);
+
+        assertEquals(List.of(Problem.Code.VM_NO_ROOM), problems("h1"));
+        assertEquals(
+                List.of(),
+                pool.journal().history(DB).stream()
+                        .filter(event -> event.type() == JournalEvent.Type.VM_NOTICE)
+                        .toList());
+    }
+
+    @Test
     void shouldNotCallAStopAndAStartAMigration() {
         run(db(64), "h3");
         pass(5);
