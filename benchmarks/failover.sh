@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures failovers on three emulated machines with Liveset and with Pacemaker, Corosync and SBD, both on defaults and
-# both tuned. A round takes about ten minutes on two idle cores. The packages are only unpacked, into a disk for those
+# both tuned. A round takes about five minutes on two idle cores. The packages are only unpacked, into a disk for those
 # machines.
 # usage: failover.sh [ROUNDS]   Five by default.
 set -euo pipefail

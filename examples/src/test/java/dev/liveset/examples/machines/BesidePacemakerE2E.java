@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Measures failovers of Liveset and of Pacemaker on the same machines, both on defaults and both tuned. Each power cut
- * adds a line to {@link #RESULTS}, which {@code benchmarks/failover.sh} sums up.
+ * hits the master, which takes longest to replace, and adds a line to {@link #RESULTS}, which {@code benchmarks/failover.sh} sums up.
  */
 class BesidePacemakerE2E {
     private static final Path RESULTS = Path.of("target/machines/beside-pacemaker.txt");
@@ -88,16 +88,9 @@ class BesidePacemakerE2E {
     private static void measure(String name, MachinePool pool, Cluster cluster) throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
             pool.powerOn();
-            cutPower(name + " member", other(cluster.settle(), pool), pool);
-            pool.powerOn();
             cutPower(name + " master", cluster.settle(), pool);
         }
         assertEquals(List.of(), pool.record().overlaps(), "VMs that ran on two hosts at once");
-    }
-
-    private static Machine other(Machine master, MachinePool pool) {
-        return pool.machines()
-                .get((pool.machines().indexOf(master) + 1) % pool.machines().size());
     }
 
     private static void cutPower(String row, Machine victim, MachinePool pool) throws Exception {

@@ -48,7 +48,8 @@ final class ClassArchive {
     void write(Path archive) throws Exception {
         String written = Files.readString(classList(failOver()));
         // The host was killed, perhaps in the middle of a line, and Java refuses a list with half a line.
-        Stream<String> loaded = written.substring(0, written.lastIndexOf('\n') + 1).lines();
+        Stream<String> loaded =
+                written.substring(0, written.lastIndexOf('\n') + 1).lines();
         Path list = directory.resolve("classes");
         try (JarFile jar = new JarFile(product.toFile())) {
             Stream<String> names = jar.stream().map(JarEntry::getName).filter(ClassArchive::isNeededByHost);
