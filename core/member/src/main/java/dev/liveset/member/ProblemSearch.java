@@ -263,19 +263,19 @@ final class ProblemSearch {
             return null;
         }
         long allowed = vm.record().allowedHosts() & picture.pool().countedHosts();
-        List<Integer> others = picture.hosts().stream()
-                .filter(host -> host != vm.hostIndex() && HostSet.contains(allowed, host))
-                .toList();
+        long others = HostSet.without(allowed, vm.hostIndex());
         if (allowed == HostSet.EMPTY) {
             return "it is allowed on none";
-        } else if (others.isEmpty() || others.stream().anyMatch(host -> isFit(vm, host) && !isTooSmall(vm, host))) {
+        } else if (others == HostSet.EMPTY) {
             return null;
         }
+        long fit = others & ~vm.record().attributes().hosts(Attribute.CANNOT_START_ON);
+        for (long rest = fit; rest != 0; rest &= rest - 1) {
+            if (!isTooSmall(vm, HostSet.lowest(rest))) {
+                return null;
+            }
+        }
         return vm.unfitHosts().isEmpty() ? "none has enough memory" : "it cannot start on " + unfitHosts(vm);
-    }
-
-    private static boolean isFit(VmView vm, int host) {
-        return !HostSet.contains(vm.record().attributes().hosts(Attribute.CANNOT_START_ON), host);
     }
 
     /** A host that has never started has not stated its memory. */
