@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ReplacementRuleTest {
-    /** The takeover limit is 10.5 s with {@code balanced}, and about a second with {@code fast}. */
+    /** The takeover limit is 10.5 s with {@code balanced}, and 0.75 s with {@code fast}. */
     @ParameterizedTest
     @CsvSource({
         "balanced, 3400, false, false",

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Measures failovers of Liveset and of Pacemaker on the same machines, both on defaults and both tuned. Each power cut
- * hits the master, which takes longest to replace, and adds a line to {@link #RESULTS}, which {@code benchmarks/failover.sh} sums up.
+ * hits the master, which takes longest to replace, and adds a line to {@link #RESULTS}, which
+ * {@code benchmarks/failover.sh} sums up.
  */
 class BesidePacemakerE2E {
     private static final Path RESULTS = Path.of("target/machines/beside-pacemaker.txt");
