@@ -17,6 +17,9 @@ final class VmProcesses {
     private static final int EXEC_POLLS = 200;
     private static final long EXEC_POLL_MILLIS = 5;
 
+    /** Field 26 of {@code /proc/PID/stat}, counted from the one after the name. */
+    private static final int START_CODE_FIELD = 23;
+
     private VmProcesses() {}
 
     /**
@@ -53,20 +56,27 @@ final class VmProcesses {
         return null;
     }
 
-    /** During an exec, the kernel shows neither arguments nor an environment, so this waits for the exec to finish. */
+    /** An exec cuts a read of the environment short, so a read counts only if the same program ran throughout. */
     private static List<String> environment(Path process) throws InterruptedException {
-        List<String> variables = ProcessStrings.read(process.resolve("environ"));
-        // Kernel threads and zombies have no executable.
-        for (int i = 0; isBlank(variables) && i < EXEC_POLLS && Files.exists(process.resolve("exe")); i++) {
+        for (int i = 0; ; i++) {
             List<String> arguments = ProcessStrings.read(process.resolve("cmdline"));
-            variables = ProcessStrings.read(process.resolve("environ"));
-            if (!isBlank(variables)
-                    || !isBlank(arguments) && arguments.equals(ProcessStrings.read(process.resolve("cmdline")))) {
-                break;
+            boolean isLoaded = !isBlank(arguments) && hasCode(process);
+            List<String> variables = ProcessStrings.read(process.resolve("environ"));
+            boolean isWhole = (isLoaded || !isBlank(arguments) && !isBlank(variables))
+                    && arguments.equals(ProcessStrings.read(process.resolve("cmdline")));
+            // Kernel threads and zombies have no executable.
+            if (isWhole || i == EXEC_POLLS || !Files.exists(process.resolve("exe"))) {
+                return variables;
             }
             Thread.sleep(EXEC_POLL_MILLIS);
         }
-        return variables;
+    }
+
+    /** An exec shows the arguments first, then the environment, and last of all the address of the code. */
+    private static boolean hasCode(Path process) {
+        String stat = String.join("", ProcessStrings.read(process.resolve("stat")));
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
+        return fields.length > START_CODE_FIELD && !fields[START_CODE_FIELD].equals("0");
     }
 
     private static boolean isBlank(List<String> strings) {

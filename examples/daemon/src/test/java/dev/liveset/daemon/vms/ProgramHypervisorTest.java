@@ -154,6 +154,26 @@ class ProgramHypervisorTest {
     }
 
     @Test
+    void shouldFindAProgramThatKeepsExecutingAnother() throws Exception {
+        Path script = Files.writeString(directory.resolve("again"), "exec sh \"$0\" $(($1 + 1))\n");
+        Path pidFile = directory.resolve("again.pid");
+        for (int round = 0; round < 20; round++) {
+            Process process = new VmLauncher(false)
+                    .launch(
+                            List.of("sh", script.toString(), "0"),
+                            VmProcesses.PID_FILE,
+                            pidFile,
+                            directory.resolve("log"));
+            try {
+                VmProcesses.end(pidFile::equals);
+                assertNull(ProcessIdentity.of(process.pid()));
+            } finally {
+                process.destroyForcibly();
+            }
+        }
+    }
+
+    @Test
     void shouldNotShareItsDirectoryWithAnotherHost() throws Exception {
         program(RUN, Duration.ofSeconds(30));
         String why = assertThrows(LivesetException.class, () -> program(RUN, Duration.ofSeconds(30)))
