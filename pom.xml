@@ -26,6 +26,7 @@
         <module>core/planner</module>
         <module>core/recovery</module>
         <module>core/protocol</module>
+        <module>core/codec</module>
         <module>core/host</module>
         <module>core/member</module>
         <module>core/etcd</module>
@@ -144,6 +145,11 @@
             <dependency>
                 <groupId>dev.liveset</groupId>
                 <artifactId>liveset-protocol</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
+                <artifactId>liveset-codec</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -3,11 +3,11 @@
 # is found is kept beside the test, in the resources that end in FuzzTestInputs: commit it, every build runs it.
 set -e
 cd "$(dirname "$0")/.."
-mkdir -p core/host/target
+mkdir -p core/codec/target
 for round in $(seq "${1:-1}"); do
     for target in packets sections regions areas images requests replies; do
-        case $target in requests | replies) module=member test=ClientFuzzTest ;; *) module=host test=CodecFuzzTest ;; esac
-        log=core/host/target/fuzz-$target-$round.log
+        case $target in requests | replies) module=member test=ClientFuzzTest ;; *) module=codec test=CodecFuzzTest ;; esac
+        log=core/codec/target/fuzz-$target-$round.log
         mvn -Pfuzz -pl core/$module -am test -Dtest="$test#$target" -Dsurefire.failIfNoSpecifiedTests=false \
             > "$log" 2>&1 || { tail -40 "$log"; exit 1; }
         echo "$target: $(grep -a -o 'Done [0-9]* runs in [0-9]* second(s)' "$log")"

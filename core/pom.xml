@@ -51,6 +51,10 @@
         </dependency>
         <dependency>
             <groupId>dev.liveset</groupId>
+            <artifactId>liveset-codec</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.liveset</groupId>
             <artifactId>liveset-host</artifactId>
         </dependency>
         <dependency>
@@ -197,6 +201,13 @@
                 <dependency>
                     <groupId>dev.liveset</groupId>
                     <artifactId>liveset-protocol</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-codec</artifactId>
                     <version>${project.version}</version>
                     <type>test-jar</type>
                     <scope>test</scope>

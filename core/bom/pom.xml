@@ -66,6 +66,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.liveset</groupId>
+                <artifactId>liveset-codec</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.liveset</groupId>
                 <artifactId>liveset-host</artifactId>
                 <version>${project.version}</version>
             </dependency>

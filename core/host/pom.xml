@@ -25,6 +25,10 @@
         </dependency>
         <dependency>
             <groupId>dev.liveset</groupId>
+            <artifactId>liveset-codec</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.liveset</groupId>
             <artifactId>liveset-observer</artifactId>
         </dependency>
         <dependency>
@@ -32,17 +36,8 @@
             <artifactId>slf4j-api</artifactId>
         </dependency>
         <dependency>
-            <groupId>net.openhft</groupId>
-            <artifactId>chronicle-bytes</artifactId>
-        </dependency>
-        <dependency>
             <groupId>net.jqwik</groupId>
             <artifactId>jqwik</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>com.code-intelligence</groupId>
-            <artifactId>jazzer-junit</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -54,15 +49,6 @@
 
     <build>
         <plugins>
-            <plugin>
-                <artifactId>maven-surefire-plugin</artifactId>
-                <configuration>
-                    <environmentVariables>
-                        <!-- The kept inputs of the fuzz targets run as plain tests, without Jazzer's agent. -->
-                        <JAZZER_HOOKS>false</JAZZER_HOOKS>
-                    </environmentVariables>
-                </configuration>
-            </plugin>
             <plugin>
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
@@ -97,30 +83,19 @@
                 </dependency>
                 <dependency>
                     <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-codec</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
                     <artifactId>liveset-quorum</artifactId>
                     <version>${project.version}</version>
                     <type>test-jar</type>
                     <scope>test</scope>
                 </dependency>
             </dependencies>
-        </profile>
-
-        <!-- Fuzzes one target: mvn -Pfuzz -pl core/host -am test -Dtest='CodecFuzzTest#packets' -Dsurefire.failIfNoSpecifiedTests=false -->
-        <profile>
-            <id>fuzz</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <configuration>
-                            <environmentVariables>
-                                <JAZZER_FUZZ>1</JAZZER_FUZZ>
-                                <JAZZER_HOOKS>true</JAZZER_HOOKS>
-                            </environmentVariables>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
         </profile>
     </profiles>
 </project>

@@ -120,11 +120,17 @@
                 </includes>
             </resource>
             <resource>
+                <directory>../codec/src/main/java</directory>
+                <targetPath>META-INF/sources</targetPath>
+                <includes>
+                    <include>dev/liveset/codec/region/Geometry.java</include>
+                    <include>dev/liveset/codec/region/SlotCodec.java</include>
+                </includes>
+            </resource>
+            <resource>
                 <directory>../host/src/main/java</directory>
                 <targetPath>META-INF/sources</targetPath>
                 <includes>
-                    <include>dev/liveset/codec/Geometry.java</include>
-                    <include>dev/liveset/codec/SlotCodec.java</include>
                     <include>dev/liveset/runtime/Successor.java</include>
                     <include>dev/liveset/runtime/calls/EmbedderCalls.java</include>
                     <include>dev/liveset/runtime/changes/ChangeRunner.java</include>
@@ -219,6 +225,13 @@
                 <dependency>
                     <groupId>dev.liveset</groupId>
                     <artifactId>liveset-protocol</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-codec</artifactId>
                     <version>${project.version}</version>
                     <type>test-jar</type>
                     <scope>test</scope>

@@ -37,6 +37,7 @@ final class BuildJavadoc {
             Map.entry("dev.liveset.planner", "core/planner"),
             Map.entry("dev.liveset.recovery", "core/recovery"),
             Map.entry("dev.liveset.protocol", "core/protocol"),
+            Map.entry("dev.liveset.codec", "core/codec"),
             Map.entry("dev.liveset.host", "core/host"),
             Map.entry("dev.liveset.member", "core/member"),
             Map.entry("dev.liveset.etcd", "core/etcd"),

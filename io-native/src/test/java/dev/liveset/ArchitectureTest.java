@@ -64,6 +64,13 @@ class ArchitectureTest {
     private static final Set<String> HOST_BASE =
             and(PROTOCOL_AND_CODEC, "observer", "observer.protocol", "runtime.metrics", "runtime.support");
 
+    private static final Set<String> LIBVIRT_BASE =
+            Set.of("", "recovery", "io", "io.storage", "runtime.files", "runtime.support");
+
+    /** Released values that cannot move, and that the packages below their own may use. */
+    private static final Set<String> USED_FROM_BELOW =
+            Set.of(BASE + ".codec.PacketStatus", BASE + ".io.libvirt.StartProblem");
+
     /** What the simulated machines consist of besides their own parts: all of a host. */
     private static final Set<String> A_HOST = and(PROTOCOL_AND_CODEC, "observer", "observer.protocol", "runtime");
 
@@ -110,7 +117,22 @@ class ArchitectureTest {
             Map.entry("agent.checks", AGENT_BASE),
             Map.entry(
                     "replay", Set.of("", "heartbeat", "statefile", "failover", "recovery", "agent", "runtime.support")),
-            Map.entry("codec", Set.of("", "heartbeat", "statefile", "recovery", "recovery.settings")),
+            Map.entry("codec.bytes", Set.of("")),
+            Map.entry("codec.section", Set.of("", "statefile", "codec.bytes")),
+            Map.entry("codec.region", Set.of("", "statefile", "recovery", "recovery.settings", "codec.bytes")),
+            Map.entry("codec.packet", Set.of("", "heartbeat", "recovery", "codec.bytes")),
+            Map.entry(
+                    "codec",
+                    Set.of(
+                            "",
+                            "heartbeat",
+                            "statefile",
+                            "recovery",
+                            "recovery.settings",
+                            "codec.bytes",
+                            "codec.section",
+                            "codec.region",
+                            "codec.packet")),
             Map.entry("etcd", Set.of("", "statefile", "codec")),
             Map.entry("runtime.metrics", PROTOCOL_AND_CODEC),
             Map.entry("runtime.support", and(PROTOCOL_AND_CODEC, "runtime.metrics")),
@@ -172,7 +194,20 @@ class ArchitectureTest {
                             "io.storage")),
             Map.entry("micrometer", and(A_HOST, "member")),
             Map.entry("io.storage", Set.of("", "statefile", "codec", "runtime.files", "member")),
-            Map.entry("io.libvirt", Set.of("", "recovery", "io", "io.storage", "runtime.files", "runtime.support")),
+            Map.entry("io.libvirt.binding", LIBVIRT_BASE),
+            Map.entry("io.libvirt.files", and(LIBVIRT_BASE, "io.libvirt.binding")),
+            Map.entry("io.libvirt.home", and(LIBVIRT_BASE, "io.libvirt.binding", "io.libvirt.files")),
+            Map.entry(
+                    "io.libvirt.checks",
+                    and(LIBVIRT_BASE, "io.libvirt.binding", "io.libvirt.files", "io.libvirt.home")),
+            Map.entry(
+                    "io.libvirt",
+                    and(
+                            LIBVIRT_BASE,
+                            "io.libvirt.binding",
+                            "io.libvirt.files",
+                            "io.libvirt.home",
+                            "io.libvirt.checks")),
             Map.entry("sim.xhad", Set.of("")),
             Map.entry("sim.parts", A_HOST),
             Map.entry("sim.world", and(A_HOST, "member", "sim.xhad", "sim.parts")),
@@ -499,6 +534,8 @@ class ArchitectureTest {
 
     private static boolean isExcepted(String used, String user) {
         return isPartOfFacade(used, user)
+                || packageOf(user).startsWith(packageOf(used) + ".")
+                        && USED_FROM_BELOW.stream().anyMatch(type -> matches(type, used))
                 || packageOf(user).startsWith("member.")
                         && MEMBER_VOCABULARY.stream().anyMatch(type -> matches(type, used));
     }

@@ -32,6 +32,7 @@ record Library(String folder, ModuleDescriptor descriptor) {
 
     private static final List<String> OTHERS = List.of(
             "core/observer",
+            "core/codec",
             "core/host",
             "core/member",
             "core/etcd",

@@ -1,6 +1,10 @@
 package dev.liveset.codec;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.codec.bytes.CheckedMemory;
+import dev.liveset.codec.bytes.HmacSha256;
+import dev.liveset.codec.bytes.TrailerLayout;
+import dev.liveset.codec.section.HostSectionLayout;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

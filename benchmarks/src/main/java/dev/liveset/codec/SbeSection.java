@@ -2,8 +2,12 @@ package dev.liveset.codec;
 
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
+import dev.liveset.codec.bytes.CheckedMemory;
+import dev.liveset.codec.bytes.HmacSha256;
+import dev.liveset.codec.bytes.TrailerLayout;
 import dev.liveset.codec.sbe.SectionDecoder;
 import dev.liveset.codec.sbe.SectionEncoder;
+import dev.liveset.codec.section.HostSectionLayout;
 import dev.liveset.statefile.HostSection;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

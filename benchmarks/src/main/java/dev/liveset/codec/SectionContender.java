@@ -1,6 +1,9 @@
 package dev.liveset.codec;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.codec.bytes.BufferMemory;
+import dev.liveset.codec.bytes.CheckedMemory;
+import dev.liveset.codec.bytes.ChronicleMemory;
 import dev.liveset.statefile.HostSection;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,6 +1,7 @@
 package dev.liveset.codec;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.codec.region.Geometry;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.statefile.StatefileVdi;

@@ -123,7 +123,7 @@ final class ViewTime {
 
     private PoolView view(PoolStatus status, List<Manifest> manifests) {
         PoolPicture picture = new PoolPicture(pool, status, manifests);
-        return new PoolView(
+        return ComputedExplanations.view(
                 pool.idOf(1).uuid(), picture, observations.snapshot(picture, host -> List.of(), List.of()), "");
     }
 

@@ -33,7 +33,7 @@ public final class PaperViews {
 
     public PoolView of(PoolStatus status, List<Manifest> manifests, List<HostReport> reports, List<Problem> own) {
         PoolPicture picture = new PoolPicture(pool, status, manifests, reports);
-        return new PoolView(
+        return ComputedExplanations.view(
                 pool.idOf(0).uuid(),
                 picture,
                 observations.snapshot(picture, host -> verdicts.apply(pool.indexOf(host)), own),
@@ -41,11 +41,11 @@ public final class PaperViews {
     }
 
     public static Rebalancing rebalancing(PoolView view) {
-        return new Placements(view.picture(), view.planned()).rebalancing();
+        return Placements.of(view.picture()).rebalancing();
     }
 
     public static Collection<Integer> placesWithout(PoolView view, int host) {
-        return view.placements().without(host).values();
+        return Placements.of(view.picture()).without(host).values();
     }
 
     public static Problem problem(Problem.Code code, String message) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.member.support.Arguments;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.PoolCommand;
@@ -49,7 +50,7 @@ class InvitationTest {
         TestMachine machine = machine(name);
         return new JoinRequest(
                 new Invitation.Terms(UUID.randomUUID(), Instant.EPOCH, 1, List.of("b")),
-                Member.hostConfig(machine.id, name, machine.address),
+                Arguments.hostConfig(machine.id, name, machine.address),
                 publicKey);
     }
 

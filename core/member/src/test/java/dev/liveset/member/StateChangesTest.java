@@ -207,7 +207,8 @@ class StateChangesTest {
             Observations.Snapshot seen = new Observations(() -> now).snapshot(picture, host -> List.of(), List.of());
 
             assertEquals(
-                    hosts == 0b111, ProblemChanges.wouldShow(new PoolView(new UUID(1, 1), picture, seen, ""), unarmed));
+                    hosts == 0b111,
+                    ProblemChanges.wouldShow(ComputedExplanations.view(new UUID(1, 1), picture, seen, ""), unarmed));
         }
     }
 }

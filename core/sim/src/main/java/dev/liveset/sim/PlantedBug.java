@@ -307,10 +307,10 @@ public enum PlantedBug {
      * place, so that a delayed write from an old master cannot overwrite newer data.
      */
     ONE_MASTER_REGION(
-            edit("codec/Geometry", "host * hostBytes()", "(kind == RegionKind.MASTER ? 0 : host) * hostBytes()"),
-            edit("codec/SlotCodec", "ids.host(host).put", "ids.host(kind == RegionKind.MASTER ? 0 : host).put"),
+            edit("codec/region/Geometry", "host * hostBytes()", "(kind == RegionKind.MASTER ? 0 : host) * hostBytes()"),
+            edit("codec/region/SlotCodec", "ids.host(host).put", "ids.host(kind == RegionKind.MASTER ? 0 : host).put"),
             edit(
-                    "codec/SlotCodec",
+                    "codec/region/SlotCodec",
                     "ids.host(host).matches",
                     "ids.host(kind == RegionKind.MASTER ? 0 : host).matches")),
     /**

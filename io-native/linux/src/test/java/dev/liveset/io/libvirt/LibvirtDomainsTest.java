@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
+import dev.liveset.io.libvirt.binding.Libvirt;
+import dev.liveset.io.libvirt.binding.TestDriver;
 import dev.liveset.recovery.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;

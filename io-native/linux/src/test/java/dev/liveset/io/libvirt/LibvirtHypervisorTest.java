@@ -7,6 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
 import dev.liveset.contract.HypervisorContract;
+import dev.liveset.io.libvirt.binding.Domains;
+import dev.liveset.io.libvirt.binding.Libvirt;
+import dev.liveset.io.libvirt.binding.LibvirtException;
+import dev.liveset.io.libvirt.binding.LibvirtLibrary;
+import dev.liveset.io.libvirt.binding.TestDriver;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmNotStartedException;

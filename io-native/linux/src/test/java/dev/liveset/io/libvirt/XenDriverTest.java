@@ -7,7 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
-import dev.liveset.io.libvirt.LibvirtException.Outcome;
+import dev.liveset.io.libvirt.binding.DomainState;
+import dev.liveset.io.libvirt.binding.Libvirt;
+import dev.liveset.io.libvirt.binding.LibvirtException;
+import dev.liveset.io.libvirt.binding.LibvirtException.Outcome;
+import dev.liveset.io.libvirt.binding.LibvirtLibrary;
+import dev.liveset.io.libvirt.binding.TestDriver;
 import dev.liveset.recovery.VmState;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,0 +1,2 @@
+/** The layout of heartbeats and of forwarded commands. */
+package dev.liveset.codec.packet;

@@ -1,0 +1,2 @@
+/** Calls libvirt, and reads its XML. */
+package dev.liveset.io.libvirt.binding;

@@ -1,0 +1,449 @@
+package dev.liveset.io.libvirt.home;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.VmId;
+import dev.liveset.io.libvirt.binding.Disk;
+import dev.liveset.io.libvirt.binding.Xml;
+import dev.liveset.io.libvirt.files.DomainFile;
+import dev.liveset.io.libvirt.files.FirmwareState;
+import dev.liveset.io.libvirt.files.LocalCopies;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Hosts whose domains are texts, on real files. */
+class DefinitionKeeperTest {
+    private static final VmId VM = VmId.parse("11111111-0000-4000-8000-000000000001");
+    private static final String TPM = "<tpm><backend type='emulator' persistent_state='yes'/></tpm>";
+
+    @TempDir
+    Path directory;
+
+    private final List<String> warnings = new ArrayList<>();
+    private Path file;
+    private Path record;
+    private long nowNanos;
+    private Host alpha;
+    private Host beta;
+
+    private final class Host implements DefinitionKeeper.Domain {
+        private final Path state;
+        private DefinitionKeeper keeper;
+        private String devices;
+        private String os = "";
+        private String run = "";
+        private List<String> backup = List.of();
+
+        Host(String name) {
+            state = directory.resolve(name);
+            restartAgent();
+        }
+
+        void restartAgent() {
+            keeper = new DefinitionKeeper(
+                    VM,
+                    new DomainFile(directory),
+                    new LocalCopies(state),
+                    new FirmwareState(directory, state, false),
+                    this,
+                    () -> nowNanos,
+                    warnings::add);
+        }
+
+        @Override
+        public Optional<String> xml() {
+            return Optional.ofNullable(devices)
+                    .map(now -> "<domain id='7'><uuid>" + VM + "</uuid><metadata><liveset:run id='" + run
+                            + "'/></metadata>" + os + "<devices>" + now + "</devices></domain>");
+        }
+
+        @Override
+        public void mark(String id) {
+            run = id;
+        }
+
+        @Override
+        public List<String> backupFiles() {
+            return backup;
+        }
+
+        @Override
+        public boolean isAssigned() {
+            return false;
+        }
+
+        void start(String running) throws Exception {
+            Xml definition = keeper.definitionForStart();
+            devices = running;
+            keeper.onCreated(definition);
+        }
+
+        void runs(String running) throws InterruptedException {
+            devices = running;
+            keeper.follow();
+        }
+
+        String refusal() {
+            return assertThrows(IOException.class, keeper::definitionForStart).getMessage();
+        }
+
+        /** The disks that it would start the VM with. */
+        List<String> disks() throws IOException {
+            return Disk.of(keeper.definitionForStart()).stream()
+                    .map(disk -> disk.target() + "=" + disk.image().replace(directory + "/", ""))
+                    .toList();
+        }
+    }
+
+    @BeforeEach
+    void prepare() {
+        file = directory.resolve(VM + ".xml");
+        record = directory.resolve(VM + ".run");
+        alpha = new Host("alpha");
+        beta = new Host("beta");
+    }
+
+    private String source(String image) {
+        return "<source file='" + directory.resolve(image) + "'/>";
+    }
+
+    private String disk(String target, String image, String more) {
+        return "<disk type='file' device='disk'><driver name='qemu' type='qcow2'/>" + source(image) + more
+                + "<target dev='" + target + "'/></disk>";
+    }
+
+    private String disk(String target, String image) {
+        return disk(target, image, "");
+    }
+
+    private String snapshot() {
+        return disk("vda", "top", "<backingStore type='file'>" + source("base") + "</backingStore>");
+    }
+
+    private void define(String devices) throws IOException {
+        define("", devices);
+    }
+
+    private void define(String os, String devices) throws IOException {
+        Files.writeString(
+                file,
+                "<domain>\n  <uuid>" + VM + "</uuid> <!-- the database -->\n  " + os + "<devices>" + devices
+                        + "<graphics type=\"vnc\" passwd='secret' port='-1'/></devices>\n</domain>\n");
+    }
+
+    private void start(String devices) throws Exception {
+        define(devices);
+        alpha.start(devices);
+    }
+
+    /** Writes the header of a qcow2 overlay. */
+    private void overlay(String name, String backing, boolean hasWrites, Instant modified) throws IOException {
+        byte[] backingName = backing.getBytes(StandardCharsets.UTF_8);
+        ByteBuffer image = ByteBuffer.allocate(1024).putInt(0x514649fb).putInt(3);
+        image.putLong(128).putInt(backingName.length).putInt(36, 1).putLong(40, 512);
+        image.put(128, backingName).putLong(512, hasWrites ? 65_536 : 0);
+        Files.setLastModifiedTime(Files.write(directory.resolve(name), image.array()), FileTime.from(modified));
+    }
+
+    private void image(String name, Instant modified) throws IOException {
+        Files.setLastModifiedTime(Files.write(directory.resolve(name), new byte[512]), FileTime.from(modified));
+    }
+
+    @Test
+    void shouldFollowASnapshotAndItsCommitAndChangeNothingElse() throws Exception {
+        start(disk("vda", "base"));
+        String original = Files.readString(file);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+        alpha.runs(snapshot());
+        assertEquals(List.of("vda=top"), beta.disks());
+        alpha.runs(disk("vda", "base"));
+        assertEquals(original, Files.readString(file));
+        assertEquals("rw-r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+        assertEquals("rw-r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(record)));
+        assertEquals(List.of(), warnings);
+    }
+
+    @Test
+    void shouldKeepEditsThatWaitForTheNextStartAcrossAnAgentRestart() throws Exception {
+        start(disk("vda", "base") + disk("vdb", "old") + disk("vdc", "unwanted"));
+        define(disk("sda", "base", "<serial>new</serial>") + disk("vdb", "restored") + disk("vdd", "added"));
+        alpha.restartAgent();
+        alpha.runs(snapshot() + disk("vdb", "old-top") + disk("vdc", "unwanted"));
+        assertEquals(List.of("sda=top", "vdb=restored", "vdd=added"), beta.disks());
+        assertTrue(Files.readString(file).contains("<serial>new</serial>"));
+    }
+
+    @Test
+    void shouldFollowPluggedAndUnpluggedDisksWithoutWhatHoldsForOneRun() throws Exception {
+        start(disk("vda", "base") + disk("vdb", "data"));
+        alpha.runs(disk("vda", "base")
+                + "<disk type='network'><driver iothread='1'/><source protocol='rbd' name='p/i' index='4'>"
+                + "<auth username='u'><secret type='ceph' usage='key'/></auth></source><mirror type='file'/>"
+                + "<target dev='sdb' bus='scsi'/><alias name='scsi1-0-0-1'/><address type='drive' controller='1'/></disk>"
+                + "<controller type='scsi' index='1' model='virtio-scsi'><address type='pci' slot='9'/></controller>");
+        assertEquals(List.of("vda=base", "sdb=rbd:///p/i"), beta.disks());
+        String stored = Files.readString(file);
+        assertTrue(stored.contains("usage='key'") && stored.contains("model='virtio-scsi'"), stored);
+        for (String ofTheRun : List.of("index='4'", "mirror", "alias", "pci", "iothread", "liveset")) {
+            assertFalse(stored.contains(ofTheRun), stored);
+        }
+    }
+
+    @Test
+    void shouldKeepBothDisksWhenAnEditAndAPlugTakeTheSameTarget() throws Exception {
+        start(disk("vda", "base"));
+        define(disk("vda", "base") + disk("vdb", "planned"));
+        alpha.runs(disk("vda", "base") + disk("vdb", "plugged"));
+        assertEquals(List.of("vda=base", "vdc=planned", "vdb=plugged"), beta.disks());
+    }
+
+    @Test
+    void shouldStoreNeitherATransientOverlayNorAnOptionalDiskThatThisHostLacks() throws Exception {
+        define(disk("vda", "base", "<transient/>") + disk("vdb", "optional"));
+        String original = Files.readString(file);
+        alpha.start(disk("vda", "base.TRANSIENT-db", "<transient/>"));
+        alpha.runs(disk("vda", "other.TRANSIENT-db", "<transient/>"));
+        assertEquals(original, Files.readString(file));
+    }
+
+    @Test
+    void shouldFollowMediaButLetNoneBlockAStart() throws Exception {
+        String drive = "<disk type='file' device='cdrom'>%<target dev='hdc'/></disk>";
+        start(drive.replace("%", source("installer")));
+        alpha.runs(drive.replace("%", ""));
+        assertEquals(List.of("hdc="), beta.disks());
+        alpha.runs(drive.replace("%", source("tools")));
+        assertTrue(Files.readString(file).contains("tools' startupPolicy='optional'"));
+        define(drive.replace("%", source("installer")));
+        alpha.keeper.follow();
+        assertEquals(List.of("hdc=installer"), beta.disks(), "an operator may go back to a medium");
+    }
+
+    @Test
+    void shouldFollowAShorterBackingChain() throws Exception {
+        start(snapshot());
+        alpha.runs(disk("vda", "top", "<backingStore/>"));
+        assertFalse(Files.readString(file).contains(source("base")));
+    }
+
+    @Test
+    void shouldCorrectAnOutdatedCopyWhileTheVmRunsAndRefuseItAfterwards() throws Exception {
+        start(disk("vda", "base"));
+        image("top", Instant.now());
+        alpha.runs(snapshot());
+        define("<memory>2</memory>", disk("vda", "base"));
+        alpha.keeper.follow();
+        assertEquals(List.of("vda=top"), beta.disks());
+        assertTrue(Files.readString(file).contains("<memory>2</memory>"));
+
+        define(disk("vda", "base"));
+        assertTrue(beta.refusal().contains("has written to " + directory.resolve("top")), beta::refusal);
+        Files.delete(directory.resolve("top")); // Committed while the VM was down.
+        assertEquals(List.of("vda=base"), beta.disks());
+    }
+
+    @Test
+    void shouldCompleteTheDefinitionOfAHostThatDiedAfterWritingTheRecord() throws Exception {
+        start(disk("vda", "base") + disk("vdb", "data"));
+        String original = Files.readString(file);
+        Files.writeString(file, "<domain>half an edit");
+        alpha.runs(snapshot() + disk("vdc", "plugged"));
+        assertTrue(alpha.keeper.isBehind());
+        assertEquals("<domain>half an edit", Files.readString(file));
+        assertTrue(warnings.get(0).contains("cannot be mirrored"), warnings::toString);
+        Files.writeString(file, original);
+        assertEquals(List.of("vda=top", "vdc=plugged"), beta.disks());
+    }
+
+    @Test
+    void shouldLetNoSecondCopyChangeAFile() throws Exception {
+        start(disk("vda", "base"));
+        alpha.runs(snapshot());
+        String before = Files.readString(file) + Files.readString(record);
+        beta.runs(disk("vda", "base") + disk("vdb", "other"));
+        nowNanos += DefinitionKeeper.ADOPTION_NANOS - 1;
+        beta.keeper.follow();
+        assertEquals(before, Files.readString(file) + Files.readString(record));
+    }
+
+    @Test
+    void shouldGoOnAtOnceOnTheHostThatTheVmMovedTo() throws Exception {
+        start(disk("vda", "base"));
+        beta.run = alpha.run;
+        beta.runs(disk("vda", "copy"));
+        assertEquals(List.of("vda=copy"), alpha.disks());
+    }
+
+    @Test
+    void shouldAdoptADomainThatAnotherProgramStartedAndKeepTheFormerText() throws Exception {
+        start(disk("vda", "base"));
+        String original = Files.readString(file);
+        beta.runs(disk("vda", "copy"));
+        nowNanos += DefinitionKeeper.ADOPTION_NANOS;
+        beta.keeper.follow();
+        assertEquals(List.of("vda=copy"), alpha.disks());
+        assertEquals(original, Files.readString(directory.resolve(VM + ".replaced")));
+    }
+
+    @Test
+    void shouldFollowASnapshotFromBeforeAnUpgradeAtOnce() throws Exception {
+        define(disk("vda", "base") + disk("vdb", "planned"));
+        alpha.runs(snapshot());
+        assertEquals(List.of("vda=top", "vdb=planned"), beta.disks());
+    }
+
+    @Test
+    void shouldRefuseAStartBelowAnOverlayThatNoHostHasRecorded() throws Exception {
+        Instant then = Instant.now().minusSeconds(100);
+        image("base", then);
+        define(disk("vda", "base"));
+        overlay("middle", "base", false, then.plusSeconds(1));
+        assertEquals(List.of("vda=base"), beta.disks(), "an empty overlay holds nothing to lose");
+        overlay("top", directory.resolve("middle").toString(), true, then.plusSeconds(2));
+        assertTrue(beta.refusal().contains("/top holds later writes"), beta::refusal);
+        image("base", then.plusSeconds(3));
+        assertEquals(List.of("vda=base"), beta.disks(), "the VM has gone on with the base image");
+    }
+
+    @Test
+    void shouldNotTakeTheScratchFileOfABackupForANewerDisk() throws Exception {
+        image("base", Instant.now());
+        start(disk("vda", "base"));
+        overlay("scratch", "base", true, Instant.now().plusSeconds(60));
+        assertTrue(beta.refusal().contains("holds later writes"), beta::refusal);
+        alpha.backup = List.of(directory.resolve("scratch").toString());
+        alpha.runs(disk("vda", "base"));
+
+        beta.start(disk("vda", "base"));
+
+        assertEquals(List.of("vda=base"), alpha.disks()); // The crash has left the file behind.
+    }
+
+    @Test
+    void shouldKeepAChangeLocallyWhileTheStorageHangs() throws Exception {
+        start(disk("vda", "old"));
+        assertFalse(alpha.keeper.compareWithoutStorage());
+        alpha.devices = disk("vda", "new");
+        assertTrue(alpha.keeper.compareWithoutStorage());
+        assertEquals(List.of("vda=old"), beta.disks());
+
+        DefinitionKeeper.storeLate(
+                VM,
+                new DomainFile(directory),
+                new LocalCopies(alpha.state).run(VM).orElseThrow());
+
+        assertEquals(List.of("vda=new"), beta.disks());
+    }
+
+    @Test
+    void shouldFindUefiVariablesInAVarstore() throws Exception {
+        define("<os firmware='efi'><varstore path='" + alpha.state + "/qemu/nvram/db.json'/></os>", "");
+        assertTrue(alpha.refusal().contains("<varstore path="), alpha::refusal);
+        define("<os firmware='efi'><varstore path='" + directory + "/db.json'/></os>", "");
+        assertEquals(List.of(), alpha.disks());
+    }
+
+    @Test
+    void shouldTellACommittedOverlayFromANewOneOfTheSameName() throws Exception {
+        Instant then = Instant.now().minusSeconds(100);
+        image("base", then);
+        start(disk("vda", "base"));
+        overlay("top", "base", true, then.plusSeconds(1));
+        alpha.runs(snapshot());
+        alpha.runs(disk("vda", "base"));
+        beta.start(disk("vda", "base"));
+        assertEquals(List.of("vda=base"), alpha.disks());
+        overlay("top", "base", true, then.plusSeconds(200));
+        assertTrue(alpha.refusal().contains("holds later writes"), alpha::refusal);
+    }
+
+    @Test
+    void shouldRefuseADamagedRecordAtAStartAndRenewItWhileTheVmRuns() throws Exception {
+        start(disk("vda", "base"));
+        Files.writeString(record, "<liveset-run");
+        assertTrue(beta.refusal().endsWith("then delete the record"), beta::refusal);
+        alpha.keeper.follow();
+        assertEquals(List.of("vda=base"), beta.disks());
+    }
+
+    @Test
+    void shouldRefuseATpmWhoseStateWouldBeDeletedOrLeftBehind() throws Exception {
+        define("<tpm><backend type='emulator'/></tpm>");
+        assertTrue(alpha.refusal().contains("Add persistent_state='yes'"), alpha::refusal);
+        define("<tpm><backend type='passthrough'/></tpm>");
+        assertTrue(alpha.refusal().contains("the TPM of its host"), alpha::refusal);
+    }
+
+    @Test
+    void shouldRefuseAHostThatSeesAnotherCopyOfTheTpmState() throws Exception {
+        Path state = Files.createDirectories(directory.resolve("shared/" + VM));
+        String tpm = TPM.replace("'/>", "'><source type='dir' path='" + state + "'/></backend>");
+        start(tpm);
+        assertEquals(List.of(), beta.disks());
+        Files.move(state, directory.resolve("on-alpha"));
+        Files.createDirectory(state);
+        assertTrue(beta.refusal().contains("does not see the TPM state"), beta::refusal);
+    }
+
+    @Test
+    void shouldRefuseVariablesThatWereCopiedWithTheirStampBeforeTheLastRun() throws Exception {
+        Path variables = Files.createFile(directory.resolve("db.fd"));
+        Path stamp = directory.resolve("db.fd.stamp");
+        alpha.os = beta.os = "<os><nvram>" + variables + "</nvram></os>";
+        define(alpha.os, "");
+        alpha.start("");
+        String copied = Files.readString(stamp);
+        String firstRecord = Files.readString(record);
+        beta.start("");
+        String secondRecord = Files.readString(record);
+
+        Files.writeString(record, firstRecord);
+        assertEquals(List.of(), alpha.disks(), "a host may die before it has recorded its stamp");
+        Files.writeString(record, secondRecord);
+        Files.writeString(stamp, copied);
+        assertTrue(alpha.refusal().contains("does not see the UEFI variables"), alpha::refusal);
+    }
+
+    @Test
+    void shouldRefuseUefiVariablesInLibvirtsOwnDirectory() throws Exception {
+        for (String os : List.of(
+                "<os firmware='efi'/>",
+                "<os><loader readonly='yes' type='pflash'>/code.fd</loader></os>",
+                "<os firmware='efi'><nvram template='/vars.fd'/></os>",
+                "<os><nvram>" + alpha.state + "/qemu/nvram/db_VARS.fd</nvram></os>")) {
+            define(os, "");
+            assertTrue(alpha.refusal().contains(".vars</nvram> into <os>"), os);
+        }
+        for (String os : List.of(
+                "<os firmware='efi'><loader stateless='yes'/></os>",
+                "<os firmware='efi'><nvram>" + directory + "/db.fd</nvram></os>",
+                "<os firmware='efi'><nvram type='network'><source protocol='iscsi' name='x/1'/></nvram></os>")) {
+            define(os, "");
+            assertEquals(List.of(), alpha.disks());
+        }
+    }
+
+    @Test
+    void shouldWarnOfARunningVmThatWouldNotBeStartedAgain() throws Exception {
+        define("<tpm><backend type='emulator'/></tpm>");
+        alpha.runs("<tpm><backend type='emulator'/></tpm>");
+        alpha.keeper.follow();
+        assertEquals(1, warnings.size());
+        assertTrue(warnings.get(0).contains("persistent_state"), warnings::toString);
+    }
+}
