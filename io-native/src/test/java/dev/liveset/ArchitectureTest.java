@@ -117,7 +117,7 @@ class ArchitectureTest {
             Map.entry("agent.checks", AGENT_BASE),
             Map.entry(
                     "replay", Set.of("", "heartbeat", "statefile", "failover", "recovery", "agent", "runtime.support")),
-            Map.entry("codec.bytes", Set.of("")),
+            Map.entry("codec.bytes", Set.of("", "recovery")),
             Map.entry("codec.section", Set.of("", "statefile", "codec.bytes")),
             Map.entry("codec.region", Set.of("", "statefile", "recovery", "recovery.settings", "codec.bytes")),
             Map.entry("codec.packet", Set.of("", "heartbeat", "recovery", "codec.bytes")),

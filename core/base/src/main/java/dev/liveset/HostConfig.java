@@ -14,6 +14,14 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record HostConfig(HostId id, String name, List<InetSocketAddress> addresses) {
+    /**
+     * The UDP port for heartbeats, if an address names none.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final int DEFAULT_PORT = 21694;
+
     private static final String VACANT = "(vacant)";
 
     public HostConfig {

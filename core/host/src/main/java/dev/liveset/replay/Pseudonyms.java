@@ -1,5 +1,6 @@
 package dev.liveset.replay;
 
+import dev.liveset.recovery.VmSpec;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -16,8 +17,6 @@ import java.util.Map;
 final class Pseudonyms {
     private static final int SECRET_BYTES = 16;
     private static final int MARK_BYTES = 6;
-    /** A VM name has at most 63 bytes. The pseudonym of a longer name must also be too long. */
-    private static final int LONGEST_NAME = 63;
 
     /** More than the VMs of the largest pool, whose names would otherwise be hashed again for every table. */
     private static final int MOST_KNOWN = 100_000;
@@ -50,6 +49,7 @@ final class Pseudonyms {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         digest.update(secret);
         String mark = "~" + HexFormat.of().formatHex(Arrays.copyOf(digest.digest(bytes), MARK_BYTES));
-        return bytes.length > LONGEST_NAME ? mark + ".".repeat(LONGEST_NAME) : mark;
+        // The pseudonym of a name that is too long must also be too long.
+        return bytes.length > VmSpec.MAX_NAME_BYTES ? mark + ".".repeat(VmSpec.MAX_NAME_BYTES) : mark;
     }
 }

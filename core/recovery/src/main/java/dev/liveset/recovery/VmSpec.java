@@ -55,7 +55,13 @@ public record VmSpec(
     /** The allowed hosts of a VM whose hosts have all been removed from the pool. An empty set would allow any host. */
     public static final Set<HostId> NO_HOST = Set.of(new HostId("dead".repeat(8)));
 
-    private static final int MAX_NAME_BYTES = 63;
+    /**
+     * The longest name, in bytes of UTF-8. The layouts of the pool table and of commands depend on it.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final int MAX_NAME_BYTES = 63;
 
     /**
      * Validates the settings.

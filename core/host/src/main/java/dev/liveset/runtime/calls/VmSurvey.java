@@ -12,6 +12,7 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmDefinition;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
+import dev.liveset.recovery.VmSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -41,7 +42,6 @@ public final class VmSurvey {
     private static final int MOST_PENDING = 3;
 
     private static final long MOST_NANOS_PER_VM = 20_000_000L;
-    private static final int MAX_NAME_BYTES = 63;
 
     private final Hypervisor hypervisor;
     private final Function<PoolCommand, CompletableFuture<CommandResult>> commands;
@@ -162,7 +162,7 @@ public final class VmSurvey {
 
     private static boolean isFree(String name, PoolTable table) {
         return !name.isBlank()
-                && name.getBytes(StandardCharsets.UTF_8).length <= MAX_NAME_BYTES
+                && name.getBytes(StandardCharsets.UTF_8).length <= VmSpec.MAX_NAME_BYTES
                 && table.vms().stream().noneMatch(other -> other.name().equals(name));
     }
 

@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
 
 /** A host that is given as {@code host[:port]}, from which its name and its id follow. */
 public record HostAddress(String host, int port) {
-    private static final int USUAL_PORT = 21694;
     private static final Pattern WITH_PORT = Pattern.compile("(?:([\\w.-]+)|\\[([\\w:.%]+)])(?::([1-9][0-9]{0,4}))?");
     private static final Pattern BARE_IPV6 = Pattern.compile("\\p{XDigit}*:\\p{XDigit}*:[\\w:.%]*");
 
@@ -20,19 +19,19 @@ public record HostAddress(String host, int port) {
     public static HostAddress parse(String text) {
         Matcher parts = WITH_PORT.matcher(text);
         if (BARE_IPV6.matcher(text).matches()) {
-            return new HostAddress(text, USUAL_PORT);
+            return new HostAddress(text, HostConfig.DEFAULT_PORT);
         } else if (parts.matches()) {
-            int port = parts.group(3) == null ? USUAL_PORT : Integer.parseInt(parts.group(3));
+            int port = parts.group(3) == null ? HostConfig.DEFAULT_PORT : Integer.parseInt(parts.group(3));
             if (port <= 0xffff) {
                 return new HostAddress(parts.group(1) == null ? parts.group(2) : parts.group(1), port);
             }
         }
-        throw new IllegalArgumentException(
-                "'" + text + "' is not a host; write its name or address, and :port unless that is " + USUAL_PORT);
+        throw new IllegalArgumentException("'" + text
+                + "' is not a host; write its name or address, and :port unless that is " + HostConfig.DEFAULT_PORT);
     }
 
     public String name() {
-        return port == USUAL_PORT ? host : (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+        return port == HostConfig.DEFAULT_PORT ? host : (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
 
     public HostId id() {

@@ -18,6 +18,7 @@ import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
+import dev.liveset.recovery.VmSpec;
 import dev.liveset.recovery.regions.VmNote;
 import dev.liveset.recovery.settings.FirstTable;
 import dev.liveset.recovery.settings.Protect;
@@ -28,7 +29,6 @@ import java.nio.charset.StandardCharsets;
  * refusing the command.
  */
 final class TableEditor {
-    private static final int MAX_NAME_BYTES = 63;
 
     private final RecoverySettings settings;
     private final MasterTable table;
@@ -174,8 +174,9 @@ final class TableEditor {
     private String store(VmRecord vm, RecoveryView view) {
         VmRecord known = table.find(vm.vm());
         int nameBytes = vm.name().getBytes(StandardCharsets.UTF_8).length;
-        if (vm.name().isBlank() || nameBytes > MAX_NAME_BYTES) {
-            return "A VM's name has 1 to " + MAX_NAME_BYTES + " bytes; '" + vm.name() + "' has " + nameBytes + ".";
+        if (vm.name().isBlank() || nameBytes > VmSpec.MAX_NAME_BYTES) {
+            return "A VM's name has 1 to " + VmSpec.MAX_NAME_BYTES + " bytes; '" + vm.name() + "' has " + nameBytes
+                    + ".";
         }
         if (vm.memoryMib() < 1 || vm.startDelayMillis() < 0) {
             return "VM " + vm.name() + " needs at least 1 MiB of memory and a start delay of 0 or more.";

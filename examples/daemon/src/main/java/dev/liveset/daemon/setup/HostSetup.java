@@ -32,8 +32,6 @@ import picocli.CommandLine.Option;
 /** The options and steps that {@code pool create} and {@code pool join} share. */
 final class HostSetup {
     static final String CONFIG = "/etc/liveset.conf";
-    static final int PORT = 21694;
-
     private static final Path ROOT = Path.of("/");
 
     /** libvirt-guests is not stopped, because that would shut down the VMs that are running. */

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
 import dev.liveset.ShellWords;
 import dev.liveset.TimingPresets;
@@ -144,9 +145,9 @@ public final class PoolCreateCommand implements Callable<Integer> {
         String named = statefile == null ? shared.resolve("statefile").toString() : statefile;
         Path disk = StatefileDisk.named(Path.of("here"), named);
         storage.requireStableName(disk);
-        List<String> addresses = host.givenAddresses(HostSetup.PORT);
+        List<String> addresses = host.givenAddresses(HostConfig.DEFAULT_PORT);
         if (addresses.isEmpty()) {
-            addresses = List.of(HostSetup.detectedAddress(null, HostSetup.PORT));
+            addresses = List.of(HostSetup.detectedAddress(null, HostConfig.DEFAULT_PORT));
         }
         UUID id = UUID.randomUUID();
         // Under the default policy, a stall of such storage after a host failure could reset all the other hosts.
