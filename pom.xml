@@ -221,6 +221,8 @@
                 <groupId>net.openhft</groupId>
                 <artifactId>chronicle-bytes</artifactId>
                 <version>${chronicle-bytes.version}</version>
+                <!-- Its manifest names jars that are not there, and an application's compiler would warn of each. -->
+                <scope>runtime</scope>
                 <exclusions>
                     <!-- Only MappedBytes and PosixAPI need it; it drags in an old JNA and all of JNR. -->
                     <exclusion>

@@ -38,6 +38,7 @@
         <dependency>
             <groupId>net.openhft</groupId>
             <artifactId>chronicle-bytes</artifactId>
+            <scope>runtime</scope>
         </dependency>
         <dependency>
             <groupId>net.jqwik</groupId>
@@ -82,6 +83,23 @@
     </build>
 
     <profiles>
+        <!-- No scope of Maven serves this compiler and an application's JVM alone. In a repository, this is inactive. -->
+        <profile>
+            <id>compile-with-chronicle</id>
+            <activation>
+                <file>
+                    <exists>${basedir}/src/main/java/dev/liveset/codec/bytes</exists>
+                </file>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>net.openhft</groupId>
+                    <artifactId>chronicle-bytes</artifactId>
+                    <scope>compile</scope>
+                </dependency>
+            </dependencies>
+        </profile>
+
         <!-- With -Dmaven.test.skip, no test jar is built. -->
         <profile>
             <id>test-jars</id>
