@@ -20,26 +20,31 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.Logger;
 
-/** Runs the example in each named module's package documentation, with only that module and those that it requires. */
+/**
+ * Runs the example in each named module's package documentation, with only one module and those that it requires. For a
+ * port, that is a module whose logic uses the port.
+ */
 class ModuleExamplesTest {
     private static final Pattern EXAMPLE = Pattern.compile("(?s)<pre>\\{@code\n(.*?)}</pre>.*?<pre>\n(.*?)</pre>");
     private static final Pattern FIRST_TEST = Pattern.compile("First test to read:</b> \\{@code (\\w+)");
     private static final List<String> JAVA =
-            List.of("java.io", "java.nio", "java.util", "java.util.function", "java.util.stream");
+            List.of("java.io", "java.nio", "java.time", "java.util", "java.util.function", "java.util.stream");
 
     @TempDir
     Path directory;
 
     @ParameterizedTest
     @CsvSource({
-        "heartbeat, base heartbeat",
-        "statefile, base statefile",
-        "fencing, base fencing",
-        "quorum, base fencing heartbeat quorum statefile",
-        "planner, planner"
+        "heartbeat, base heartbeat, sim",
+        "statefile, base statefile, codec",
+        "codec, base codec heartbeat planner recovery statefile, codec",
+        "fencing, base fencing, fencing",
+        "quorum, base fencing heartbeat quorum statefile, quorum",
+        "planner, planner, planner"
     })
-    void shouldPrintWhatTheDocumentationSays(String module, String needed) throws Exception {
+    void shouldPrintWhatTheDocumentationSays(String module, String needed, String runsWith) throws Exception {
         Library library = Library.in("core/" + module);
         List<Library> libraries = library.withDependencies();
         assertEquals(
@@ -54,7 +59,9 @@ class ModuleExamplesTest {
         Matcher example = EXAMPLE.matcher(text);
         assertTrue(example.find() && example.group(1).lines().count() <= 15, "it needs a short example and its output");
 
-        assertEquals(example.group(2), run(example.group(1), libraries));
+        assertEquals(
+                example.group(2),
+                run(example.group(1), Library.in("core/" + runsWith).withDependencies()));
 
         String test =
                 FIRST_TEST.matcher(text).results().findFirst().orElseThrow().group(1);
@@ -64,6 +71,7 @@ class ModuleExamplesTest {
     private String run(String statements, List<Library> libraries) throws Exception {
         List<String> packages = new ArrayList<>(JAVA);
         List<URL> urls = new ArrayList<>(List.of(directory.toUri().toURL()));
+        urls.add(Logger.class.getProtectionDomain().getCodeSource().getLocation());
         for (Library library : libraries) {
             packages.addAll(library.exports());
             urls.add(library.classes().toUri().toURL());

@@ -10,30 +10,30 @@
  *   <li><b>First test to read:</b> {@code PacketGateTest}.
  * </ul>
  *
- * <p>This channel lets a test play host 1, which echoes what it gets. A channel for a running host must also wait in
- * {@code poll}.
+ * <p>This channel can lose all that its host sends. In a {@code TestPool} from {@code liveset-sim}, the host that the
+ * others cannot hear fences itself, and its VM restarts elsewhere:
  *
  * <pre>{@code
- * record Echo(Queue<ByteBuffer> inbox) implements HeartbeatChannel {
- *     public void send(int host, ByteBuffer b) { inbox.add(ByteBuffer.allocate(b.remaining()).put(b.slice())); }
- *     public int poll(DatagramHandler handler, long timeoutNanos) {
- *         if (inbox.isEmpty()) return 0;
- *         handler.onDatagram(1, inbox.remove().flip());
- *         return 1;
- *     }
- *     public boolean linkUp() { return true; }
- *     public void wakeup() {}
- *     public void close() {}
+ * record Lossy(HeartbeatChannel wire, BooleanSupplier isMute) implements HeartbeatChannel {
+ *     public void send(int host, ByteBuffer datagram) { if (!isMute.getAsBoolean()) wire.send(host, datagram); }
+ *     public int poll(DatagramHandler handler, long timeoutNanos) { return wire.poll(handler, timeoutNanos); }
+ *     public boolean linkUp() { return wire.linkUp(); }
+ *     public void wakeup() { wire.wakeup(); }
+ *     public void close() { wire.close(); }
  * }
- * HeartbeatChannel channel = new Echo(new ArrayDeque<>());
- * channel.send(1, ByteBuffer.wrap(new byte[] {42}));
- * channel.poll((host, datagram) -> System.out.println("host " + host + " sent " + datagram.get()), 0);
+ * Set<TestHost> mute = new HashSet<>();
+ * try (TestPool pool = TestPool.of(3).allowExtraResets()) {
+ *     pool.eachHost((host, member) -> member.heartbeat(any -> new Lossy(host.network(), () -> mute.contains(host))));
+ *     UUID vm = pool.start().startVm("db", "h3");
+ *     mute.add(pool.host("h3"));
+ *     System.out.println("db now runs on " + pool.run(Duration.ofMinutes(1)).hostOf(vm).orElseThrow().name());
+ * }
  * }</pre>
  *
  * <p>It prints:
  *
  * <pre>
- * host 1 sent 42
+ * db now runs on h1
  * </pre>
  */
 package dev.liveset.heartbeat;

@@ -10,16 +10,23 @@ import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.Reason;
 import dev.liveset.VmId;
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.SectionView;
+import dev.liveset.codec.StatefileCodec;
 import dev.liveset.member.control.Replies;
 import dev.liveset.member.support.Tasks;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmSpec;
+import dev.liveset.runtime.FileStatefileVdi;
+import dev.liveset.statefile.SectionStatus;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +57,7 @@ class PoolContractTest {
         RELAY
     }
 
+    private Path statefile;
     private TestMachine first;
     private TestMachine second;
     private Member member;
@@ -59,6 +67,7 @@ class PoolContractTest {
 
     @BeforeAll
     void start(@TempDir Path root) {
+        statefile = root.resolve("statefile");
         first = new TestMachine(root, "h1", new UUID(1, 1));
         second = new TestMachine(root, "h2", new UUID(2, 2));
         client = PoolClient.connect(root.resolve("h1"));
@@ -98,6 +107,24 @@ class PoolContractTest {
         RuntimeException thrown =
                 assertThrows(RuntimeException.class, () -> call.get().join());
         return assertInstanceOf(LivesetException.class, Tasks.cause(thrown));
+    }
+
+    /** The statefile was formatted for the first host alone. */
+    @Test
+    void shouldShowItsCurrentHostsToAReaderOfTheStatefile() throws IOException {
+        try (FileStatefileVdi disk = FileStatefileVdi.open(statefile);
+                StatefileCodec codec = StatefileCodec.open(disk, PoolKeys.none())) {
+            assertEquals(List.of("h1", "h2"), codec.pool().names(0b11));
+            SectionView section = codec.section(1);
+            Set<Long> writes = new HashSet<>();
+            while (writes.size() < 3 && !Thread.currentThread().isInterrupted()) {
+                codec.read();
+                if (section.status() == SectionStatus.VALID && section.liveset() == 0b11) {
+                    writes.add(section.sequence());
+                }
+            }
+            assertEquals(3, writes.size());
+        }
     }
 
     @ParameterizedTest

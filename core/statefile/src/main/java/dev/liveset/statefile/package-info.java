@@ -11,30 +11,30 @@
  *   <li><b>First test to read:</b> {@code StatefileSnapshotTest}.
  * </ul>
  *
- * <p>This disk is an array, which the hosts of a test can share:
+ * <p>This disk is an array; a real one must also throw {@code IOException} beyond its end. {@code StatefileCodec} from
+ * {@code liveset-codec} writes two sections to it, and finds a flipped bit:
  *
  * <pre>{@code
- * record MemoryDisk(byte[] bytes) implements StatefileVdi {
- *     public long sizeBytes() { return bytes.length; }
- *     public void read(long offset, ByteBuffer into) throws IOException { into.put(at(offset, into.remaining())); }
- *     public void write(long offset, ByteBuffer from) throws IOException { at(offset, from.remaining()).put(from); }
+ * record Disk(ByteBuffer bytes) implements StatefileVdi {
+ *     public long sizeBytes() { return bytes.capacity(); }
+ *     public void read(long at, ByteBuffer into) { into.put(bytes.array(), (int) at, into.remaining()); }
+ *     public void write(long at, ByteBuffer from) { from.get(bytes.array(), (int) at, from.remaining()); }
  *     public void close() {}
- *     ByteBuffer at(long offset, int length) throws IOException {
- *         if (offset > bytes.length - length) throw new EOFException("beyond the end of the disk");
- *         return ByteBuffer.wrap(bytes, (int) offset, length);
- *     }
  * }
- * StatefileVdi disk = new MemoryDisk(new byte[2 << 20]);
- * ByteBuffer block = ByteBuffer.allocate(4096);
- * disk.write(8192, ByteBuffer.allocate(4096).putLong(0, 42));
- * disk.read(8192, block);
- * System.out.println("read " + block.getLong(0));
+ * Disk disk = new Disk(ByteBuffer.allocate(2 << 20));
+ * try (StatefileCodec codec = StatefileCodec.create(disk, List.of("a", "b"), PoolKeys.none())) {
+ *     codec.writer(0).write();
+ *     codec.writer(1).write();
+ *     disk.bytes().array()[2 * 4096 + 100] ^= 1; // The third block is the section of host 1.
+ *     codec.read();
+ *     System.out.println(codec.section(0) + "; " + codec.section(1));
+ * }
  * }</pre>
  *
  * <p>It prints:
  *
  * <pre>
- * read 42
+ * host 0: VALID, write 1; host 1: CORRUPT
  * </pre>
  */
 package dev.liveset.statefile;
