@@ -235,6 +235,21 @@ class ArchitectureTest {
             .map(name -> packageOf(name + ".Any"))
             .collect(Collectors.toSet());
 
+    /** Module → the most classes that may all depend on each other. The other modules have no cycle. */
+    private static final Map<String, Integer> LARGEST_CYCLE = Map.ofEntries(
+            Map.entry("core/base", 5),
+            Map.entry("core/codec", 7),
+            Map.entry("core/fencing", 3),
+            Map.entry("core/host", 14),
+            Map.entry("core/member", 5),
+            Map.entry("core/observer", 2),
+            Map.entry("core/planner", 6),
+            Map.entry("core/protocol", 3),
+            Map.entry("core/quorum", 5),
+            Map.entry("core/recovery", 10),
+            Map.entry("core/sim", 34),
+            Map.entry("io-native/linux", 6));
+
     /** The one pure package of a module that is not pure. */
     private static final String PURE_LIFECYCLE = "member.lifecycle";
 
@@ -410,6 +425,26 @@ class ArchitectureTest {
             }
         });
         assertEquals(Set.of(), violations);
+    }
+
+    @Test
+    void shouldLetNoCycleOfClassesGrow() throws Exception {
+        Set<String> violations = new TreeSet<>();
+        for (Library library : Library.ALL) {
+            for (Set<String> cycle : ClassCycles.in(library)) {
+                if (cycle.size() > LARGEST_CYCLE.getOrDefault(library.folder(), 1)) {
+                    violations.add(library.folder() + " has a cycle of " + cycle.size() + ": " + cycle);
+                }
+            }
+        }
+        assertEquals(Set.of(), violations);
+    }
+
+    @Test
+    void shouldNoticeACycleOfClasses() {
+        Map<String, Set<String>> uses =
+                Map.of("a", Set.of("b"), "b", Set.of("c", "x"), "c", Set.of("a"), "d", Set.of("a", "d"));
+        assertEquals(Set.of(Set.of("a", "b", "c")), ClassCycles.in(uses));
     }
 
     @Test
