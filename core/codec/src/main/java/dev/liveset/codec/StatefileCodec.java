@@ -15,6 +15,7 @@ import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class StatefileCodec implements AutoCloseable {
     private static final int ROOM_FOR_VMS = 1;
+    private static final int MAX_NAME_CHARS = 255;
 
     private final PoolConfig pool;
     private final StatefileStore store;
@@ -100,6 +102,18 @@ public final class StatefileCodec implements AutoCloseable {
                 .mapToObj(host -> new HostConfig(
                         HostId.of(new UUID(random.getMostSignificantBits(), host)), names.get(host), List.of()))
                 .toList();
+        for (HostConfig host : hosts) {
+            String name = host.name();
+            if (name.isBlank()
+                    || name.length() > MAX_NAME_CHARS
+                    || host.isVacant()
+                    || Collections.frequency(names, name) > 1) {
+                throw new LivesetException(
+                        Code.INVALID_CONFIG,
+                        "'" + name + "' cannot name a host; give each its own name of 1 to " + MAX_NAME_CHARS
+                                + " characters.");
+            }
+        }
         return new PoolConfig(
                 "codec", Generation.parse(random.toString()), hosts, TimingPresets.balanced(), PoolConfig.Mode.STRICT);
     }

@@ -138,6 +138,9 @@ class StatefileCodecTest {
     @Test
     void shouldRefuseBadArgumentsAndUseAfterClose() throws IOException {
         assertThrows(IllegalArgumentException.class, () -> StatefileCodec.create(disk, List.of(), keys));
+        for (String name : List.of("a", " ", "(vacant)", "b\nc", "x".repeat(256))) {
+            assertRefused("name", () -> StatefileCodec.create(disk, List.of("a", name), keys));
+        }
         StatefileCodec codec = StatefileCodec.create(disk, HOSTS, keys);
         SectionWriter writer = codec.writer(0);
         writer.write();
