@@ -142,7 +142,9 @@ public record JournalEntry(
             var longest = Collections.max(entry.fields.entrySet(), Comparator.comparingInt(JournalEntry::weight));
             String text = longest.getValue();
             int kept = Math.min(MAX_BYTES, text.codePointCount(0, text.length())) * 9 / 10 - CUT.length();
-            entry = entry.with(longest.getKey(), text.substring(0, text.offsetByCodePoints(0, kept)) + CUT);
+            int end = text.offsetByCodePoints(0, kept);
+            int space = text.lastIndexOf(' ', end - 1);
+            entry = entry.with(longest.getKey(), text.substring(0, space > 0 ? space + 1 : end) + CUT);
         }
         return entry;
     }

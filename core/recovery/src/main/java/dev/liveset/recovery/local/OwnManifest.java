@@ -14,6 +14,7 @@ import dev.liveset.recovery.regions.RegionSequence;
 import dev.liveset.recovery.regions.TableIndex;
 import dev.liveset.recovery.regions.WriteRetry;
 import dev.liveset.recovery.support.WakeTime;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -26,6 +27,8 @@ import java.util.TreeMap;
  * progress.
  */
 public final class OwnManifest {
+    private static final int MOST_REASON_BYTES = 236;
+    private static final String CUT = " ... (the rest is in that host's log)";
 
     private final RecoverySettings settings;
     private final RegionSequence sequence;
@@ -194,7 +197,7 @@ public final class OwnManifest {
                             claim.vm,
                             claim.permit(),
                             kind,
-                            kind == Answer.Kind.FAILED ? claim.call.words() : claim.stop.powerCut()));
+                            kind == Answer.Kind.FAILED ? shortened(claim.call.words()) : claim.stop.powerCut()));
         }
     }
 
@@ -205,7 +208,19 @@ public final class OwnManifest {
 
     /** Adds the hypervisor's reason to the answer that was just given. */
     void explain(VmId vm, String words) {
-        answers.put(vm, answers.get(vm).withWords(words));
+        answers.put(vm, answers.get(vm).withWords(shortened(words)));
+    }
+
+    /** The statefile would cut a long reason anywhere, and half a path is dangerous advice. */
+    static String shortened(String words) {
+        if (words.getBytes(StandardCharsets.UTF_8).length <= MOST_REASON_BYTES) {
+            return words;
+        }
+        int end = words.lastIndexOf(' ', MOST_REASON_BYTES);
+        while (end > 0 && (words.substring(0, end) + CUT).getBytes(StandardCharsets.UTF_8).length > MOST_REASON_BYTES) {
+            end = words.lastIndexOf(' ', end - 1);
+        }
+        return end > 0 ? words.substring(0, end) + CUT : words;
     }
 
     /** Drops the answers that the table no longer needs. This does not cause a write by itself. */
