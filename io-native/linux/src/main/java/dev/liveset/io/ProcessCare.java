@@ -64,7 +64,10 @@ public final class ProcessCare {
             int policy = SCHED_RR | SCHED_RESET_ON_FORK;
             return Libc.sched_setscheduler(CALLING_THREAD, policy, memory.address(0, Integer.BYTES)) == 0
                     ? Optional.empty()
-                    : refused("the agent's thread cannot run first", "allow it (LimitRTPRIO=" + priority + ")");
+                    : refused("the agent's thread cannot run first", "allow it (LimitRTPRIO=" + priority + ")")
+                            .map(
+                                    advice -> advice
+                                            + " A kernel with CONFIG_RT_GROUP_SCHED refuses even root while any service has a CPUWeight; clear that setting.");
         } finally {
             memory.close();
         }

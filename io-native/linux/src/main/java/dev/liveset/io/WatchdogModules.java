@@ -49,6 +49,12 @@ public final class WatchdogModules {
                     "softdog cannot stop the guests if dom0 hangs, but Xen's watchdog can.",
                     "Replace softdog with xen_wdt in /etc/modules, reboot, and repeat the drill."));
         }
+        if (module.isEmpty() && !identity.isEmpty()) {
+            findings.add(Finding.warning(
+                    "The module of the watchdog '" + identity
+                            + "' is unknown, so Liveset cannot load it after a reboot.",
+                    "If you have loaded it by hand, add it to /etc/modules."));
+        }
         String drilled = DrillRecord.MODULE
                 + module
                 + (WatchdogDriver.byIdentity(identity).equals(module) ? "|driver " + Pattern.quote(identity) : "");

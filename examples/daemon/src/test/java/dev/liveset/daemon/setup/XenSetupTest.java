@@ -131,6 +131,13 @@ class XenSetupTest {
     }
 
     @Test
+    void shouldWarnOfAWatchdogWhoseModuleIsUnknown() throws IOException {
+        dom0.write("sys/class/watchdog/watchdog0/identity", "W83627HF Watchdog\n");
+
+        assertTrue(WatchdogCheck.driver(root).get(0).what().contains("is unknown"));
+    }
+
+    @Test
     void shouldStartAfterXenAndStopBeforeXendomains() throws IOException {
         try (InputStream unit = getClass().getResourceAsStream("/dev/liveset/daemon/admin/liveset.service")) {
             List<String> after = new String(unit.readAllBytes(), StandardCharsets.UTF_8)
