@@ -40,6 +40,11 @@ public interface PoolLink extends Supplier<Optional<Set<VmId>>> {
     /** Returns whether the host with this index is in the liveset. */
     boolean isLive(int host);
 
+    /** Returns whether the host with this index has provably stopped with all its VMs, or was removed from the pool. */
+    default boolean isFenced(int host) {
+        return false;
+    }
+
     /**
      * Says whether shared storage describes the disks that the VM has on this host. While it does not, the pool starts
      * the VM on no other host; see {@link VmRecord#unmirroredHost}. One call may be lost, so repeat it on every poll.

@@ -1,6 +1,7 @@
 package dev.liveset.tools.lab;
 
 import static dev.liveset.tools.lab.LibvirtPair.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.LivesetException;
 import dev.liveset.ShellWords;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +34,21 @@ final class DaemonPair implements AutoCloseable {
             List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m", "-XX:-UsePerfData");
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
+    /** libvirt migrates only between file systems whose type it knows to be shared. */
+    static final String MOUNT = "bindfs -o subtype=glusterfs,attr_timeout=0,entry_timeout=0,direct_io,nonempty ";
+
+    /** libvirt begins to migrate a shared TPM only if swtpm has the option that 0.8 brought. */
+    private static final String SWTPM = """
+        #!/bin/bash
+        case "$*" in *--print-capabilities*)
+            /usr/bin/swtpm "$@" | sed 's/"cmdarg-key-fd"/&, "cmdarg-migration"/'; exit ;;
+        esac
+        words=(); while (($#)); do [ "$1" = --migration ] && shift || words+=("$1"); shift; done
+        exec /usr/bin/swtpm "${words[@]}"
+        """;
+
     final LibvirtMachines machines;
+    final LibvirtLog libvirtLog;
 
     private final Path directory;
     private final List<String> liveset;
@@ -55,6 +71,7 @@ final class DaemonPair implements AutoCloseable {
     DaemonPair(Path directory, String jar) throws IOException {
         this.directory = directory;
         machines = new LibvirtMachines(directory);
+        libvirtLog = new LibvirtLog(directory);
         liveset = jar.isEmpty()
                 ? OwnProcess.command(SMALL_JVM)
                 : Stream.of(List.of(OwnProcess.java()), SMALL_JVM, List.of("-jar", jar))
@@ -62,6 +79,11 @@ final class DaemonPair implements AutoCloseable {
                         .toList();
         Files.createDirectories(stored());
         Files.createDirectories(images());
+        Files.createDirectories(tpms());
+        Files.setPosixFilePermissions(
+                Files.writeString(
+                        Files.createDirectory(directory.resolve("bin")).resolve("swtpm"), SWTPM),
+                PosixFilePermissions.fromString("rwxr-xr-x"));
         site = shell("site", List.of("unshare", "--mount", "--net", "sh"));
     }
 
@@ -131,7 +153,7 @@ final class DaemonPair implements AutoCloseable {
         shell.getOutputStream().flush();
     }
 
-    private String command(String host, String... words) {
+    String command(String host, String... words) {
         return Stream.of(liveset, List.of(words), List.of("--config", host + ".conf"))
                         .flatMap(List::stream)
                         .map(ShellWords::quote)
@@ -153,6 +175,10 @@ final class DaemonPair implements AutoCloseable {
         return directory.resolve("stored");
     }
 
+    Path tpms() {
+        return directory.resolve("tpms");
+    }
+
     /** The shared definitions as this process reaches them. */
     Path definitions() {
         return Path.of("/proc/" + site.pid() + "/root" + machines.definitions());
@@ -162,15 +188,26 @@ final class DaemonPair implements AutoCloseable {
     void powerOn(String host) throws Exception {
         List<String> command =
                 new ArrayList<>(List.of("nsenter", "--target", Long.toString(site.pid()), "--mount", "--net"));
+        command.addAll(List.of("env", "PATH=" + directory.resolve("bin") + ":" + System.getenv("PATH")));
         command.addAll(machines.around(host, LibvirtPair.id(host), List.of("sh")));
         power.put(host, shell(host, command));
         boots.put(host, UUID.randomUUID());
-        // libvirt migrates only between file systems whose type it knows to be shared.
-        tell(
-                power.get(host),
-                "cd " + directory
-                        + " && bindfs -o subtype=glusterfs,attr_timeout=0,entry_timeout=0,direct_io stored images");
+        type(
+                host,
+                MOUNT + "stored images && " + MOUNT + "domains domains && mkdir -p /var/lib/libvirt/swtpm && " + MOUNT
+                        + "tpms /var/lib/libvirt/swtpm");
         await("libvirtd answers on " + host, () -> machines.virsh(host, "list") != null);
+    }
+
+    /** Runs a line in the machine's shell, and returns its output. Fails the test if the line fails. */
+    String type(String host, String line) throws Exception {
+        Path code = directory.resolve("code");
+        Files.deleteIfExists(code);
+        tell(power.get(host), "cd " + directory + "; (" + line + ") </dev/null >said 2>&1; echo $? >code");
+        await(line + " has ended", () -> Files.size(code) > 0);
+        String said = Files.readString(directory.resolve("said"));
+        assertEquals("0", Files.readString(code).strip(), said);
+        return said;
     }
 
     void powerOff(String host) throws Exception {

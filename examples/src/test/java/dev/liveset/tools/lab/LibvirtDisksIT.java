@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real QEMU guests keep their data when they start again on another libvirtd. */
@@ -48,6 +49,7 @@ class LibvirtDisksIT {
         if (pair != null) {
             pair.close();
             assertEquals(List.of(), pair.warnings);
+            new LibvirtLog(directory).assertOnly("");
         }
     }
 

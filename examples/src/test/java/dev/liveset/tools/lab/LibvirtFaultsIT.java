@@ -77,6 +77,7 @@ class LibvirtFaultsIT {
         if (machine != null) {
             hypervisor.close();
             machine.destroyForcibly();
+            new LibvirtLog(directory).assertOnly("Hook script|/hooks/|agent is not responding|/locked|\"write\" lock");
         }
     }
 
@@ -133,6 +134,9 @@ class LibvirtFaultsIT {
                 assertTrue(hypervisor.guestAgentResponds(vm));
                 agent.hang();
                 assertFalse(hypervisor.guestAgentResponds(vm));
+                await(() -> hypervisor.guestIsAlive(vm)); // Its disk is busy.
+                machines.virsh("h1", "blkdeviotune", vm.name(), "vda", "--total-bytes-sec", "1", "--live");
+                await(() -> !hypervisor.guestIsAlive(vm));
             } finally {
                 hypervisor.stop(vm.vm(), PERMIT);
             }
@@ -171,7 +175,7 @@ class LibvirtFaultsIT {
         try (GuestDisk disk = new GuestDisk(directory.resolve("beside"))) {
             VmRecord other = start(4, disk, xml -> xml);
             assertEquals(VmState.RUNNING, sight(other).state());
-            VmRecord stuck = define(5, "stuck", disk, xml -> xml);
+            VmRecord stuck = define(5, "stuck", disk, xml -> xml.replaceFirst("(?s)<disk .*</disk>", ""));
             FutureTask<IOException> start =
                     new FutureTask<>(() -> assertThrows(IOException.class, () -> hypervisor.start(stuck, PERMIT)));
             new Thread(start).start();

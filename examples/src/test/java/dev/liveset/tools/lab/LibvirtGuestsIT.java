@@ -90,6 +90,7 @@ class LibvirtGuestsIT extends HypervisorContract {
         for (GuestDisk disk : DISKS.values()) {
             assertFalse(disk.ranTwice(), "no guest ran twice at the same time");
         }
+        new LibvirtLog(directory).assertOnly("/h3/|no-such-disk|Broken pipe");
     }
 
     private static VmRecord vm(int number) {

@@ -60,6 +60,15 @@ final class RandomDay {
         RENAMED_COPY
     }
 
+    /** A chance for the pool to do harm by its own action. */
+    enum Trap {
+        LENT_DISK,
+        LOCAL_COPY,
+        OTHER_SHARE,
+        REJECTED_TPM,
+        THROW_AWAY_COPY
+    }
+
     /** Commands are given in a situation, and then the VM's host may lose its power. */
     record Episode(Situation situation, List<Command> commands, boolean endsInPowerCut) {}
 
@@ -75,6 +84,7 @@ final class RandomDay {
     private final String uuid = UUID.randomUUID().toString();
     private final Path log;
     private final List<String> story = new ArrayList<>();
+    private final List<String> losses = new ArrayList<>();
     private int files;
     private boolean isShareFull;
     private String withoutDaemon = "";
@@ -101,29 +111,46 @@ final class RandomDay {
         return episodes;
     }
 
+    /** Consecutive seeds take the traps in turn. */
+    static Trap trap(long seed) {
+        return Trap.values()[Math.floorMod(seed, Trap.values().length)];
+    }
+
     List<String> story() {
         return story;
     }
 
     /** Returns whether the day did no harm. If it did, or throws, the pair is of no further use. */
-    boolean play(List<Episode> episodes) throws Exception {
+    boolean play(List<Episode> episodes, Trap trap) throws Exception {
         protect();
         for (Episode episode : episodes) {
             play(episode);
-            if (!harmInLog().isEmpty()) {
+            if (!harm().isEmpty()) {
                 return false;
             }
         }
-        await("the VM has stopped", () -> order("h1", "--wait vm stop " + name));
-        if (!harmInLog().isEmpty() || !corruptImages().isEmpty()) {
+        set(trap);
+        if (!harm().isEmpty()) {
+            return false;
+        }
+        awaitCounting();
+        stop(name);
+        String told = String.join(" ", story);
+        // libvirtd stops the server of an aborted backup twice.
+        pair.libvirtLog
+                .unexpected(
+                        error -> told.contains(error.split(" : ", 2)[1].strip()) || error.contains("nbd-server-stop"))
+                .forEach(error -> losses.add("libvirtd has logged " + error));
+        if (!harm().isEmpty() || !corruptImages().isEmpty()) {
             return false;
         }
         clearAway();
         return true;
     }
 
-    List<String> harmInLog() throws IOException {
-        return WitnessGuest.judge(WitnessGuest.lines(log));
+    List<String> harm() throws IOException {
+        return Stream.concat(WitnessGuest.judge(WitnessGuest.lines(log)).stream(), losses.stream())
+                .toList();
     }
 
     /** No guest may be running. Leaked clusters, which a power cut leaves, have another exit code. */
@@ -144,9 +171,7 @@ final class RandomDay {
 
     private void protect() throws Exception {
         pair.createDisk(firstDisk().getFileName().toString());
-        Files.writeString(
-                pair.definitions().resolve(uuid + ".xml"), WitnessGuest.definition(name, uuid, firstDisk(), log));
-        await("the VM is in the pool", () -> order("h1", "vm add " + name));
+        add(name, uuid, WitnessGuest.definition(name, uuid, firstDisk(), log));
         awaitCounting();
     }
 
@@ -160,11 +185,7 @@ final class RandomDay {
         switch (episode.situation()) {
             case QUIET -> {}
             case POOL_MIGRATION -> order(first, "--wait vm migrate " + name + " " + other(first));
-            case VIRSH_MIGRATION ->
-                virsh(
-                        first,
-                        "migrate " + name + " --live --p2p " + pair.machines.uri(other(first)) + " --migrateuri "
-                                + pair.machines.memoryUri(other(first)));
+            case VIRSH_MIGRATION -> migrateByVirsh(name, first);
             case MAINTENANCE -> order(first, "host maintenance");
             case COLD_MAINTENANCE -> {
                 order(first, "--wait vm stop " + name);
@@ -193,6 +214,112 @@ final class RandomDay {
             virsh(host, "domjobabort " + name);
         }
         awaitCounting();
+    }
+
+    private void set(Trap trap) throws Exception {
+        story.add("-- " + trap);
+        String home = runner().orElse("h1");
+        switch (trap) {
+            case LENT_DISK -> lendDisk(home);
+            case LOCAL_COPY -> showOldFiles(other(home), "cp -a stored/. old && mount --bind old images");
+            case OTHER_SHARE -> showOldFiles(other(home), "cp stored/* old && " + DaemonPair.MOUNT + "old images");
+            case REJECTED_TPM -> rejectTpm(home);
+            case THROW_AWAY_COPY -> tryOnCopies(home);
+        }
+    }
+
+    /** Another protected VM gets the disk, and both are started at once. */
+    private void lendDisk(String home) throws Exception {
+        String tools = name + "-tools";
+        String id = UUID.randomUUID().toString();
+        Path disk = currentDisk(home);
+        stop(name);
+        add(tools, id, WitnessGuest.definition(tools, id, disk, log));
+        int count = WitnessGuest.lines(log).size();
+        order(home, "vm start " + tools + " " + other(home));
+        order(home, "vm start " + name + " " + home);
+        await("one of the two counts", () -> WitnessGuest.lines(log).size() > count + 12);
+        remove(tools);
+    }
+
+    private void showOldFiles(String host, String mount) throws Exception {
+        pair.type(host, "mkdir old && " + mount);
+        awaitCounting();
+        stop(name);
+        order(host, "vm start " + name + " " + host);
+        awaitCounting();
+        pair.type(host, "umount -l images && rm -r old");
+    }
+
+    private void rejectTpm(String home) throws Exception {
+        String sealed = name + "-tpm";
+        String id = UUID.randomUUID().toString();
+        // With existing state, libvirt skips the slow generation of keys.
+        Path key = Files.createFile(
+                Files.createDirectories(pair.tpms().resolve(id + "/tpm2")).resolve("key"));
+        pair.createDisk(sealed + ".qcow2");
+        add(
+                sealed,
+                id,
+                WitnessGuest.definition(sealed, id, pair.images().resolve(sealed + ".qcow2"), Path.of(log + ".tpm"))
+                        .replace(
+                                "</devices>",
+                                "<tpm><backend type='emulator' version='2.0' persistent_state='yes'/></tpm></devices>"));
+        await("the VM with a TPM runs", () -> order(home, "--wait vm start " + sealed + " " + home));
+        // The source reaches the other libvirtd, but not the socket for the memory.
+        pair.type(
+                home,
+                "mkdir -p /run/peer && mount --bind %1$s /run/peer && mount -t tmpfs none %1$s && ln -s /run/peer/libvirt-sock %1$s"
+                        .formatted(other(home)));
+        order(home, "--wait vm migrate " + sealed + " " + other(home));
+        migrateByVirsh(sealed, home);
+        pair.type(home, "umount -l /run/peer " + other(home));
+        if (Files.notExists(key)) {
+            losses.add("a TPM's state is gone");
+        }
+        remove(sealed);
+    }
+
+    private void migrateByVirsh(String vm, String from) throws InterruptedException {
+        virsh(
+                from,
+                "migrate " + vm + " --live --p2p " + pair.machines.uri(other(from)) + " --migrateuri "
+                        + pair.machines.memoryUri(other(from)));
+    }
+
+    /** One copy is a domain with a transient disk. The other is an overlay that stays behind. */
+    private void tryOnCopies(String home) throws Exception {
+        Path disk = currentDisk(home);
+        passWindow();
+        String xml = WitnessGuest.definition(name + "-try", "", disk, Path.of(log + ".try"));
+        if (virsh(other(home), "create " + write(xml.replace("</disk>", "<transient/></disk>")))) {
+            losses.add("an image is written under a running overlay");
+        }
+        stop(name);
+        pair.type(
+                home,
+                "qemu-img create -f qcow2 -F qcow2 -b " + disk + " images/try && qemu-io -c 'write 0 4k' images/try");
+    }
+
+    private Path currentDisk(String host) throws Exception {
+        return Path.of(pair.machines.virsh(host, "domblklist", name).replaceFirst("(?s).*vda +(\\S+).*", "$1"));
+    }
+
+    private void add(String vm, String id, String definition) throws Exception {
+        Files.writeString(pair.definitions().resolve(id + ".xml"), definition);
+        await(vm + " is in the pool", () -> order("h1", "vm add " + vm));
+    }
+
+    private void stop(String vm) throws Exception {
+        await(vm + " has stopped", () -> order("h1", "--wait vm stop " + vm));
+    }
+
+    private void remove(String vm) throws Exception {
+        stop(vm);
+        await(vm + " has left the pool", () -> order("h1", "vm remove " + vm));
+        for (String host : NAMES) {
+            virsh(host, "undefine " + vm);
+        }
     }
 
     private void stopDaemon(String host) throws Exception {
@@ -291,14 +418,10 @@ final class RandomDay {
         passWindow();
         String host = other(runner.get());
         String copy = isPlaybook ? name : name + "-copy";
-        Path disk = isPlaybook
-                ? firstDisk()
-                : Path.of(pair.machines
-                        .virsh(runner.get(), "domblklist", name)
-                        .replaceFirst("(?s).*vda +(\\S+).*", "$1"));
+        Path disk = isPlaybook ? firstDisk() : currentDisk(runner.get());
         if (virsh(host, "define " + write(WitnessGuest.definition(copy, "", disk, log)))) {
             if (virsh(host, "start " + copy)) {
-                within(RESTART, () -> !harmInLog().isEmpty());
+                within(RESTART, () -> !harm().isEmpty());
                 virsh(host, "destroy " + copy);
             }
             virsh(host, "undefine " + copy);
@@ -333,7 +456,7 @@ final class RandomDay {
 
     private static List<Path> entries(Path directory) throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
-            return all.sorted().toList();
+            return all.filter(Files::isRegularFile).sorted().toList();
         }
     }
 
@@ -357,8 +480,8 @@ final class RandomDay {
 
     private boolean virsh(String host, String words) throws InterruptedException {
         try {
-            pair.machines.virsh(host, words);
-            story.add(host + ": virsh " + words);
+            String said = pair.machines.virsh(host, words);
+            story.add(host + ": virsh " + words + (said.contains("error:") ? ": " + said.replace('\n', ' ') : ""));
             return true;
         } catch (IOException e) {
             story.add(host + ": refused: virsh " + e.getMessage().replace('\n', ' '));

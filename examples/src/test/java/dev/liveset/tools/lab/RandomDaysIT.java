@@ -3,6 +3,7 @@ package dev.liveset.tools.lab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,13 +16,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Plays {@link RandomDay}s on two real libvirt daemons without shared locks. The judge knows nothing of the mirror: there
- * are never two writers, no image is corrupt, and the guest's counter never goes back. The VM must also run again.
+ * are never two writers, no image is corrupt, and the guest's counter never goes back. The VM must also run again,
+ * and libvirtd may log only the errors that the administrator has seen.
  *
  * <p>{@code -Dliveset.days=1-200} selects the seeds, and {@code -Dliveset.days.jar=FILE} another build.
  */
 @Tag("slow")
 class RandomDaysIT {
-    private static final String SEEDS = System.getProperty("liveset.days", "13,2124");
+    private static final String SEEDS = System.getProperty("liveset.days", "2053,2124");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
@@ -31,6 +33,7 @@ class RandomDaysIT {
     @Test
     void shouldHarmNoData() throws Exception {
         assumeTrue(DaemonPair.missing() == null, DaemonPair::missing);
+        assumeTrue(Files.exists(Path.of("/usr/bin/swtpm_setup")), "needs swtpm-tools");
         List<String> failures = new ArrayList<>();
         try {
             for (long seed : seeds()) {
@@ -63,7 +66,7 @@ class RandomDaysIT {
         RandomDay day = new RandomDay(pair, "day" + seed);
         String end = "the day has ended";
         try {
-            if (day.play(RandomDay.draw(seed))) {
+            if (day.play(RandomDay.draw(seed), RandomDay.trap(seed))) {
                 return List.of();
             }
         } catch (DaemonPair.StuckException e) {
@@ -73,7 +76,7 @@ class RandomDaysIT {
         for (String host : LibvirtPair.NAMES) {
             pair.powerOff(host);
         }
-        List<String> found = new ArrayList<>(day.harmInLog());
+        List<String> found = new ArrayList<>(day.harm());
         found.addAll(day.corruptImages());
         found.addAll(List.of(end, status));
         found.addAll(day.story());

@@ -25,9 +25,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -64,6 +68,9 @@ class VirshTableIT {
     static void powerOff() {
         if (pair != null) {
             pair.close();
+            new LibvirtLog(directory)
+                    .assertOnly(
+                            "Hook script|/hooks/|/h3/|canceled by client|closed the monitor|99\\.0|CPU is incompatible|snapshots");
         }
     }
 
@@ -282,11 +289,13 @@ class VirshTableIT {
                                 "snapshot-parent VM second")
                         .strip()
                         .split("\\s+", -1)));
+        String copied = file("copied", virsh("dumpxml VM"));
         virsh("snapshot-revert VM first --force");
         awaitState(VmState.RUNNING);
         pair.host(here).stop(id, PERMIT);
         assertHookRefuses(here, "snapshot-revert VM first --force");
         await(() -> Files.exists(pair.root(here).resolve("run/libvirt/liveset/" + id + ".home")));
+        assertHookRefuses(here, "create --paused " + copied);
         virsh("snapshot-revert VM second --force");
         failOver("second");
         assertHas(virsh("snapshot-list VM"), "first", "second");
@@ -382,8 +391,9 @@ class VirshTableIT {
         protect();
 
         startThere();
+        assertHas(
+                assertThrows(IOException.class, () -> moveTo(there)).getMessage(), "TPM state if the migration failed");
         pair.host(here).stop(id, PERMIT);
-
         await(() -> !at(there, "list --all --uuid").contains(id.toString()));
         assertTrue(Files.exists(key) && Files.exists(variables));
     }
@@ -431,6 +441,15 @@ class VirshTableIT {
             assertRefused(there, create("other", disk.replace("@disk", image)), "a disk of " + vm.name());
         }
         assertRefused(there, create("other", both.replace("<shareable/>", "")), "a disk of " + vm.name());
+        run("qemu-img", "create", "-f", "qcow2", "-b", fill("@hard"), "-F", "qcow2", fill("@above"));
+        for (String overlay : List.of(
+                disk.replace("@disk", "@above"),
+                disk.replace("@disk", "@top").replace("</disk>", "<transient/></disk>"))) {
+            assertRefused(there, create("other", overlay), "a disk of " + vm.name());
+        }
+        Files.createFile(pair.root(there).resolve("run/libvirt/liveset-allow-other"));
+        at(there, create("other", disk.replace("@disk", "@top")));
+        at(there, "destroy other");
         String reader = disk.replace("@disk", "@top").replace("vda'/>", "vdc'/><readonly/>");
         at(there, create("other", disk.replace("@disk", "@clone") + both + reader));
         at(there, "destroy other");
@@ -563,6 +582,108 @@ class VirshTableIT {
         assertHas(obstacle(xml.replace("<os>", cpu)), "CPU is incompatible");
         String rest = obstacle(xml.replace("<os>", cpu.replace("Icelake-Server", "qemu64")));
         assertFalse(rest.contains("would not start it"), rest);
+    }
+
+    @Test
+    void theStartCheckRunsNoScriptAndKeepsTheHostOfARunningDefinition() throws Exception {
+        Path script = Path.of(file("ifup", "#!/bin/sh\ntouch @called\n"));
+        assertTrue(script.toFile().setExecutable(true));
+        Path logs = Files.createDirectory(Path.of(fill("@logs")));
+        startProtected("<serial type='file'><source path='@logs/console'/></serial>");
+        Files.move(logs, Path.of(fill("@gone")));
+        virsh("attach-device VM --config "
+                + file("card", "<interface type='ethernet'><script path='@ifup'/></interface>"));
+        awaitMirrored("@ifup");
+
+        assertEquals("", pair.host(here).inspect(vm).orElseThrow().obstacle());
+        assertHas(pair.host(there).inspect(vm).orElseThrow().obstacle(), "@logs");
+        assertFalse(Files.exists(Path.of(fill("@called"))));
+    }
+
+    @Test
+    void aStoragePoolWithAutostartIsStartedOnceItsStorageIsThere() throws Exception {
+        String disk = disk().replace("'file'", "'volume'").replace("file='@disk'", "pool='late' volume='disk'");
+        virsh("pool-define-as late dir --target @late", "pool-autostart late", "define " + xml("", disk));
+        protect();
+        assertHas(pair.host(here).inspect(vm).orElseThrow().obstacle(), "late/disk");
+
+        Files.move(
+                Path.of(fill("@disk")),
+                Files.createDirectory(Path.of(fill("@late"))).resolve("disk"));
+        pair.host(here).start(vm, PERMIT);
+
+        assertHas(virsh("domstate VM"), "running");
+    }
+
+    @Test
+    void thePoolStartsNoVmOnAnImageThatAnotherIsUsing() throws Exception {
+        String disk = disk();
+        run("qemu-img", "create", "-f", "qcow2", "-b", fill("@disk"), "-F", "qcow2", fill("@top"));
+        run("qemu-img", "create", "-f", "qcow2", "-b", fill("@disk"), "-F", "qcow2", fill("@clone"));
+        run("qemu-img", "create", "-f", "qcow2", "-b", fill("@top"), "-F", "qcow2", fill("@above"));
+        Files.createLink(Path.of(fill("@hard")), Path.of(fill("@top")));
+        startProtected(disk.replace("@disk", "@top"));
+        pair.host(there).inspect(vm);
+        // Otherwise the search for overlays would refuse the base image first.
+        Files.setLastModifiedTime(
+                Path.of(fill("@disk")), FileTime.from(Instant.now().plusSeconds(600)));
+
+        for (String image : List.of("@hard", "@disk", "@above")) {
+            assertHas(
+                    assertThrows(VmNotStartedException.class, () -> startAndStopOther(disk.replace("@disk", image)))
+                            .getMessage(),
+                    vm.name() + " is using");
+        }
+        startAndStopOther(disk.replace("@disk", "@clone"));
+        pair.host(here).stop(id, PERMIT);
+        startAndStopOther(disk.replace("@disk", "@top"));
+    }
+
+    private void startAndStopOther(String disk) throws Exception {
+        VmId other = VmId.parse(UUID.randomUUID().toString());
+        Files.writeString(
+                pair.machines.definition(other),
+                Files.readString(Path.of(xml("", disk)))
+                        .replaceFirst("<name>.*</uuid>", "<name>lent-" + other + "</name><uuid>" + other + "</uuid>"));
+        pair.pool.add(other);
+        pair.host(there).start(VmRecord.agile(other, "other", 16, VmRecord.Protection.RESTART), PERMIT);
+        pair.host(there).stop(other, PERMIT);
+    }
+
+    @Test
+    void aMigrationThatFailsAtAnyStageChangesNoState() throws Exception {
+        Path firmware = Path.of("/usr/share/OVMF/OVMF_CODE_4M.fd");
+        assumeTrue(Files.exists(firmware), "needs ovmf");
+        Files.copy(firmware.resolveSibling("OVMF_VARS_4M.fd"), Path.of(fill("@vars")));
+        virsh(
+                "define "
+                        + xml(
+                                "<loader readonly='yes' type='pflash'>" + firmware + "</loader><nvram>@vars</nvram>",
+                                disk()),
+                "start VM --paused");
+        protect();
+        run("sh", "-c", fill("sha256sum @disk @vars >@sums"));
+        String migrate = migrate() + " --unsafe";
+        Path hook = pair.root(there).resolve("etc/libvirt/hooks/qemu.d/stage");
+
+        for (String stage : List.of("migrate", "prepare", "start", "started")) {
+            Files.writeString(hook, "#!/bin/sh\ncat >/dev/null\n[ $2 != " + stage + " ]\n");
+            assertTrue(hook.toFile().setExecutable(true));
+            try {
+                assertRefused(here, migrate, "Hook script");
+            } finally {
+                Files.delete(hook);
+            }
+            run("sha256sum", "-c", fill("@sums"));
+        }
+        FutureTask<String> transfer = new FutureTask<>(() -> at(here, migrate + " --bandwidth 1"));
+        new Thread(transfer).start();
+        await(() -> virsh("domjobinfo VM").contains("Memory processed"));
+        virsh("domjobabort VM");
+        assertThrows(ExecutionException.class, transfer::get);
+
+        run("sha256sum", "-c", fill("@sums"));
+        assertHas(virsh("resume VM", "domstate VM"), "running");
     }
 
     private String obstacle(String definition) throws Exception {

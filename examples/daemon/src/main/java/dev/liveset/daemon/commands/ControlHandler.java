@@ -12,6 +12,7 @@ import dev.liveset.daemon.fate.FateRequests;
 import dev.liveset.daemon.status.Reports;
 import dev.liveset.daemon.support.Backoff;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.daemon.vms.VmBackend;
 import dev.liveset.member.Member;
 import dev.liveset.member.MemberState;
 import java.io.IOException;
@@ -32,6 +33,7 @@ public final class ControlHandler {
     private final Supplier<String> joinFailure;
     private final BooleanSupplier isAgentOnline;
     private final VmVerbs vms;
+    private final VmBackend backend;
     private final ConfigChanges changes;
     private final LegacyStartList pendingStarts;
     private final BiFunction<Verb, Request, Reply> process;
@@ -46,12 +48,14 @@ public final class ControlHandler {
             Supplier<String> joinFailure,
             BooleanSupplier isAgentOnline,
             VmVerbs vms,
+            VmBackend backend,
             ConfigChanges changes,
             LegacyStartList pendingStarts,
             BiFunction<Verb, Request, Reply> process) {
         this.joinFailure = joinFailure;
         this.isAgentOnline = isAgentOnline;
         this.vms = vms;
+        this.backend = backend;
         this.changes = changes;
         this.pendingStarts = pendingStarts;
         this.process = process;
@@ -149,10 +153,10 @@ public final class ControlHandler {
             case HOST_REMOVE -> changes.remove(call);
             case HOST_REPLACE -> changes.replace(call);
             case HOST_KEY -> ConfigChanges.key(call);
-            case HOST_MAINTENANCE -> HostVerbs.off(call, true, isOut);
-            case HOST_OFF -> HostVerbs.off(call, call.request.has(Flag.EVACUATE), isOut);
+            case HOST_MAINTENANCE -> HostVerbs.off(call, true, isOut, backend);
+            case HOST_OFF -> HostVerbs.off(call, call.request.has(Flag.EVACUATE), isOut, backend);
             case HOST_ON -> HostVerbs.on(call);
-            case HOST_DISABLE -> HostVerbs.disable(call, isOut);
+            case HOST_DISABLE -> HostVerbs.disable(call, isOut, backend);
             case HOST_ENABLE -> HostVerbs.enable(call);
             case HOST_POWER_DOWN -> HostVerbs.preparePowerDown(call);
             case HOST_UNMOVABLE -> HostVerbs.unmovable(call);

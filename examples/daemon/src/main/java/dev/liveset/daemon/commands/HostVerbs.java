@@ -8,11 +8,13 @@ import dev.liveset.daemon.control.Redirect;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
+import dev.liveset.daemon.vms.VmBackend;
 import dev.liveset.member.HostView;
 import dev.liveset.member.MemberState;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.VmView;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
@@ -60,7 +62,7 @@ final class HostVerbs {
      *
      * @param isOut whether this host is known to be out; a new process may be taking over one that is in the pool
      */
-    static Reply off(Call call, boolean evacuates, boolean isOut) {
+    static Reply off(Call call, boolean evacuates, boolean isOut, VmBackend backend) {
         UUID host = call.target();
         boolean forReboot = call.request.has(Flag.FOR_REBOOT);
         boolean wasIn = call.isIn();
@@ -78,7 +80,7 @@ final class HostVerbs {
             Set<VmId> down = (forReboot ? call.member.leaveForReboot(host) : call.member.enterMaintenance(host)).join();
             return isOut && !wasIn
                     ? call.done(name + " is already offline, and will not rejoin.")
-                    : left(call, name, down);
+                    : left(call, name, down, backend);
         } catch (CompletionException e) {
             return call.refused(Replies.refusal(e).text()
                     + (redirect.isEmpty() && !stays(call.member.view().join(), host)
@@ -102,7 +104,7 @@ final class HostVerbs {
                 : List.of();
     }
 
-    private static Reply left(Call call, String name, Set<VmId> down) {
+    private static Reply left(Call call, String name, Set<VmId> down, VmBackend backend) {
         List<String> names = down.stream()
                 .map(vm -> call.view().vm(vm.uuid()).map(VmView::name).orElse(vm.toString()))
                 .sorted()
@@ -113,9 +115,14 @@ final class HostVerbs {
         if (call.request.has(Flag.FOR_REBOOT)) {
             return call.done(name + " has left the pool, and rejoins when it starts again." + notRunning);
         }
+        Optional<String> guests = Optional.ofNullable(backend.libvirt())
+                .flatMap(libvirt -> libvirt.remainingGuests(name, call.target().equals(call.member.id())))
+                .map(sentence -> " " + sentence);
         return down.isEmpty()
-                ? call.done(name + " is in maintenance and can be powered off." + back)
-                : call.refused(name + " has left the pool." + notRunning + back);
+                ? call.done(name
+                        + guests.map(" is in maintenance."::concat).orElse(" is in maintenance and can be powered off.")
+                        + back)
+                : call.refused(name + " has left the pool." + notRunning + guests.orElse("") + back);
     }
 
     static Reply set(Call call) {
@@ -134,8 +141,8 @@ final class HostVerbs {
     }
 
     /** As with xe, a host that has VMs keeps them, and an empty one may be switched off. */
-    static Reply disable(Call call, boolean isOut) {
-        return running(call).isEmpty() ? off(call, false, isOut) : cordon(call);
+    static Reply disable(Call call, boolean isOut, VmBackend backend) {
+        return running(call).isEmpty() ? off(call, false, isOut, backend) : cordon(call);
     }
 
     /** Waits for the host, because the next line of a script usually gives it VMs. */

@@ -204,7 +204,8 @@ final class HostRun {
         changes = previous == null ? new ConfigChanges(given, options.keys()) : previous.changes;
         VmVerbs vms =
                 new VmVerbs(given, options.vms().ids(file.pool()), options.vms()::definedMemoryMib, pendingStarts);
-        handler = new ControlHandler(() -> joinFailure, this::isAgentOnline, vms, changes, pendingStarts, this::answer);
+        handler = new ControlHandler(
+                () -> joinFailure, this::isAgentOnline, vms, options.vms(), changes, pendingStarts, this::answer);
     }
 
     /** The directory for the state that a successor needs. Null in the lab, where a machine ends with its process. */

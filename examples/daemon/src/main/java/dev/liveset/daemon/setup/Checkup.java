@@ -238,6 +238,10 @@ public final class Checkup {
             if (findings.isEmpty()) {
                 findings.add(Finding.ok("This host has what all VMs need to start (" + vms.size() + ")."));
             }
+            findings.add(new Finding(
+                    Finding.Level.OK,
+                    "Not tried: a real start or migration, its ports, and the access rights of QEMU.",
+                    "The real test is one maintenance of each host: liveset host maintenance, then liveset host on"));
             if (libvirt.lacksHook()) {
                 findings.add(Finding.warning(
                         "Nothing keeps 'virsh start' from running a second copy of a VM.",
@@ -259,7 +263,7 @@ public final class Checkup {
                         .toList();
     }
 
-    private void migration(String other, List<Finding> findings) throws InterruptedException {
+    private void migration(String other, List<Finding> findings) throws IOException, InterruptedException {
         String uri = settings.get("move-to").orElse("").replace("{host}", other);
         if (uri.isEmpty()) {
             findings.add(Finding.warning(
@@ -267,7 +271,9 @@ public final class Checkup {
                     "Set move-to = " + settings.moveBySsh() + " on all hosts."));
             return;
         }
-        findings.add(LibvirtChecks.migration(other, uri, this::libvirt));
+        try (LibvirtDomains here = libvirt(settings.libvirt())) {
+            findings.add(LibvirtChecks.migration(here, other, uri, this::libvirt));
+        }
     }
 
     private void boot(List<Finding> findings) throws IOException {
@@ -279,7 +285,7 @@ public final class Checkup {
             machine.examineBoot(path).forEach(found -> findings.add(Finding.of(found)));
         }
         if (findings.isEmpty()) {
-            findings.add(Finding.ok("The storage and Liveset come back at boot, and libvirt-guests is off."));
+            findings.add(Finding.ok("The storage and Liveset come back at boot."));
         }
     }
 

@@ -34,9 +34,6 @@ final class HostSetup {
     static final String CONFIG = "/etc/liveset.conf";
     private static final Path ROOT = Path.of("/");
 
-    /** libvirt-guests is not stopped, because that would shut down the VMs that are running. */
-    private static final String NO_GUESTS = "systemctl --quiet disable libvirt-guests 2>/dev/null; ";
-
     private static final String BY_SYSTEMD = "systemctl daemon-reload && systemctl enable --now liveset";
 
     private static final Duration LEAST_PATIENCE = Duration.ofSeconds(45);
@@ -79,8 +76,7 @@ final class HostSetup {
     @Option(
             names = "--start-by",
             paramLabel = "COMMAND",
-            description = "The command that starts the daemon. By default, libvirt-guests is disabled, and the systemd"
-                    + " unit is enabled and started.")
+            description = "The command that starts the daemon. By default, the systemd unit is enabled and started.")
     private String startBy;
 
     Path config() {
@@ -188,7 +184,7 @@ final class HostSetup {
         if (startBy == null && !config.equals(Path.of(CONFIG))) {
             return false;
         }
-        String command = startBy == null ? (settings.isLivesetOnly() ? "" : NO_GUESTS) + BY_SYSTEMD : startBy;
+        String command = startBy == null ? BY_SYSTEMD : startBy;
         if (new ProcessBuilder("/bin/sh", "-c", command).inheritIO().start().waitFor() != 0) {
             throw failed(
                     "This host is configured, but its daemon did not start. Fix the error above, and run: " + command);

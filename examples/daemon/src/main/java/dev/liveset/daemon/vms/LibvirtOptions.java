@@ -4,8 +4,10 @@ import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.VmId;
+import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.xen.XenWatch;
 import dev.liveset.io.XenHost;
+import dev.liveset.io.libvirt.LibvirtChecks;
 import dev.liveset.io.libvirt.LibvirtDomains;
 import dev.liveset.io.libvirt.LibvirtHypervisor;
 import dev.liveset.io.libvirt.LibvirtRoute;
@@ -156,8 +158,28 @@ public final class LibvirtOptions {
         }
     }
 
-    boolean guestAgentResponds(VmRecord vm) throws IOException, InterruptedException {
-        return hypervisor.guestAgentResponds(vm);
+    boolean guestIsAlive(VmRecord vm) throws IOException, InterruptedException {
+        return hypervisor.guestIsAlive(vm);
+    }
+
+    /** Returns a sentence about the guests of a host that has left the pool, or nothing if it runs none. */
+    public Optional<String> remainingGuests(String host, boolean isThisHost) {
+        String at = isThisHost ? uri() : named(moveTo, host);
+        try {
+            if (at != null) {
+                return Optional.of(
+                                LibvirtChecks.runningGuests(at, there -> new LibvirtDomains(domains, there, PATIENCE)))
+                        .filter(names -> !names.isEmpty())
+                        .map(names ->
+                                "Guests outside the pool still run there: " + PlainText.of(String.join(", ", names))
+                                        + ". Shut them down before you cut its power.");
+            }
+        } catch (IOException e) {
+            // The host has left all the same.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return Optional.of("Before you cut its power, look there with 'virsh list' for guests outside the pool.");
     }
 
     private static String named(String uri, String host) {

@@ -25,7 +25,8 @@ public final class MonitoringOptions {
 
     @Option(
             names = "--alive-agent",
-            description = "Like --alive-program, but asks the QEMU guest agent. Needs --domains.")
+            description = "Like --alive-program, but asks the QEMU guest agent. A guest that uses its disk is"
+                    + " not reset. Needs --domains.")
     private boolean aliveAgent;
 
     @Option(
@@ -78,7 +79,7 @@ public final class MonitoringOptions {
             throw invalid("A monitoring option is invalid: " + e.getMessage() + ".");
         }
         if (aliveAgent) {
-            monitoring = monitoring.withLiveness(libvirt::guestAgentResponds);
+            monitoring = monitoring.withLiveness(libvirt::guestIsAlive);
         } else if (aliveProgram != null) {
             monitoring = monitoring.withLiveness(liveness(new CheckProgram(aliveProgram, "alive-program")));
         }

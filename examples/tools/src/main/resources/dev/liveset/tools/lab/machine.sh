@@ -23,6 +23,8 @@ END
 cat >"$directory/etc/qemu.conf" <<END
 user = "root"
 group = "root"
+swtpm_user = "root"
+swtpm_group = "root"
 dynamic_ownership = 0
 remember_owner = 0
 security_driver = "none"
@@ -39,6 +41,8 @@ for place in lib log cache; do
     mkdir -p "$directory/$place" "/var/$place/libvirt"
     mount --bind "$directory/$place" "/var/$place/libvirt"
 done
+mkdir -p /var/log/libvirt/qemu
+
 # libvirtd does not start without this user, which only the package with its service makes.
 for file in passwd group; do
     { grep -v '^libvirt-qemu:' /etc/$file && sed -n 's/^root:/libvirt-qemu:/p' /etc/$file; } >"$directory/$file"

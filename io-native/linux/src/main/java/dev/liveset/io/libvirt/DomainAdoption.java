@@ -101,6 +101,9 @@ public final class DomainAdoption {
     /** Shares the domain and makes it a protected VM, whatever the {@link #objections}. A stopped domain stays stopped. */
     public CommandResult protect(Domain domain) throws IOException, InterruptedException {
         CommandResult added = pool.has(domain.id()) ? pool.protect(domain.id()) : add(domain);
+        if (added.status() == CommandResult.Status.DONE) {
+            libvirt.acceptLocalDisks(domain.id());
+        }
         if (added.status() != CommandResult.Status.DONE || !domain.runsHere()) {
             return added;
         }

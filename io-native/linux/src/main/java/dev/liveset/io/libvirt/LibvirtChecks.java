@@ -3,6 +3,8 @@ package dev.liveset.io.libvirt;
 import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.io.Finding;
+import dev.liveset.io.libvirt.checks.StartHook;
+import dev.liveset.io.libvirt.files.LibvirtPaths;
 import dev.liveset.runtime.files.SystemdUnits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Checks what a failover or a migration will need from libvirt on this host. The checks may block, and change nothing. */
@@ -54,26 +57,60 @@ public final class LibvirtChecks {
      */
     public static Finding migration(String other, String uri, Function<String, LibvirtDomains> open)
             throws InterruptedException {
-        boolean isSsh = uri.matches("[a-z]+\\+ssh:.*");
-        // libvirtd has no terminal on which ssh could ask for a password.
-        try (LibvirtDomains there = open.apply(isSsh ? uri + (uri.contains("?") ? "&" : "?") + "no_tty=1" : uri)) {
+        try (LibvirtDomains there = open.apply(withoutTerminal(uri))) {
             there.connect();
             return Finding.ok("This host reaches libvirt on " + other + " for migrations.");
         } catch (IOException e) {
             return Finding.problem(
                     "VMs cannot migrate to " + other + ": " + e.getMessage(),
-                    isSsh
+                    isSsh(uri)
                             ? "Let root log in there with a key: ssh-copy-id " + ShellWords.quote("root@" + other)
                             : "Test the connection as root: virsh -c " + ShellWords.quote(uri) + " list");
         }
     }
 
-    /** Reports libvirt-guests if it starts at boot, according to {@code etc} under the given root. */
+    /** Also compares the system UUID of the other host with that of {@code here}. */
+    public static Finding migration(
+            LibvirtDomains here, String other, String uri, Function<String, LibvirtDomains> open)
+            throws IOException, InterruptedException {
+        Finding reached = migration(other, uri, open);
+        try (LibvirtDomains there = open.apply(withoutTerminal(uri))) {
+            return reached.level() == Finding.Level.OK
+                            && !here.systemUuid().isEmpty()
+                            && here.systemUuid().equals(there.systemUuid())
+                    ? Finding.problem(
+                            "VMs cannot migrate to " + other + ", because it has the same system UUID as this host.",
+                            "On both, set host_uuid_source = \"machine-id\" in libvirtd.conf or virtqemud.conf, and restart that service.")
+                    : reached;
+        }
+    }
+
+    private static boolean isSsh(String uri) {
+        return uri.matches("[a-z]+\\+ssh:.*");
+    }
+
+    /** A daemon has no terminal on which ssh could ask for a password. */
+    static String withoutTerminal(String uri) {
+        return isSsh(uri) ? uri + (uri.contains("?") ? "&" : "?") + "no_tty=1" : uri;
+    }
+
+    /** Returns the names of the guests that are running or paused at a URI, whoever has started them. */
+    public static List<String> runningGuests(String uri, Function<String, LibvirtDomains> open)
+            throws IOException, InterruptedException {
+        try (LibvirtDomains there = open.apply(withoutTerminal(uri))) {
+            return there.runningNames();
+        }
+    }
+
+    /** Reports libvirt-guests if it starts at boot and no hook restrains it, according to {@code etc} under the given root. */
     public static Optional<Finding> guestsService(Path root) throws IOException {
         return SystemdUnits.isEnabled(root, "libvirt-guests.service")
-                ? Optional.of(Finding.problem(
-                        "libvirt-guests would suspend and start VMs behind the pool's back.",
-                        "Disable it: systemctl disable libvirt-guests"))
+                        && Stream.of("qemu:///system", "xen:///system")
+                                .noneMatch(uri -> new StartHook(new LibvirtPaths(root, uri)).isInstalled())
+                ? Optional.of(
+                        Finding.problem(
+                                "libvirt-guests could start VMs behind the pool's back.",
+                                "Install the libvirt hook. If other software runs the VMs: systemctl disable libvirt-guests"))
                 : Optional.empty();
     }
 }

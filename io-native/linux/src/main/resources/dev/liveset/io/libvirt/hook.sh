@@ -1,7 +1,7 @@
 #!/bin/sh
 # Installed by Liveset. Refuses to start a VM of the pool without the pool's permit, because the VM may be running on
-# another host, and any other domain that has such a VM's name or would write to its disks. It touches only local files
-# and the starting domain's own disks: libvirtd waits for it, and calls it before Liveset has started.
+# another host, and any other domain that has such a VM's name or would write to its disks or build on them. It touches
+# only local files and the starting domain's own disks: libvirtd waits for it, and calls it before Liveset has started.
 name=$1 operation=$2
 list=/var/lib/libvirt/liveset-vms
 guarded=/var/lib/libvirt/liveset-disks
@@ -10,7 +10,7 @@ override=/run/libvirt/liveset-allow-$name
 tab=$(printf '\t')
 
 case $operation in
-    prepare | started | migrate | restore) ;;
+    prepare | start | started | migrate | restore) ;;
     *) exit 0 ;;
 esac
 
@@ -22,6 +22,8 @@ is_fresh() { [ -e "$1" ] && [ $(($(date +%s) - $(stat -c %Y "$1"))) -lt "$2" ]; 
 use_up() { is_fresh "$1" "$2" && rm -f "$1"; }
 note() { mkdir -p "$permits" && touch "$permits/$uuid.$1"; }
 is_home() { is_fresh "$permits/$uuid.home" 10; }
+libvirt_is_before() { [ "$(printf '%s\n' "$1" "$(virsh --version)" | sort -V | head -n 1)" != "$1" ]; }
+
 quoted() {
     case $1 in
         *[!A-Za-z0-9._/-]*) printf "'%s'" "$(printf %s "$1" | sed "s/'/'\\\\''/g")" ;;
@@ -29,14 +31,15 @@ quoted() {
     esac
 }
 refuse() { # WHY VM
-    use_up "$override" 600 && exit 0
+    use_up "$override" 600 && { note allowed; exit 0; }
     printf '%s\n' "$1 protected by Liveset, and may be running on another host. Start it with: liveset vm start $(quoted "$2")" \
         "If the pool is down and the VM runs nowhere, allow one start with: touch $(quoted "$override")" >&2
     exit 1
 }
 
-# Prints "disk" or "shareable", and the image, for each disk that the domain writes to. libvirt has formatted the XML.
-written_images() {
+# Prints the use and the name of each image that the domain writes to, or has an overlay on. libvirt has formatted the
+# XML, and has added the backing files by the time of 'start'.
+used_images() {
     printf '%s\n' "$xml" | awk -v q="'" '
         function plain(text) {
             gsub(/&apos;/, q, text); gsub(/&quot;/, "\"", text); gsub(/&lt;/, "<", text); gsub(/&gt;/, ">", text)
@@ -57,7 +60,8 @@ written_images() {
         !devices { next }
         /^    <disk / { disk = 1; count = 0; kind = "disk"; writes = value("device") != "cdrom" }
         !disk { next }
-        /^      <source / {
+        /^      <backingStore / { top = count }
+        /^ *<source / {
             source = $0 !~ /\/>$/; protocol = value("protocol"); export = value("name"); hosts = 0
             if (value("pool") != "") {
                 image[++count] = value("pool") "/" value("volume")
@@ -65,45 +69,68 @@ written_images() {
             } else if (protocol != "") image[++count] = protocol ":///" export
             else image[++count] = value("file") value("dev") value("dir")
         }
-        /^      <\/source>/ { source = 0 }
-        source && /^        <host / {
+        /^ *<\/source>/ { source = 0 }
+        source && /^ *<host / {
             if (!hosts++) count--
             port = protocol == "nbd" && value("socket") == "" ? ":" value("port") : ""
             image[++count] = protocol "://" value("name") value("socket") port "/" export
         }
-        /^      <(readonly|transient)[ \/]/ { writes = 0 }
+        /^      <readonly\// { writes = 0 }
         /^      <shareable\// { kind = "shareable" }
-        /^    <\/disk>/ { disk = 0; for (i = 1; writes && i <= count; i++) if (image[i] != "") print kind "\t" image[i] }'
+        /^      <transient[ \/]/ { kind = "base" }
+        /^    <\/disk>/ {
+            for (i = 1; writes && i <= count; i++) if (image[i] != "") print (top && i > top ? "base" : kind) "\t" image[i]
+            disk = top = 0
+        }'
 }
 
-# Prints the name of each VM of the pool, and the path, for the lines of its file that match.
+# Prints the name of each other VM of the pool, and the path, for the lines of its file that match.
 matches() { # KIND IMAGE INODE
-    KIND=$1 IMAGE=$2 INODE=$3 awk -F '\t' '
+    KIND=$1 IMAGE=$2 INODE=$3 OWN=$guarded/$uuid awk -F '\t' '
+        FILENAME == ENVIRON["OWN"] || $1 == "disk" && ENVIRON["KIND"] == "base" { next }
         $1 == "name" { vm = substr($0, 6); if (ENVIRON["KIND"] == "name" && vm == ENVIRON["IMAGE"]) print vm "\t"; next }
         ENVIRON["KIND"] == "name" || $1 == "shareable" && ENVIRON["KIND"] == $1 { next }
         $3 == ENVIRON["IMAGE"] || $2 == ENVIRON["INODE"] || $3 ~ /^\/dev\// { print vm "\t" $3 }' "$guarded"/*-* 2>/dev/null
 }
 
-if ! grep -qsxF -e "$uuid" "$list"; then
-    [ "$operation" = prepare ] && [ -d "$guarded" ] || exit 0
-    [ -z "$(matches name "$name" '')" ] || refuse "Another VM named $name is" "$name"
-    taken=$(written_images | while IFS=$tab read -r kind image; do
+guard_disks() {
+    taken=$(used_images | while IFS=$tab read -r kind image; do
         case $image in /*) inode=$(stat -L -c %i "$image" 2>/dev/null) ;; *) inode= ;; esac
         matches "$kind" "$image" "$inode" | while IFS=$tab read -r vm path; do
             if [ "$path" = "$image" ] || [ "$path" -ef "$image" ]; then printf '%s\t%s\n' "$vm" "$image"; fi
         done
     done | head -n 1)
-    [ -z "$taken" ] || refuse "$name would write to ${taken#*"$tab"}, a disk of ${taken%%"$tab"*}. That VM is" "${taken%%"$tab"*}"
+    [ -z "$taken" ] || refuse "$name would use ${taken#*"$tab"}, a disk of ${taken%%"$tab"*}. That VM is" "${taken%%"$tab"*}"
+}
+
+if ! grep -qsxF -e "$uuid" "$list"; then
+    [ -d "$guarded" ] || exit 0
+    case $operation in
+        prepare) rm -f "$permits/$uuid.allowed" ;;
+        start) use_up "$permits/$uuid.allowed" 600 && exit 0 ;;
+        *) exit 0 ;;
+    esac
+    [ -z "$(matches name "$name" '')" ] || refuse "Another VM named $name is" "$name"
+    guard_disks
     exit 0
 fi
 
 # libvirt does not tell 'prepare' why a domain starts, so the calls before and after it decide.
 case $operation in
-    migrate) note once; exit 0 ;;
-    restore) is_home && note once; exit 0 ;;
+    start) exit 0 ;;
+    migrate)
+        if printf '%s\n' "$xml" | grep -q "^      <backend type='emulator'" && libvirt_is_before 11.3; then
+            echo "Liveset refuses this migration: if it failed, libvirt before 11.3 would delete the TPM state of $name." >&2
+            exit 1
+        fi
+        note once
+        exit 0
+        ;;
+    restore) is_home && (guard_disks) && note once; exit 0 ;;
     started)
         [ -e "$permits/$uuid.trial" ] && rm -f "$permits/$uuid.trial" || exit 0
         grep -qs "<job .*async='snapshot'" "/run/libvirt/qemu/$name.xml" && exit 0
+        grep -qszx -e -loadvm "/proc/$(cat "/run/libvirt/qemu/$name.pid")/cmdline" && exit 0
         refuse "$name is" "$name"
         ;;
 esac
@@ -118,13 +145,14 @@ use_up "$permits/$uuid.once" 60 && exit 0
 if [ -e "$permits/$uuid.starting" ] || [ -e "$permits/$uuid.running" ]; then
     exit 0
 fi
-if is_home; then
-    # A stopped domain carries the mark of a run only if it is reverting to a snapshot.
-    case $xml in *urn:liveset:run*) exit 0 ;; esac
-    # libvirt runs a paused QEMU to delete an external snapshot. Only 'started' can tell that from a start.
-    if grep -qs "snapshot='external'" "/var/lib/libvirt/qemu/snapshot/$name"/*.xml \
-        && [ ! -e "/var/lib/libvirt/qemu/save/$name.save" ] && note trial; then
-        exit 0
-    fi
+# libvirt runs QEMU to delete an external snapshot, or to revert to one with memory. Only 'started' can tell those from
+# a start, and a revert only as long as libvirt names the snapshot on the command line.
+has_snapshot() { grep -qs "$1" "/var/lib/libvirt/qemu/snapshot/$name"/*.xml; }
+may_be_revert() {
+    [ "${xml#*urn:liveset:run}" != "$xml" ] && has_snapshot "<memory snapshot='internal'" && libvirt_is_before 10.10
+}
+if is_home && [ ! -e "/var/lib/libvirt/qemu/save/$name.save" ] && { has_snapshot "snapshot='external'" || may_be_revert; }; then
+    guard_disks
+    note trial && exit 0
 fi
 refuse "$name is" "$name"

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
@@ -318,6 +319,37 @@ class DefinitionKeeperTest {
         assertTrue(beta.refusal().contains("/top holds later writes"), beta::refusal);
         image("base", then.plusSeconds(3));
         assertEquals(List.of("vda=base"), beta.disks(), "the VM has gone on with the base image");
+    }
+
+    @Test
+    void shouldSuspectOnlyAnOverlayThatWasWrittenAfterTheMirrorsLastLook() throws Exception {
+        image("base", Instant.now().minusSeconds(100));
+        start(disk("vda", "base"));
+        overlay("try", "base", true, Instant.now().minusSeconds(50));
+        overlay("base.TRANSIENT-try", "base", true, Instant.now().plusSeconds(50));
+        assertTrue(beta.refusal().contains("/try holds later writes"), beta::refusal);
+
+        for (int poll = 0; poll < 10; poll++) {
+            alpha.keeper.follow();
+        }
+        assertEquals(List.of("vda=base"), beta.disks());
+
+        overlay("missed", "base", true, Instant.now());
+        assertTrue(beta.refusal().contains("/missed holds later writes"), beta::refusal);
+    }
+
+    @Test
+    void shouldRefuseAnotherCopyOfTheDisksEvenIfTheRunningHostSeesItToo() throws Exception {
+        Path images = Files.createDirectory(directory.resolve("images"));
+        start(disk("vda", "images/db"));
+        Path mounted = Files.move(images, directory.resolve("unmounted"));
+        Files.createDirectory(images);
+        alpha.restartAgent();
+        alpha.keeper.follow();
+        assertTrue(beta.refusal().contains("does not see the disks"), beta::refusal);
+
+        Files.move(mounted, images, StandardCopyOption.REPLACE_EXISTING);
+        assertEquals(List.of("vda=images/db"), beta.disks());
     }
 
     @Test

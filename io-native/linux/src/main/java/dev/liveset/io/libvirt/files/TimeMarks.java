@@ -1,0 +1,102 @@
+package dev.liveset.io.libvirt.files;
+
+import dev.liveset.VmId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Files that note a moment by the shared storage's clock. They have a directory of their own, because each change
+ * of a directory makes NFS clients look all its files up again.
+ */
+public final class TimeMarks {
+    /** The mark of a host that died during a start counts this long. */
+    private static final long START_MILLIS = 300_000;
+
+    /** Some file systems keep only whole seconds. */
+    private static final long ROUNDING_MILLIS = 2_000;
+
+    private static final String STARTING = ".starting";
+    private static final String LOOKING = ".looking";
+    private static final String MIRRORED = ".mirrored";
+
+    private final Path directory;
+
+    TimeMarks(Path directory) {
+        this.directory = directory;
+    }
+
+    private Path path(VmId vm, String ending) {
+        return directory.resolve(vm + ending);
+    }
+
+    private boolean set(VmId vm, String ending) {
+        try {
+            directory.toFile().mkdir();
+            Files.deleteIfExists(path(vm, ending));
+            Files.createFile(path(vm, ending));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Tells the other hosts that this one is starting the VM. Returns false if the storage takes no data. */
+    public boolean beginStart(VmId vm) {
+        try {
+            return set(vm, STARTING) && Files.size(Files.write(path(vm, STARTING), new byte[] {'\n'})) > 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    public void endStart(VmId vm) {
+        path(vm, STARTING).toFile().delete();
+    }
+
+    /** Whether some host is starting the other VM, while this one is starting {@code own}. */
+    public boolean isStarting(VmId other, VmId own) {
+        DomainFile.refresh(directory);
+        long begun = path(other, STARTING).toFile().lastModified();
+        return begun > 0 && path(own, STARTING).toFile().lastModified() - begun < START_MILLIS;
+    }
+
+    /** Takes the time before a look at the domain, because a write afterwards could hang, and vouch for too much. */
+    public boolean beginLook(VmId vm) {
+        return set(vm, LOOKING);
+    }
+
+    /** Notes that the shared files had the VM's disks at the time of {@link #beginLook}. */
+    public void confirmLook(VmId vm) {
+        path(vm, LOOKING).toFile().renameTo(path(vm, MIRRORED).toFile()); // An older mark only vouches for less.
+    }
+
+    /** Whether the VM's disks were mirrored after the last write to this file, whose server may have another clock. */
+    boolean isMirroredSince(VmId vm, Overlays.Overlay overlay) {
+        DomainFile.refresh(directory);
+        try {
+            long mirrored = Files.getLastModifiedTime(path(vm, MIRRORED)).toMillis();
+            // In this order, a delay makes the overlay look younger.
+            long overlayAge =
+                    nowIn(overlay.file().getParent()) - overlay.modified().toMillis();
+            return overlayAge - (nowIn(directory) - mirrored) > ROUNDING_MILLIS;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static long nowIn(Path place) throws IOException {
+        Path probe = Files.createTempFile(place, ".liveset-", ".tmp");
+        try {
+            return Files.getLastModifiedTime(probe).toMillis();
+        } finally {
+            Files.deleteIfExists(probe);
+        }
+    }
+
+    void remove(VmId vm) {
+        List.of(STARTING, LOOKING, MIRRORED)
+                .forEach(ending -> path(vm, ending).toFile().delete());
+    }
+}

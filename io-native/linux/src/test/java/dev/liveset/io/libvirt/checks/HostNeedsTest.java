@@ -1,0 +1,99 @@
+package dev.liveset.io.libvirt.checks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.io.libvirt.binding.Xml;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HostNeedsTest {
+    @TempDir
+    Path root;
+
+    private static Xml domain(String content) throws IOException {
+        return Xml.parse("the test's domain", "<domain><memory unit='MiB'>8</memory>" + content + "</domain>");
+    }
+
+    private void write(String file, String text) throws IOException {
+        Files.createDirectories(root.resolve(file).getParent());
+        Files.writeString(root.resolve(file), text);
+    }
+
+    @Test
+    void shouldLookForEveryPathOfTheHostAndNoOther() throws IOException {
+        Xml domain = domain("""
+        <description>/absent/text</description><resource><partition>/machine</partition></resource>
+        <os><cmdline>/absent/init</cmdline><acpi><table>/absent/slic</table></acpi></os>
+        <sysinfo><entry name='a' file='/absent/ign'/><entry name='b'>/absent/text</entry></sysinfo>
+        <devices>
+          <serial type='file'><source path='/absent/logs/a'/><log file='/new.log'/></serial>
+          <channel type='unix'><source mode='bind' path='/run/libvirt/qemu/channel/1-db/agent'/></channel>
+          <filesystem><binary path='/absent/virtiofsd'/><target dir='/absent/guest'/></filesystem>
+          <graphics passwd='/absent/secret'/><future any='/absent/future'/>
+        </devices>
+        """);
+
+        assertEquals(
+                List.of("slic", "ign", "logs", "virtiofsd", "future"),
+                HostPaths.missing(domain).stream()
+                        .map(what -> what.replaceFirst(".*/absent/(\\S+).*", "$1"))
+                        .toList());
+    }
+
+    @Test
+    void shouldLookForProcessorsAndAddresses() throws IOException {
+        write("sys/devices/system/cpu/online", "0-3");
+        Xml domain = domain("""
+        <vcpu cpuset='0-4,^4'/><cputune><emulatorpin cpuset='2,7'/></cputune>
+        <numatune><memory nodeset='0-1'/></numatune>
+        <devices><graphics listen='0.0.0.0'/><graphics><listen address='192.0.2.11'/></graphics></devices>
+        """);
+
+        assertEquals(
+                List.of(
+                        "this host has no processor 7",
+                        "this host has no NUMA node 1",
+                        "this host does not have the address 192.0.2.11"),
+                new HostResources(root, false).missing(domain));
+    }
+
+    @Test
+    void shouldNeedFreeHugePagesUnlessTheVmHoldsThem() throws IOException {
+        write("proc/meminfo", "MemTotal: 9 kB\nHugepagesize:    2048 kB\n");
+        write("sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages", "7");
+        write("sys/kernel/mm/hugepages/hugepages-2048kB/free_hugepages", "3");
+        Xml domain = domain("<memoryBacking><hugepages/></memoryBacking>");
+
+        assertEquals(
+                List.of("this host has fewer than 4 free huge pages of 2048 KiB"),
+                new HostResources(root, false).missing(domain));
+        assertEquals(List.of(), new HostResources(root, true).missing(domain));
+    }
+
+    @Test
+    void shouldNeedAFixedPortUnlessTheVmHoldsIt() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Xml domain = domain("<devices><graphics port='" + taken.getLocalPort() + "'/></devices>");
+
+            assertEquals(
+                    List.of("the port " + taken.getLocalPort() + " is in use"),
+                    new HostResources(Path.of("/"), false).missing(domain));
+            assertEquals(List.of(), new HostResources(Path.of("/"), true).missing(domain));
+        }
+    }
+
+    @Test
+    void shouldMigrateATpmOnlyWhereLibvirtSparesItsState() {
+        assertTrue(TpmEmulator.danger(List.of("nfs"), 11_002_000).isPresent());
+        assertTrue(TpmEmulator.danger(List.of("fuse.sshfs"), 11_003_000).isPresent());
+        assertEquals(Optional.empty(), TpmEmulator.danger(List.of("nfs4"), 11_003_000));
+    }
+}
