@@ -136,10 +136,11 @@ final class RandomDay {
         awaitCounting();
         stop(name);
         String told = String.join(" ", story);
-        // libvirtd stops the server of an aborted backup twice.
+        // libvirtd stops the server of an aborted backup twice, and logs each connection of a killed daemon.
         pair.libvirtLog
-                .unexpected(
-                        error -> told.contains(error.split(" : ", 2)[1].strip()) || error.contains("nbd-server-stop"))
+                .unexpected(error -> told.contains(error.split(" : ", 2)[1].strip())
+                        || error.contains("nbd-server-stop")
+                        || error.contains("End of file") && told.contains("the daemon stops"))
                 .forEach(error -> losses.add("libvirtd has logged " + error));
         if (!harm().isEmpty() || !corruptImages().isEmpty()) {
             return false;

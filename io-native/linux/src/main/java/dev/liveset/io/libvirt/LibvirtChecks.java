@@ -107,10 +107,9 @@ public final class LibvirtChecks {
         return SystemdUnits.isEnabled(root, "libvirt-guests.service")
                         && Stream.of("qemu:///system", "xen:///system")
                                 .noneMatch(uri -> new StartHook(new LibvirtPaths(root, uri)).isInstalled())
-                ? Optional.of(
-                        Finding.problem(
-                                "libvirt-guests could start VMs behind the pool's back.",
-                                "Install the libvirt hook. If other software runs the VMs: systemctl disable libvirt-guests"))
+                ? Optional.of(Finding.problem(
+                        "libvirt-guests could start VMs behind the pool's back.",
+                        "Install the libvirt hook. If other software runs the VMs: systemctl disable libvirt-guests"))
                 : Optional.empty();
     }
 }

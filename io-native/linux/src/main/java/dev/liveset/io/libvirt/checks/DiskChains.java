@@ -1,6 +1,5 @@
 package dev.liveset.io.libvirt.checks;
 
-import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.LibvirtException;
@@ -118,8 +117,9 @@ public final class DiskChains {
     void requireNoLeftover(VmId vm) throws IOException {
         for (String image : local()) {
             if (!host.copies.ownDisks(vm).contains(image)) {
-                throw new IOException("the disk " + image
-                        + " is a local file here, and may be an old copy; mount the shared storage. If it is the real disk, protect the VM again on this host");
+                throw new IOException(
+                        "the disk " + image
+                                + " is a local file here, and may be an old copy; mount the shared storage. If it is the real disk, protect the VM again on this host");
             }
         }
     }
