@@ -1,6 +1,7 @@
 package dev.liveset.runtime;
 
 import dev.liveset.HostConfig;
+import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
@@ -70,6 +71,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 
 /** Creates and connects the parts of a host when it starts, and closes them when it ends. */
 final class Assembly {
@@ -375,16 +377,19 @@ final class Assembly {
     private void attachHypervisor(HostRequests requests, EventLog eventLog) {
         Function<PoolCommand, CompletableFuture<CommandResult>> commands =
                 command -> requests.submit(new Command.ForPool(command), LivesetHost.COMMAND_PATIENCE.toNanos());
+        IntPredicate isFenced = host -> !HostSet.contains(spec.pool().countedHosts(), host)
+                || fates.of(spec.pool().host(host).id().uuid()).isFenced();
         spec.hypervisor()
-                .attach(new HypervisorLink(self, this::status, futures::hasLeft, commands, spec.clock(), news -> {
-                    PoolEvent warning = new PoolEvent.Warning(news.sentence());
-                    if (futures.over()) {
-                        return false;
-                    }
-                    eventLog.tell(warning);
-                    listener.tell(new Effect.Notify(warning, news));
-                    return true;
-                }));
+                .attach(new HypervisorLink(
+                        self, this::status, futures::hasLeft, isFenced, commands, spec.clock(), news -> {
+                            PoolEvent warning = new PoolEvent.Warning(news.sentence());
+                            if (futures.over()) {
+                                return false;
+                            }
+                            eventLog.tell(warning);
+                            listener.tell(new Effect.Notify(warning, news));
+                            return true;
+                        }));
         if (VmSurvey.isOfferedBy(spec.hypervisor())) {
             VmSurvey survey =
                     new VmSurvey(spec.hypervisor(), commands, spec.clock(), name, text -> warn(eventLog, text));

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -32,6 +33,7 @@ public final class HypervisorLink implements PoolLink {
     private final int self;
     private final Supplier<PoolStatus> statuses;
     private final BooleanSupplier hasLeft;
+    private final IntPredicate isFenced;
     private final Function<PoolCommand, CompletableFuture<CommandResult>> commands;
     private final LongSupplier clock;
     private final Predicate<PoolNews> news;
@@ -51,12 +53,14 @@ public final class HypervisorLink implements PoolLink {
             int self,
             Supplier<PoolStatus> statuses,
             BooleanSupplier hasLeft,
+            IntPredicate isFenced,
             Function<PoolCommand, CompletableFuture<CommandResult>> commands,
             LongSupplier clock,
             Predicate<PoolNews> news) {
         this.self = self;
         this.statuses = statuses;
         this.hasLeft = hasLeft;
+        this.isFenced = isFenced;
         this.commands = commands;
         this.clock = clock;
         this.news = news;
@@ -99,6 +103,11 @@ public final class HypervisorLink implements PoolLink {
     }
 
     @Override
+    public synchronized boolean isFenced(int host) {
+        return isOnline() && !isLive(host) && isFenced.test(host);
+    }
+
+    @Override
     public synchronized Custody custody(VmId vm) {
         boolean isOnline = isOnline();
         VmRecord record = records.get(vm);
@@ -106,6 +115,11 @@ public final class HypervisorLink implements PoolLink {
             return Custody.UNKNOWN;
         }
         long staying = last.liveset() & ~last.table().intent().draining();
+        if (record.assignment() != null
+                && record.move() == null
+                && isFenced(record.assignment().host())) {
+            record = record.withDesired(false); // It is down until the master finds it a host.
+        }
         return custody(record, self, isOnline ? staying : HostSet.without(staying, self));
     }
 
