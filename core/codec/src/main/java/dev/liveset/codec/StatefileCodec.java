@@ -69,7 +69,8 @@ public final class StatefileCodec implements AutoCloseable {
      *
      * @param hosts the names of 1 to 64 hosts; a host's position in this list is its index
      * @throws LivesetException if the names are invalid, or the disk is too small, is in use ({@link FormatGuard}) or
-     *     begins with anything but zeros; nothing has been changed. The statefile of a stopped pool is refused too
+     *     has data where the statefile would be; nothing has been changed. A stopped pool's statefile is refused too
+     * @throws IOException if the disk fails; if it was partly written, zero it before you try again
      */
     public static StatefileCodec create(StatefileVdi disk, List<String> hosts, PoolKeys keys) throws IOException {
         Objects.requireNonNull(keys, "keys");
@@ -81,7 +82,7 @@ public final class StatefileCodec implements AutoCloseable {
                     Code.INVALID_CONFIG,
                     "The disk has " + disk.sizeBytes() + " bytes; give one of at least " + needed + ".");
         }
-        if (!PoolRecord.isBlank(disk)) {
+        if (!PoolRecord.isBlank(disk) || !PoolRecord.isZero(disk, Math.toIntExact(needed))) {
             ForeignContent foreign = ForeignContent.on(disk);
             throw new LivesetException(
                     Code.INVALID_CONFIG,
@@ -121,6 +122,8 @@ public final class StatefileCodec implements AutoCloseable {
     /**
      * Opens a statefile that records its pool's configuration, for reading only. The pool may be running.
      *
+     * @param keys the pool's keys, or {@link PoolKeys#none} to read without checking signatures
+     * @throws IOException if the header or any host's block cannot be read
      * @throws LivesetException if the disk is no such statefile, or the keys are not the pool's
      */
     public static StatefileCodec open(StatefileVdi disk, PoolKeys keys) throws IOException {
@@ -139,6 +142,8 @@ public final class StatefileCodec implements AutoCloseable {
      * XenServer's HA daemon.
      *
      * @param pool the pool's current configuration, or an earlier one
+     * @param keys the pool's keys, or {@link PoolKeys#none} to read without checking signatures
+     * @throws IOException if the header or any host's block cannot be read
      * @throws LivesetException if the disk is not this pool's statefile, or the keys are not the pool's
      */
     public static StatefileCodec open(StatefileVdi disk, PoolConfig pool, PoolKeys keys) throws IOException {
@@ -160,7 +165,8 @@ public final class StatefileCodec implements AutoCloseable {
     /**
      * Reads all sections in one I/O, and checks those that have changed. A damaged section does not fail the read, but
      * has its own {@linkplain SectionView#status status}. After the first call, this allocates only if an I/O fails or
-     * a host's record of earlier incarnations has changed.
+     * a host's record of earlier incarnations has changed. It does not report damage outside the hosts' sections. An
+     * unchecked exception from the disk is passed on, and the views then still show the previous read.
      *
      * @throws IOException if nothing can be read; every section is then {@link SectionStatus#UNREADABLE}
      */

@@ -108,8 +108,11 @@ class StatefileCodecTest {
     void shouldFormatOnlyABlankDiskThatIsLargeEnough() {
         assertNotFormatted(ImageVdi.ofSize(disk.sizeBytes() - 4096), "at least " + disk.sizeBytes());
         assertNotFormatted(ImageVdi.formatted(TestPool.strict(), 10), "a statefile");
-        disk.bytes[100_000] = 1;
-        assertNotFormatted(disk, "other data");
+        for (int at : new int[] {100_000, 280_000, disk.bytes.length - 1}) {
+            disk.bytes[at] = 1;
+            assertNotFormatted(disk, "other data");
+            disk.bytes[at] = 0;
+        }
         System.arraycopy("XFSB".getBytes(StandardCharsets.US_ASCII), 0, disk.bytes, 0, 4);
         assertNotFormatted(disk, "XFS");
     }
