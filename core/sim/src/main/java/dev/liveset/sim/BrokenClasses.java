@@ -2,6 +2,7 @@ package dev.liveset.sim;
 
 import dev.liveset.LivesetException;
 import dev.liveset.agent.HostAgent;
+import dev.liveset.codec.StatefileCodec;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.heartbeat.HeartbeatChannel;
@@ -57,6 +58,7 @@ final class BrokenClasses extends ClassLoader {
             FailoverPlanner.class,
             Hypervisor.class,
             HostAgent.class,
+            StatefileCodec.class,
             LivesetHost.class,
             Member.class);
 
