@@ -101,17 +101,9 @@ public final class TimingProof {
         return bounds.networkMargin();
     }
 
-    /**
-     * Returns how long a host's storage may hang before the host is considered to have lost it. Only a second fault, or
-     * XenServer's daemon in the pool, then resets the host at once; see {@link #storageStall}.
-     */
+    /** Returns how long a host's storage may hang before the host is considered lost. */
     public TimingBound storageMargin() {
         return bounds.storageMargin();
-    }
-
-    /** Returns the longest stall of its storage that a host survives while all hosts hear each other. */
-    public TimingBound storageStall() {
-        return bounds.storageStall();
     }
 
     /** Returns how long the JVM may pause before the host's own watchdog fires. */
@@ -203,8 +195,7 @@ public final class TimingProof {
                 "margin to a false fence %s, the least of",
                 margins.stream().mapToLong(TimingBound::nanos).min().orElseThrow());
         margins.forEach(margin -> text.append("  ").append(margin.words()).append('\n'));
-        text.append(storageStall().words()).append('\n');
-return text.append("safe\n").toString();
+        return text.append("safe\n").toString();
     }
 
     private static void line(StringBuilder text, String format, long... nanos) {

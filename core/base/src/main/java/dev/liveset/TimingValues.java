@@ -120,11 +120,7 @@ record TimingValues(
         return statefileInterval + statefileInterval / 8;
     }
 
-    long storageGrace() {
-return 2 * statefileTimeout;
-}
-
-long rendezvous1Limit() {
+    long rendezvous1Limit() {
         return 2 * longestTimeout() + heartbeatInterval;
     }
 

@@ -1,6 +1,5 @@
 package dev.liveset.runtime;
 
-import dev.liveset.runtime.disk.InlineMachine;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -84,7 +83,7 @@ class HostDisksTest {
                 .pool(edition, pool.idOf(0))
                 .clock(() -> 0)
                 .statefiles(name -> name.isEmpty() ? former : next);
-        return new HostDisks(given.spec().ports(), new InlineMachine(), false);
+        return new HostDisks(given.spec().ports(), false, false, List::of);
     }
 
     private static Manifest manifest(int host) {
@@ -170,7 +169,7 @@ class HostDisksTest {
         Disk[] named = {next};
         LivesetHost.Builder given =
                 LivesetHost.builder().pool(pool, pool.idOf(2)).statefiles(name -> named[0]);
-        HostDisks disks = new HostDisks(given.spec().ports(), new InlineMachine(), true);
+        HostDisks disks = new HostDisks(given.spec().ports(), true, true, List::of);
         assertThrows(IOException.class, disks.statefile()::sizeBytes);
 
         named[0] = former;

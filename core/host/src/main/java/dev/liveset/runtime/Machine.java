@@ -1,8 +1,5 @@
 package dev.liveset.runtime;
 
-import dev.liveset.runtime.disk.ParkingThread;
-import dev.liveset.runtime.disk.DiskThread;
-import dev.liveset.runtime.disk.DiskMachine;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Hypervisor;
@@ -25,7 +22,9 @@ import java.util.function.BooleanSupplier;
  * The time, threads and files that a host gets from its machine. The simulator supplies its own implementation, so
  * {@link Assembly} builds real and simulated hosts alike.
  */
-interface Machine extends DiskMachine {
+interface Machine {
+    /** Returns the time on the watchdog's clock, {@link System#nanoTime}. */
+    long nanoTime();
 
     /** Returns the milliseconds since 1970, from a clock that may be wrong. */
     long wallClockMillis();
@@ -83,17 +82,7 @@ interface Machine extends DiskMachine {
         return false;
     }
 
-    @Override
-    default DiskThread diskThread(String name) {
-        return new ParkingThread(name);
-    }
-
-    @Override
-    default Object mounts() {
-        return Mount.all();
-    }
-
-    @Override
+    /** Runs the task in the background, with a pause after each run, until it returns false. */
     default void repeat(String name, long pauseMillis, BooleanSupplier task) {
         DaemonThreads.repeat(name, pauseMillis, task);
     }

@@ -1,6 +1,5 @@
 package dev.liveset.agent;
 
-import dev.liveset.agent.watchdog.OutageForecast;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.changes.PoolChanges;
 import dev.liveset.agent.checks.HealthCheck;
@@ -36,7 +35,6 @@ final class AgentParts {
     final FateWatch fates;
     final Invariants invariants;
     final RecoveryLink link;
-final RegionFailures regions;
     final MachineIdentityCheck machineCheck;
     final StatefileIntake intake;
     final EvictionNotice eviction;
@@ -48,7 +46,6 @@ final RegionFailures regions;
     final FenceVerdicts verdicts;
     final OutageReporter outages;
     final Lease lease;
-final OutageForecast forecast;
     final Reporter reporter;
     final PacketIntake packets;
     final StartConfirmations confirmations;
@@ -66,8 +63,7 @@ final OutageForecast forecast;
         arming = new Arming(pool.timings());
         invariants = new Invariants(config, recovery instanceof TableRecovery);
         link = new RecoveryLink(config, statefile, invariants, effects, recovery instanceof LivesetOnlyRecovery);
-        regions = new RegionFailures(pool.timings(), link.view);
-proof = new FenceProof(config, recovery, arming, link);
+        proof = new FenceProof(config, recovery, arming, link);
         fates = new FateWatch(config, quorum, recovery, arming, proof, link);
         machineCheck = new MachineIdentityCheck(pool);
         intake = new StatefileIntake(config, quorum, link.view, machineCheck, proof, fates);
@@ -81,9 +77,8 @@ proof = new FenceProof(config, recovery, arming, link);
         selfFencing.speakBy(verdicts, publisher);
         outages = new OutageReporter(config, quorum);
         lease = new Lease(config, arming, quorum, outages);
-forecast = new OutageForecast(config, quorum, arming, lease);
         reporter = new Reporter(config, quorum, beats, health, intake);
-        packets = new PacketIntake(config, quorum, fates, lease, reporter, eviction, verdicts, link.view, machineCheck);
+        packets = new PacketIntake(config, quorum, lease, reporter, eviction, verdicts, link.view, machineCheck);
         confirmations = new StartConfirmations(this);
         changes = new PoolChanges(config, arming, host -> recovery.stopProof(host, link.view, link), effects);
     }

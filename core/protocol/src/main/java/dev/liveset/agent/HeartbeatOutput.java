@@ -1,6 +1,5 @@
 package dev.liveset.agent;
 
-import dev.liveset.agent.watchdog.OutageForecast;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.changes.PoolChanges;
@@ -20,8 +19,6 @@ final class HeartbeatOutput {
     private final Publisher publisher;
     private final PacketIntake packets;
     private final Lease lease;
-private final RegionFailures regions;
-private final OutageForecast forecast;
     private final PoolChanges changes;
     private final QuorumView quorum;
     private final QuorumInput joins;
@@ -41,8 +38,6 @@ private final OutageForecast forecast;
         publisher = parts.publisher;
         packets = parts.packets;
         lease = parts.lease;
-regions = parts.regions;
-forecast = parts.forecast;
         changes = parts.changes;
         quorum = parts.quorum;
         joins = parts.quorum;
@@ -65,8 +60,7 @@ forecast = parts.forecast;
             publisher.fill(send.message, nowNanos);
             packets.onBeat(nowNanos, send.message);
             changes.onBeat(send.message);
-            lease.fill(send.facts);
-forecast.update(nowNanos);
+            lease.fill(send.facts, nowNanos);
             effects.add(send);
         }
         if (master >= 0 && !HostSet.contains(quorum.currentLiveset(), master)) {
@@ -78,7 +72,6 @@ forecast.update(nowNanos);
         Effect.WriteSection write = statefile.takeWrite();
         if (write != null) {
             publisher.fill(write.section, nowNanos);
-write.section.networkSigns |= forecast.sign() | regions.sign();
             changes.beforeWrite(write.section);
             toRemove = changes.hostsToRemove();
             effects.add(write);

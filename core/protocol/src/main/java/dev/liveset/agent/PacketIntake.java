@@ -1,6 +1,5 @@
 package dev.liveset.agent;
 
-import dev.liveset.agent.fate.FateWatch;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.checks.MachineIdentityCheck;
@@ -29,8 +28,7 @@ final class PacketIntake {
     private final LivesetQuorum quorum;
     private final PacketGate gate;
     private final LossMeter losses;
-    private final FateWatch fates;
-private final Lease lease;
+    private final Lease lease;
     private final Reporter reporter;
     private final EvictionNotice eviction;
     private final FenceVerdicts verdicts;
@@ -49,7 +47,7 @@ private final Lease lease;
     PacketIntake(
             AgentConfig config,
             LivesetQuorum quorum,
-            FateWatch fates, Lease lease,
+            Lease lease,
             Reporter reporter,
             EvictionNotice eviction,
             FenceVerdicts verdicts,
@@ -67,7 +65,6 @@ private final Lease lease;
         losses = new LossMeter(config.pool().timings().heartbeatIntervalNanos());
         quietNanos = pool.timings().heartbeatTimeoutNanos() / 2;
         this.lease = lease;
-this.fates = fates;
         statefileCheck = new StatefileIdentityCheck(pool, self, quorum);
     }
 
@@ -140,8 +137,7 @@ this.fates = fates;
         long sentNanos = lease.heardByPeers().sentAfterNanos(beat);
         quorum.onEcho(nowNanos, lease.heardByPeers().cameNanos(nowNanos), sentNanos, beat);
         if (beat.livesAtMostMillis > 0) {
-            if (beat.endsEveryVm) { fates.onAnnouncedReset(beat.hostIndex, beat.incarnation); }
-verdicts.onFarewell(beat.hostIndex, beat.incarnation, beat.errString);
+            verdicts.onFarewell(beat.hostIndex, beat.incarnation, beat.errString);
             quorum.onLastFeed(nowNanos, beat.hostIndex, beat.incarnation, beat.livesAtMostMillis * 1_000_000L);
         }
         if (beat.incarnation == view.incarnation[beat.hostIndex]) {

@@ -1,6 +1,5 @@
 package dev.liveset.runtime.disk;
 
-import java.util.function.BooleanSupplier;
 import dev.liveset.LivesetException;
 import dev.liveset.codec.InPlaceReads;
 import dev.liveset.runtime.support.DaemonThreads;
@@ -16,9 +15,12 @@ import java.util.function.Supplier;
  * Wraps a disk so that calls fail at a deadline instead of hanging. A dead storage array would otherwise block the
  * statefile thread, which could then not switch to another disk. The calls use a private thread and buffer, so one that
  * returns late cannot touch the caller's memory. Until it returns, all further calls fail immediately.
+ *
+ * <p>The lock only makes callers take turns. The two threads park, because a notified thread would wake just to wait for
+ * the lock.
  */
 public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
-    
+    private static final long CLOSE_MILLIS = 100;
 
     private enum Call {
         SIZE,
@@ -28,11 +30,9 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
 
     private final Supplier<StatefileVdi> opener;
     private final long deadlineNanos;
-    private final DiskThread thread;
-private final Runnable serve = this::serve;
-private final BooleanSupplier hasReturned = () -> !isHanging();
+    private final Thread thread;
     private volatile StatefileVdi disk;
-    
+    private volatile Thread caller;
     private volatile boolean closed;
 
     /** The call in progress, or null. During a call, only the private thread may use the fields below. */
@@ -47,18 +47,20 @@ private final BooleanSupplier hasReturned = () -> !isHanging();
     private Throwable failure;
 
     /** Takes ownership of an open disk. */
-    public DeadlineVdi(DiskThread thread, StatefileVdi open, long deadlineNanos) { this(thread, open, null, deadlineNanos);
+    public DeadlineVdi(String threadName, StatefileVdi open, long deadlineNanos) {
+        this(threadName, open, null, deadlineNanos);
     }
 
     /** Opens the disk during the first call, within that call's deadline. */
-    public DeadlineVdi(DiskThread thread, Supplier<StatefileVdi> opener, long deadlineNanos) { this(thread, null, opener, deadlineNanos);
+    public DeadlineVdi(String threadName, Supplier<StatefileVdi> opener, long deadlineNanos) {
+        this(threadName, null, opener, deadlineNanos);
     }
 
-    private DeadlineVdi(DiskThread thread, StatefileVdi open, Supplier<StatefileVdi> opener, long deadlineNanos) {
+    private DeadlineVdi(String threadName, StatefileVdi open, Supplier<StatefileVdi> opener, long deadlineNanos) {
         this.disk = open;
         this.opener = opener;
         this.deadlineNanos = deadlineNanos;
-        this.thread = thread;
+        thread = DaemonThreads.start(threadName, this::serve);
     }
 
     @Override
@@ -102,24 +104,15 @@ private final BooleanSupplier hasReturned = () -> !isHanging();
         return open == null ? "" : open.warning();
     }
 
-    /** Whether a call has yet to return. */
-    boolean isHanging() {
-        return call != null;
-    }
-
-    boolean isWriting() {
-        return call == Call.WRITE;
-    }
-
-    boolean hasOpened() {
-        return disk != null;
-    }
-
-    private void prepare(long at, int length) throws IOException {
+    private void requireOpen() throws IOException {
         if (closed) {
             throw new IOException("the disk is closed");
         }
-        if (isHanging()) {
+    }
+
+    private void prepare(long at, int length) throws IOException {
+        requireOpen();
+        if (call != null) {
             throw hangs();
         }
         if (buffer.capacity() < length) {
@@ -132,11 +125,22 @@ private final BooleanSupplier hasReturned = () -> !isHanging();
     }
 
     private void await(Call next) throws IOException {
+        caller = Thread.currentThread();
         call = next;
-        thread.run(serve, hasReturned, deadlineNanos);
-        if (isHanging()) {
-            throw hangs();
-        } else if (failure instanceof IOException e) {
+        LockSupport.unpark(thread);
+        requireOpen(); // The private thread may have ended just before it could see this call.
+        long untilNanos = System.nanoTime() + deadlineNanos;
+        while (call != null) {
+            long leftNanos = untilNanos - System.nanoTime();
+            if (leftNanos <= 0) {
+                throw hangs();
+            }
+            LockSupport.parkNanos(leftNanos);
+            if (Thread.interrupted()) {
+                throw new InterruptedIOException("interrupted while waiting for the disk");
+            }
+        }
+        if (failure instanceof IOException e) {
             throw e;
         } else if (failure instanceof RuntimeException e) {
             throw e;
@@ -151,12 +155,17 @@ private final BooleanSupplier hasReturned = () -> !isHanging();
     }
 
     private void serve() {
-        try {
-            carryOut(call);
-        } catch (IOException | RuntimeException | Error e) {
-            failure = e;
+        for (Call next = take(); next != null; next = take()) {
+            try {
+                carryOut(next);
+                done(null);
+            } catch (IOException | RuntimeException | Error e) {
+                done(e);
+            }
         }
-        call = null;
+        if (disk != null) {
+            closeQuietly(disk);
+        }
     }
 
     private void carryOut(Call next) throws IOException {
@@ -174,16 +183,28 @@ private final BooleanSupplier hasReturned = () -> !isHanging();
         }
     }
 
+    /** Returns the next call, or null once this disk is closed. */
+    private Call take() {
+        while (call == null && !closed) {
+            LockSupport.park();
+            // Liveset never interrupts this thread, since that would close the file during an I/O. Keep waiting.
+            Thread.interrupted();
+        }
+        return call;
+    }
+
+    private void done(Throwable trouble) {
+        failure = trouble;
+        call = null;
+        LockSupport.unpark(caller);
+    }
+
     /** A hung disk is closed when its call returns. */
     @Override
     public void close() {
-        if (!closed) {
-closed = true;
-        thread.end(() -> {
-            if (disk != null) {
-                closeQuietly(disk);
-            }
-        });}
+        closed = true;
+        LockSupport.unpark(thread);
+        DaemonThreads.awaitEnd(thread, CLOSE_MILLIS);
     }
 
     static void closeQuietly(StatefileVdi disk) {

@@ -1,7 +1,5 @@
 package dev.liveset.runtime.disk;
 
-import java.util.ArrayList;
-import java.util.List;
 import dev.liveset.Edition;
 import dev.liveset.HostSet;
 import dev.liveset.IoReason;
@@ -36,12 +34,11 @@ public final class HostDisks {
     /** Null for a host that was given only one disk. */
     private final Function<String, StatefileVdi> port;
 
-    /** Whether calls to the first handles have a deadline. */
+    /** Whether disk calls have a deadline, which requires a thread. */
     private final boolean hasDeadlines;
 
-    private final DiskMachine machine;
-private final DiskAgreement agreement;
-private final List<ReopeningVdi> handles = new ArrayList<>();
+    private final boolean hasThreads;
+    private final Supplier<Object> mounts;
     private final DiskRecognizer recognizer;
 
     private StatefileVdi statefile;
@@ -51,21 +48,24 @@ private final List<ReopeningVdi> handles = new ArrayList<>();
     /**
      * Opens the disks, or throws {@link LivesetException}.
      *
+     * @param hasThreads false in the simulator
      * @param opensLater whether to open each disk on its first I/O instead, retrying until that succeeds
+     * @param mounts returns the machine's mounts, without blocking
      */
-    public HostDisks(HostPorts ports, DiskMachine machine, boolean opensLater) { this.machine = machine;
+    public HostDisks(HostPorts ports, boolean hasThreads, boolean opensLater, Supplier<Object> mounts) {
+        this.mounts = mounts;
         pool = ports.pool();
         self = pool.indexOf(ports.self());
         keys = ports.keys();
         clock = ports.clock();
         port = ports.disks();
-        agreement = new DiskAgreement(pool.hostCount(), self, pool.timings().statefileIntervalNanos());
-        recognizer = new DiskRecognizer(pool, self, keys, clock);
-        hasDeadlines = port != null && ports.nextPool() != null;
+        this.hasThreads = hasThreads;
+        recognizer = new DiskRecognizer(pool, self, keys);
+        hasDeadlines = hasThreads && port != null && ports.nextPool() != null;
         threadName = "liveset-disk-" + pool.host(self).name();
         Edition edition = pool.edition();
         boolean isGiven = port == null && edition.statefile().equals(StatefilePlace.GIVEN);
-        StatefileVdi read = isGiven ? reopening(ports.statefile(), StatefilePlace.GIVEN) : open(edition.statefile(), opensLater);
+        StatefileVdi read = isGiven ? ports.statefile() : open(edition.statefile(), opensLater);
         try {
             statefile = edition.mirror() == null
                     ? read
@@ -77,33 +77,27 @@ private final List<ReopeningVdi> handles = new ArrayList<>();
     }
 
     private StatefileVdi open(StatefilePlace place, boolean later) {
-        return reopening(openFirst(place, later), place);
-    }
-
-    private StatefileVdi reopening(StatefileVdi first, StatefilePlace place) {
-        boolean isMirror = !place.equals(pool.edition().statefile());
+        StatefileVdi disk = openFirst(place, later);
+        if (!hasThreads) {
+            return disk;
+        }
         DiskSearch search = new DiskSearch(
-                () -> withDeadline(() -> open(place)),
-                disk -> recognizer.examine(disk, isMirror),
-                machine,
-                pool.longestWatchdogNanos());
-        ReopeningVdi disk = new ReopeningVdi(first, search, agreement, task -> machine.repeat(threadName, DiskSearch.STEP_MILLIS, task));
-        handles.add(disk);
-        return disk;
+                pool,
+                () -> new DeadlineVdi(threadName, () -> open(place), pool.longestWatchdogNanos()),
+                recognizer,
+                mounts,
+                unwanted -> DaemonThreads.start(threadName, () -> DeadlineVdi.closeQuietly(unwanted)),
+                System::nanoTime);
+        return new ReopeningVdi(disk, search, task -> DaemonThreads.repeat(threadName, DiskSearch.STEP_MILLIS, task));
     }
 
     /** The deadline is the watchdog timeout, because a slower call is too late to feed the watchdog. */
-    private DeadlineVdi withDeadline(Supplier<StatefileVdi> opener) {
-        return new DeadlineVdi(machine.diskThread(threadName), opener, pool.longestWatchdogNanos());
-    }
-
     private StatefileVdi openFirst(StatefilePlace place, boolean later) {
         if (later && port != null) {
             boolean isRead = place.equals(pool.edition().statefile());
-            return withDeadline(() -> isRead ? reopen(place) : open(place));
+            return new DeadlineVdi(threadName, () -> isRead ? reopen(place) : open(place), pool.longestWatchdogNanos());
         }
-        StatefileVdi disk = open(place);
-return hasDeadlines ? new DeadlineVdi(machine.diskThread(threadName), disk, pool.longestWatchdogNanos()) : disk;
+        return hasDeadlines ? new DeadlineVdi(threadName, open(place), pool.longestWatchdogNanos()) : open(place);
     }
 
     /** The name may now refer to a new disk, which a resuming agent must not mistake for the one that it lost. */
@@ -131,7 +125,7 @@ return hasDeadlines ? new DeadlineVdi(machine.diskThread(threadName), disk, pool
     public StatefileVdi openReplacement(StatefilePlace place) {
         dropReplacement();
         replacement = hasDeadlines
-                ? withDeadline(() -> open(place))
+                ? new DeadlineVdi(threadName, () -> open(place), pool.longestWatchdogNanos())
                 : open(place);
         return replacement;
     }
@@ -153,8 +147,7 @@ return hasDeadlines ? new DeadlineVdi(machine.diskThread(threadName), disk, pool
     /** Closes the lost statefile and uses the replacement from now on. */
     public void useReplacement() {
         DeadlineVdi.closeQuietly(statefile);
-        handles.clear(); // Every member has written its vote to the replacement.
-statefile = replacement;
+        statefile = replacement;
         replacement = null;
     }
 
@@ -185,15 +178,6 @@ statefile = replacement;
             throw refused("This host cannot open the disk '" + place.disk() + "'; build it with statefiles(...).");
         }
         return port.apply(place.disk());
-    }
-
-    DiskAgreement agreement() {
-        return agreement;
-    }
-
-    /** Returns the disks behind {@link #statefile} that can be opened again. */
-    List<ReopeningVdi> handles() {
-        return handles;
     }
 
     public DiskRecognizer recognizer() {

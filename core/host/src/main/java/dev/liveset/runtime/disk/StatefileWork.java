@@ -21,7 +21,6 @@ import dev.liveset.statefile.StatefileSnapshot;
 import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -71,8 +70,7 @@ public final class StatefileWork implements Runnable, AutoCloseable {
     private volatile boolean ending;
     private final StatefileReports reports = new StatefileReports(this::report);
     private SavedRegions kept;
-private DiskTrial trial;
-    private BiConsumer<HostSection, Boolean> onWritten = (any, ok) -> {};
+    private Consumer<HostSection> onWritten = any -> {};
 
     /** The request in progress, its start time and its answer. A host's first request is always the reseal. */
     private Object request = RESEAL;
@@ -117,12 +115,7 @@ private DiskTrial trial;
     }
 
     /** Call this before the work starts. */
-    public void guardWith(DiskTrial guard) {
-        trial = guard;
-    }
-
-    /** Call this before the work starts. */
-    public void onSectionWritten(BiConsumer<HostSection, Boolean> listener) {
+    public void onSectionWritten(Consumer<HostSection> listener) {
         onWritten = listener;
     }
 
@@ -271,7 +264,6 @@ private DiskTrial trial;
         isResealDue |= hasResealFailed && told instanceof Event.StatefileRead;
         if (request instanceof Effect.WriteSection) {
             figures.sectionWriteTook(clock.getAsLong() - beganNanos);
-onWritten.accept(section, written.ok);
         } else if (request instanceof Words last) {
             last.done().countDown();
         }
@@ -302,6 +294,9 @@ onWritten.accept(section, written.ok);
             return readStatefile();
         } else if (effect instanceof Effect.WriteSection) {
             boolean ok = attempt(Access.SECTION_WRITE, () -> store.writeSection(section));
+            if (ok) {
+                onWritten.accept(section);
+            }
             figures.statefileTook(clock.getAsLong() - beganNanos);
             return written.with(ok, beganNanos);
         } else if (effect instanceof Effect.WriteGlobal write) {
@@ -332,9 +327,7 @@ onWritten.accept(section, written.ok);
 
     private Event readStatefile() {
         try {
-            if (trial != null) { trial.beforeRead(); }
-store.readInPlace(snapshot, beganNanos);
-if (trial != null) { trial.afterRead(snapshot); }
+            store.readInPlace(snapshot, beganNanos);
             figures.statefileTook(clock.getAsLong() - beganNanos);
             figures.sectionsRead(snapshot).ifPresent(news);
             reports.onSuccess(Access.READ);

@@ -1,7 +1,5 @@
 package dev.liveset.agent.watchdog;
 
-import dev.liveset.agent.FateLink;
-import java.util.Objects;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
@@ -27,7 +25,6 @@ public final class OutageReporter {
     private final Timings timings;
     private final int self;
     private final QuorumView quorum;
-private final FateLink link;
     private boolean diskLost;
     private boolean networkLost;
     /** For each host: when a long gap in its packets was last recorded. This host's entry is for gaps in its writes. */
@@ -51,7 +48,6 @@ private final FateLink link;
         this.timings = pool.timings();
         this.self = config.self();
         this.quorum = quorum;
-link = config.fates();
         Arrays.fill(reportedNanos, Sightings.NEVER);
     }
 
@@ -114,10 +110,9 @@ link = config.fates();
 
     private void reportNearTimeout(long nowNanos, List<Output> effects) {
         if (HostSet.contains(near, self) && isNew(nowNanos, HostSet.of(self))) {
-            boolean hasGrace = pool.mode() == PoolConfig.Mode.STRICT;
-            String sentence = "The statefile did not answer this host for more than " + seconds(timings.statefileTimeoutNanos() / 2)
-                    + ". A host that alone lacks it for " + seconds(hasGrace ? timings.storageGraceNanos() : timings.statefileTimeoutNanos())
-                    + " can be reset. Check the storage and the path to it.";
+            String sentence = "The statefile did not answer this host for more than half of the "
+                    + seconds(timings.statefileTimeoutNanos())
+                    + " after which the host is lost. Check the storage and the path to it.";
             add(effects, new PoolNews.LimitNear(self, true, sentence));
         }
         long peers = HostSet.without(near, self);
@@ -152,8 +147,18 @@ link = config.fates();
     }
 
     private String diskLost() {
-        return "The whole pool has lost the statefile. " + Objects.requireNonNullElse(link.outageWarning(),
-                "VMs keep running, and nothing is started or moved until it is back.");
+        String lost =
+                "The whole pool has lost the statefile. VMs keep running, and nothing is started or moved until it is"
+                        + " back.";
+        long outside = pool.countedHosts() & ~quorum.currentLiveset() & ~quorum.keptOut();
+        if (outside == 0) {
+            return lost;
+        }
+        boolean waits = HostSet.isSubset(outside, quorum.leftBehind());
+        long limitNanos = waits ? timings.diskOutageNanos() : timings.statefileWatchdogTimeoutNanos();
+        return lost + " After " + seconds(limitNanos) + " without it the hosts reset themselves, because "
+                + pool.host(HostSet.lowest(outside)).name()
+                + " is down and could form the pool alone.";
     }
 
     private static String seconds(long nanos) {

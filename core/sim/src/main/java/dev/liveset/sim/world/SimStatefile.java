@@ -1,9 +1,5 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.sim.parts.BitRot;
-import dev.liveset.sim.parts.SimMount;
-import java.util.ArrayDeque;
-import java.util.function.LongSupplier;
 import dev.liveset.StatefilePlace;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Manifest;
@@ -27,8 +23,6 @@ import java.util.List;
  */
 public final class SimStatefile {
     private static final long BUSY_NANOS = 100_000;
-private static final long PAUSED_LOOK_NANOS = 100_000_000;
-private static final int KEPT_SECTIONS = 32;
 
     /** The share of reads that are stale while a cache on the path holds old content. */
     private static final double STALE = 0.7;
@@ -40,22 +34,11 @@ private static final int KEPT_SECTIONS = 32;
     private final StorageLink link;
     private final SimDisk disk;
     private final SimVdi vdi;
-    private final SimDiskThreads threads;
     private Operation current;
-
-    /** The last operation that has missed its deadline, or null. */
-    private Operation overdue;
-
-    /** Checksums of the latest writes of the section that have succeeded on the original, the newest last. */
-    private final ArrayDeque<Long> sections = new ArrayDeque<>();
-
-    /** The last copy in which this host could tell that its section is outdated, or null. */
-    private SimMount.Copy outdated;
     /** The request that the agent is waiting for, or null. */
     private Effect asked;
 
-    /** @param liveset returns the liveset of the agent, which is empty unless it is a member */
-SimStatefile(SimHost host, LongSupplier liveset) {
+    SimStatefile(SimHost host) {
         this.host = host;
         this.queue = host.pool().queue();
         this.random = host.pool().random().split();
@@ -63,39 +46,6 @@ SimStatefile(SimHost host, LongSupplier liveset) {
         this.link = host.storage();
         this.disk = host.pool().disk();
         this.vdi = new SimVdi(disk, link);
-        threads = new SimDiskThreads(host, vdi, this::landHeld);
-        // A copy that all members could rightly take, while the original stays writable, is outside the fault model.
-        vdi.meetCopies(copy -> (liveset.getAsLong() & ~copy.hosts()) != 0 || liveset.getAsLong() != 0 && isOutdated(copy));
-    }
-
-    private boolean isOutdated(SimMount.Copy copy) {
-        if (!copy.equals(outdated) && copy.isSnapshot()) {
-            long offset = StatefileSwap.begin(copy.name()) + BitRot.sectionOffset(host.index());
-            boolean isThere = copy.disk().holds(offset, StatefileVdi.ALIGNMENT_BYTES);
-            long shown = isThere ? new DiskWrite(offset, copy.disk().image((int) offset, StatefileVdi.ALIGNMENT_BYTES)).checksum() : -1;
-            outdated = sections.contains(shown) && sections.getLast() != shown ? copy : null;
-        }
-        return copy.equals(outdated);
-    }
-
-    private void onSectionWritten(long checksum) {
-        sections.add(checksum);
-        if (sections.size() > KEPT_SECTIONS) {
-            sections.remove();
-        }
-    }
-
-    SimDiskThreads threads() {
-        return threads;
-    }
-
-    /** The ten minutes of an agent that has ended count from its end, so its held write never lands. */
-    private void landHeld(DiskWrite write) {
-        if (host.isServedBy(this)) {
-            host.pool().tally().count("writes late through an old handle");
-            host.pool().log().add(host.index(), () -> "given up and yet on the disk: write through an old handle");
-            write.land(disk);
-        }
     }
 
     StatefileVdi open(String name) {
@@ -147,7 +97,6 @@ SimStatefile(SimHost host, LongSupplier liveset) {
         if (current != null && machineToo) {
             current.abandon();
         }
-if (overdue != null && machineToo) { overdue.abandon(); }
     }
 
     /** One access, as a series of timed steps. Each step waits while the link hangs or the process is paused. */
@@ -158,11 +107,6 @@ if (overdue != null && machineToo) { overdue.abandon(); }
         private final List<Runnable> steps = new ArrayList<>();
         private int next;
         private boolean abandoned;
-
-/** Whether its calls fail at once, behind one that hangs. */
-private final boolean isRefused = threads.isStuck();
-
-
         /** The latency of the further I/Os that the last step turned out to need. */
         long furtherNanos;
 
@@ -180,37 +124,12 @@ private final boolean isRefused = threads.isStuck();
 
         /** Spreads the steps over the duration of the operation, which has at least this many I/Os. */
         final void go(int ios) {
-            if (isRefused) { queue.after(BUSY_NANOS, () -> proceed(0)); return; }
-long most = settings.diskLatency().toNanos() * (link.slow() ? StorageLink.SLOWDOWN : 1);
+            long most = settings.diskLatency().toNanos() * (link.slow() ? StorageLink.SLOWDOWN : 1);
             long usual = link.slowest() ? most : random.between(most / 50, most);
             long share = (usual + link.latencyNanos(ios, random)) / steps.size();
             long stall = link.takeStall(writes());
-            queue.after(share + stall + furtherNanos, () -> proceed(share));
-            if (share * steps.size() / Math.max(1, ios) + stall > threads.deadlineNanos()) {
-                queue.after(threads.deadlineNanos(), this::missDeadline);
-            }
+            queue.after(share + stall, () -> proceed(share));
         }
-
-        /** Fails the access. The I/O in progress goes on, and returns with the next step. */
-        private void missDeadline() {
-            if (current != this || !host.isServedBy(SimStatefile.this)) {
-                return;
-            } else if (host.standsStill()) {
-                queue.after(PAUSED_LOOK_NANOS, this::missDeadline);
-                return;
-            }
-            host.pool().tally().count("disk calls overdue");
-            Runnable returns = threads.miss(access::carryOut);
-            steps.subList(next, steps.size()).clear();
-            step(() -> {
-                onOverdueReturn();
-                returns.run();
-            });
-            overdue = this;
-            done();
-        }
-
-        void onOverdueReturn() {}
 
         /** Returns whether the operation changes the disk. */
         boolean writes() {
@@ -222,15 +141,7 @@ long most = settings.diskLatency().toNanos() * (link.slow() ? StorageLink.SLOWDO
                 return;
             }
             boolean last = next == steps.size() - 1;
-            if (link.hangs() && !isRefused && threads.deadlineNanos() != Long.MAX_VALUE) {
-                int hanging = next;
-                queue.after(threads.deadlineNanos(), () -> {
-                    if (next == hanging) {
-                        missDeadline();
-                    }
-                });
-            }
-            if (link.hangs() && !isRefused || host.clock().isSuspended() || host.standsStill() && next > 0 && !last) {
+            if (link.hangs() || host.clock().isSuspended() || host.standsStill() && next > 0 && !last) {
                 link.park(() -> proceed(share));
                 return;
             }
@@ -260,12 +171,9 @@ long most = settings.diskLatency().toNanos() * (link.slow() ? StorageLink.SLOWDO
             vdi.showStale(link.staleImage() != null && random.chance(STALE));
             vdi.begin(fails ? link.fails() ? 0 : random.below(3) : -1);
             if (link.tears() || link.delays()) {
-                vdi.giveUpWrite(random.below(mostWrites())); } else if (isDelayedGoodbye()) { vdi.giveUpWrite(0); }
-            furtherNanos = threads.carryOut(access::carryOut);
-        }
-
-        final boolean isDelayedGoodbye() {
-            return link.delaysGoodbye() && effect instanceof Effect.WriteSection write && write.section.excluded && !write.section.starting && write.section.watchdogTimeoutMillis == 0;
+                vdi.giveUpWrite(random.below(mostWrites()));
+            }
+            access.carryOut();
         }
 
         private int mostWrites() {
@@ -284,7 +192,7 @@ long most = settings.diskLatency().toNanos() * (link.slow() ? StorageLink.SLOWDO
             step(() -> {
                 if (host.isServedBy(SimStatefile.this)) {
                     attempt();
-                    furtherNanos += link.latencyNanos(vdi.accesses() - 1, random);
+                    furtherNanos = link.latencyNanos(vdi.accesses() - 1, random);
                     if (!link.fails() && !link.loses()) { // A host that replaces a lost statefile writes here.
                         vdi.collected().forEach(write -> write.land(disk));
                     }
@@ -314,9 +222,6 @@ long most = settings.diskLatency().toNanos() * (link.slow() ? StorageLink.SLOWDO
             attempt();
             List<DiskWrite> writes = vdi.collected();
             ok = !vdi.hasFailed();
-if (effect != null && vdi.hasWrittenToCopyOf(host.config().edition().statefile().disk())) {
-host.pool().claims().violated("OneDisk", host.name() + " uses a copy that is outdated, or that another member lacks");
-}
             noteRegion(writes);
             if (ok && link.loses() && !writes.isEmpty()) {
                 host.pool().tally().count("writes lost");
@@ -325,9 +230,7 @@ host.pool().claims().violated("OneDisk", host.name() + " uses a copy that is out
                 notLanded.addAll(writes);
             }
             int landing = ok ? notLanded.size() : Math.max(0, notLanded.size() - 1);
-            boolean isSection = ok && landing > 0 && effect instanceof Effect.WriteSection;
-long checksum = isSection ? notLanded.get(0).checksum() : 0;
-for (int i = 0; i < landing; i++) {
+            for (int i = 0; i < landing; i++) {
                 step(() -> {
                     DiskWrite write = notLanded.remove(0);
                     write.land(disk);
@@ -339,8 +242,7 @@ for (int i = 0; i < landing; i++) {
                 });
             }
             step(() -> {
-                if (isSection) { onSectionWritten(checksum); }
-landLate();
+                landLate();
                 done();
             });
             go(vdi.accesses());
@@ -394,31 +296,17 @@ landLate();
             landLate();
         }
 
-        @Override
-        void onOverdueReturn() {
-            if (!notLanded.isEmpty()) {
-                lateLanding(notLanded.get(0), false).run();
-            }
-            notLanded.clear();
-        }
-
         /** An abandoned write may land now, later or never, whole or in part. Only one write was in flight. */
         private void landLate() {
             boolean meant = link.tears() || link.delays();
-            if (!notLanded.isEmpty() && isDelayedGoodbye()) { link.holdGoodbye(lateLanding(notLanded.get(0), false)); } else if (!notLanded.isEmpty() && (meant || random.chance(settings.lateWrite()))) {
+            if (!notLanded.isEmpty() && (meant || random.chance(settings.lateWrite()))) {
                 DiskWrite write = notLanded.get(0);
                 boolean torn = meant ? !link.delays() : random.chance(0.3);
                 long delay = random.chance(0.5)
                         ? 0
                         : random.between(0, settings.lateWriteDelay().toNanos());
-                queue.after(delay, lateLanding(write, torn));
-            }
-            notLanded.clear();
-        }
-
-        private Runnable lateLanding(DiskWrite write, boolean torn) {
-            link.late(1);
-            return () -> {
+                link.late(1);
+                queue.after(delay, () -> {
                     link.late(-1);
                     boolean alive = host.isServedBy(SimStatefile.this);
                     host.pool()
@@ -444,7 +332,10 @@ landLate();
                         shown(write);
                     } else if (write.tear(disk, random)) {
                         shown(write); // The padding after the content does not count.
-} };
+                    }
+                });
+            }
+            notLanded.clear();
         }
 
         private String words() {

@@ -68,12 +68,7 @@ public final class StatefileSwap {
     }
 
     private static int begin(StatefilePlace place) {
-        return begin(place.disk());
-}
-
-/** Returns the offset of the disk with this name. */
-static int begin(String name) {
-return name.isEmpty() ? 0 : Integer.parseInt(name);
+        return place.disk().isEmpty() ? 0 : Integer.parseInt(place.disk());
     }
 
     /** Formats the statefile for another generation of the pool. */

@@ -37,7 +37,7 @@ class ModelsTest {
                 "editions",
                 "rebuild",
                 "departure",
-                "majority", "disks", "forming"
+                "majority"
             })
     void shouldExpectACounterExampleForEveryRule(String model) throws IOException {
         Matcher rules =

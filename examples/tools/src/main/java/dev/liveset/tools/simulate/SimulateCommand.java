@@ -165,9 +165,6 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "Add slow storage, outages that go from host to host, and network cards that lose packets.")
     private boolean sickParts;
 
-    @Option(names = "--remounts", description = "Add stale handles, names that lead to a copy of the statefile, and writes that land minutes late.")
-    private boolean remounts;
-
     @Option(
             names = "--outside-scheduler",
             description = "Let a scheduler outside the pool run the VMs. It restarts one only if its host is fenced.")
@@ -340,8 +337,7 @@ public final class SimulateCommand implements Callable<Integer> {
         Simulation changed = changes ? followed.withChanges() : followed;
         Simulation faulty = guestFaults ? changed.withGuestFaults() : changed;
         Simulation sick = sickParts ? faulty.withSickParts() : faulty;
-        Simulation remounted = remounts ? sick.withRemounts() : sick;
-Simulation operated = operations ? remounted.withOperations() : remounted;
+        Simulation operated = operations ? sick.withOperations() : sick;
         return outsideScheduler ? operated.withOutsideScheduler() : operated;
     }
 
@@ -376,7 +372,7 @@ Simulation operated = operations ? remounted.withOperations() : remounted;
                 + (successors ? " --successors" : "") + (changes ? " --changes" : "")
                 + (operations ? " --operations" : "")
                 + (guestFaults ? " --guest-faults" : "")
-                + (sickParts ? " --sick-parts" : "") + (remounts ? " --remounts" : "")
+                + (sickParts ? " --sick-parts" : "")
                 + (outsideScheduler ? " --outside-scheduler" : "")
                 + (bug == PlantedBug.NONE ? "" : " --bug " + bug);
     }
