@@ -24,6 +24,7 @@ mtype = { ECHO_OF_EVERY_MEMBER, STARTING_ECHO_IS_BOUNDED, OUTAGE_BOUND, JOINER_M
 #define OUTAGE 3
 #define OLD (OUTAGE + 1)             /* ages stop here, because no rule can tell older ones apart */
 #define AGE(age) age = MIN(age + 1, OLD)
+#define EXPIRE(age) age = (age + 1 < W + SLOWER -> age + 1 : OLD) /* an older packet renews nothing */
 #define PEERS (EVERYONE & ~BIT(0))
 
 /* ---- Rules of the watched host (Lease, HeardByPeers) ---- */
@@ -76,6 +77,7 @@ end:do
     :: d_step { alive && W + SLOWER - EVIDENCE_AGE > watchdog -> watchdog = W + SLOWER - EVIDENCE_AGE }
     :: d_step { alive && (writeAge > 0 || unstated) ->
                 writeAge = 0; unstated = false; silence[1] = 0; silence[2] = 0; listed = left & ~liveset }
+    :: d_step { alive && writeAge == 0 && !OLDER -> listed = PEERS & ~liveset } /* fenced or confirmed off */
     :: d_step { alive -> packetAge = 0; sentAsMember = true; heard = 0; heardAsMember = 0 }
 
     /* A packet from before the host joined is no sign of life. */
@@ -117,10 +119,10 @@ end:do
         watchdog--;
         alive = watchdog > 0;
         AGE(writeAge);
-        AGE(packetAge);
+        EXPIRE(packetAge);
         for (i : 1 .. N - 1) {
-            AGE(echoAge[i]);
-            AGE(memberEchoAge[i]);
+            EXPIRE(echoAge[i]);
+            EXPIRE(memberEchoAge[i]);
             silence[i] = (role[i] == DOWN -> 0 : MIN(silence[i] + 1, OLD));
             endedAge[i] = (role[i] == MEMBER -> 0 : MIN(endedAge[i] + 1, W + 1))
         }

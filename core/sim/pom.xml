@@ -154,12 +154,21 @@
             <testResource>
                 <directory>src/test/resources</directory>
             </testResource>
-            <!-- The sources that only PlantedLeaseTest edits. -->
+            <!-- The sources that only tests edit. -->
+            <testResource>
+                <directory>../host/src/main/java</directory>
+                <targetPath>META-INF/sources</targetPath>
+                <includes>
+                    <include>dev/liveset/runtime/Assembly.java</include>
+                    <include>dev/liveset/runtime/disk/DiskAgreement.java</include>
+                </includes>
+            </testResource>
             <testResource>
                 <directory>../protocol/src/main/java</directory>
                 <targetPath>META-INF/sources</targetPath>
                 <includes>
                     <include>dev/liveset/agent/watchdog/HeardByPeers.java</include>
+                    <include>dev/liveset/agent/watchdog/SectionEntries.java</include>
                 </includes>
             </testResource>
             <testResource>

@@ -171,6 +171,14 @@ final class TimingBounds {
                 term("until a peer sees the next", -v.seenAfterWrite(v.longestCycle())));
     }
 
+    /** The grace counts from the last cycle before the stall, until a cycle after it has come on time. */
+    TimingBound storageStall() {
+        return TimingBound.of(
+                "stall of one host's storage that it survives",
+                term("grace period", Math.min(v.storageGrace(), v.diskOutage())),
+                term("three write gaps", -3 * v.writeGap()));
+    }
+
     /** Returns how long a JVM may pause before the watchdog resets its host. */
     TimingBound pauseMargin() {
         long heartbeat = v.heartbeatWatchdogTimeout() - v.heartbeatInterval() - v.tick();

@@ -101,9 +101,17 @@ public final class TimingProof {
         return bounds.networkMargin();
     }
 
-    /** Returns how long a host's storage may hang before the host is considered lost. */
+    /**
+     * Returns how long a host's storage may hang before the host is considered to have lost it. Only a second fault, or
+     * XenServer's daemon in the pool, then resets the host at once; see {@link #storageStall}.
+     */
     public TimingBound storageMargin() {
         return bounds.storageMargin();
+    }
+
+    /** Returns the longest stall of its storage that a host survives while all hosts hear each other. */
+    public TimingBound storageStall() {
+        return bounds.storageStall();
     }
 
     /** Returns how long the JVM may pause before the host's own watchdog fires. */
@@ -195,7 +203,8 @@ public final class TimingProof {
                 "margin to a false fence %s, the least of",
                 margins.stream().mapToLong(TimingBound::nanos).min().orElseThrow());
         margins.forEach(margin -> text.append("  ").append(margin.words()).append('\n'));
-        return text.append("safe\n").toString();
+        text.append(storageStall().words()).append('\n');
+return text.append("safe\n").toString();
     }
 
     private static void line(StringBuilder text, String format, long... nanos) {

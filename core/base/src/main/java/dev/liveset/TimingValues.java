@@ -120,7 +120,11 @@ record TimingValues(
         return statefileInterval + statefileInterval / 8;
     }
 
-    long rendezvous1Limit() {
+    long storageGrace() {
+return 2 * statefileTimeout;
+}
+
+long rendezvous1Limit() {
         return 2 * longestTimeout() + heartbeatInterval;
     }
 

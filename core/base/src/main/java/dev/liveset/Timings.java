@@ -12,6 +12,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Timings {
+/** Liveset assumes that a failed write lands within this time after its call has returned, or never. */
+public static final long LATE_WRITE_NANOS = 600_000_000_000L;
+
     private final TimingValues values;
     private final TimingProof proof;
     private final long tickNanos;
@@ -176,6 +179,15 @@ public final class Timings {
      */
     public long diskOutageNanos() {
         return values.diskOutage();
+    }
+
+    /**
+     * Returns the grace period: how long a host may lack the statefile while another host has it, before it loses its
+     * place. It includes the cycles around a stall; {@link TimingProof#storageStall} is the stall itself. A pool with
+     * XenServer's daemon has no grace period.
+     */
+    public long storageGraceNanos() {
+        return values.storageGrace();
     }
 
     /**

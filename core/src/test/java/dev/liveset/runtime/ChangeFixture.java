@@ -1,5 +1,6 @@
 package dev.liveset.runtime;
 
+import dev.liveset.runtime.disk.InlineMachine;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.Phase;
@@ -146,7 +147,7 @@ final class ChangeFixture implements AutoCloseable {
                     .changes(next -> handedOver = next);
             customize.accept(index, given);
             HostPorts ports = given.spec().ports();
-            HostDisks opened = new HostDisks(ports, false, false, List::of);
+            HostDisks opened = new HostDisks(ports, new InlineMachine(), false);
             store = new StatefileStore(new PoolCodec(config, index), 7, opened.statefile());
             ChangeContext context = new ChangeContext(() -> nowNanos / 1_000_000, BoundedLog.unread(), resumeNotes);
             agent = new ChangePart(config, index, former, ports.clock(), this::carryOut);

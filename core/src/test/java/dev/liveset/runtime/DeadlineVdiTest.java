@@ -1,5 +1,6 @@
 package dev.liveset.runtime;
 
+import dev.liveset.runtime.disk.ParkingThread;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -43,7 +44,7 @@ class DeadlineVdiTest {
                 closed.complete(null);
             }
         };
-        DeadlineVdi disk = new DeadlineVdi("disk", hanging, 20_000_000);
+        DeadlineVdi disk = new DeadlineVdi(new ParkingThread("disk"), hanging, 20_000_000);
         ByteBuffer page = ByteBuffer.allocate(4096);
 
         assertThrows(IOException.class, () -> disk.read(0, page));
@@ -59,8 +60,7 @@ class DeadlineVdiTest {
     @Test
     void shouldOpenTheDiskAgainUntilThatWorks() throws IOException {
         AtomicInteger opens = new AtomicInteger();
-        try (DeadlineVdi disk = new DeadlineVdi(
-                "disk",
+        try (DeadlineVdi disk = new DeadlineVdi(new ParkingThread("disk"),
                 () -> {
                     if (opens.incrementAndGet() == 1) {
                         throw new LivesetException(LivesetException.Code.CANNOT_ACCESS_STATEFILE, "It is not there.");

@@ -1,5 +1,6 @@
 package dev.liveset.runtime;
 
+import dev.liveset.runtime.disk.InlineMachine;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -83,7 +84,7 @@ class HostDisksTest {
                 .pool(edition, pool.idOf(0))
                 .clock(() -> 0)
                 .statefiles(name -> name.isEmpty() ? former : next);
-        return new HostDisks(given.spec().ports(), false, false, List::of);
+        return new HostDisks(given.spec().ports(), new InlineMachine(), false);
     }
 
     private static Manifest manifest(int host) {
@@ -169,7 +170,7 @@ class HostDisksTest {
         Disk[] named = {next};
         LivesetHost.Builder given =
                 LivesetHost.builder().pool(pool, pool.idOf(2)).statefiles(name -> named[0]);
-        HostDisks disks = new HostDisks(given.spec().ports(), true, true, List::of);
+        HostDisks disks = new HostDisks(given.spec().ports(), new InlineMachine(), true);
         assertThrows(IOException.class, disks.statefile()::sizeBytes);
 
         named[0] = former;

@@ -48,6 +48,7 @@ final class InputFields {
         beat.wantsMore = (flags & 64) != 0;
         beat.trailer = (flags & 128) != 0;
         beat.goodbye = (flags & 256) != 0;
+beat.endsEveryVm = (flags & 512) != 0;
         beat.incarnation = to.next(beat.incarnation);
         beat.longSequence = to.next(beat.longSequence);
         beat.regionSequence = to.next(beat.regionSequence);
@@ -66,12 +67,14 @@ final class InputFields {
                 | (beat.joining ? 32 : 0)
                 | (beat.wantsMore ? 64 : 0)
                 | (beat.trailer ? 128 : 0)
-                | (beat.goodbye ? 256 : 0);
+                | (beat.goodbye ? 256 : 0) | (beat.endsEveryVm ? 512 : 0);
     }
 
     static void snapshot(FieldCodec to, StatefileSnapshot disk, int hosts) {
         disk.beganNanos = to.next(disk.beganNanos);
-        disk.globalStatus = STATUS[to.next(disk.globalStatus.ordinal())];
+        int status = to.next(disk.globalStatus.ordinal() | (disk.hasHangingWrite ? 256 : 0));
+        disk.globalStatus = STATUS[status & 255];
+        disk.hasHangingWrite = (status & 256) != 0;
         GlobalSection global = disk.global;
         global.poolState = STATES[to.next(global.poolState.ordinal())];
         global.master = to.next(global.master);

@@ -1,5 +1,6 @@
 package dev.liveset.replay;
 
+import dev.liveset.agent.OutageFacts;
 import static java.util.Map.entry;
 
 import dev.liveset.PoolConfig;
@@ -30,13 +31,14 @@ final class OlderShapes {
      */
     private static final Map<Class<?>, List<String>> ADDED = Map.ofEntries(
             entry(Opening.class, List.of("policy")),
-            entry(HeartbeatMessage.class, List.of("goodbye")),
+            entry(HeartbeatMessage.class, List.of("endsEveryVm", "goodbye")),
+entry(OutageFacts.class, List.of("listsMembers")),
             entry(PoolConfig.class, List.of("countedHosts")),
             entry(AgentConfig.class, List.of("fates", "firstOfBoot")),
             entry(Event.CommandGiven.class, List.of("change", "packet", "untilNanos")),
             entry(Event.VmStarted.class, List.of("locked", "fenced")),
             // Stays null. Only an agent reads it, and no agent is created for an older recording.
-            entry(LifeNote.class, List.of("facts")),
+            entry(LifeNote.class, List.of("hasReadFailed", "facts")),
             entry(RecoverySettings.class, List.of("monitoring", "highWater")),
             entry(VmSight.class, List.of("diskError", "memoryMib")),
             entry(Event.HealthChecked.class, List.of("probed")),

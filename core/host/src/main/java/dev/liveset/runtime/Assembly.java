@@ -1,5 +1,6 @@
 package dev.liveset.runtime;
 
+import dev.liveset.runtime.disk.DiskTrial;
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
@@ -88,6 +89,7 @@ final class Assembly {
     final ChildVms children;
     final VerdictStore verdicts;
     final VmHistory vms;
+final DiskTrial trial;
     final AgentDuty duty;
 
     private final HostSpec spec;
@@ -115,7 +117,7 @@ final class Assembly {
 
     private final PoolCodec codec;
     private final StatefileWork statefile;
-    private final DiskRecognizer recognizer;
+    
     private final SavedRegions kept;
     private final HighWaterFile highWater;
     private final CommandChannel orders;
@@ -123,6 +125,9 @@ final class Assembly {
     private final WitnessMonitor witness;
 
     private volatile boolean hasActed;
+
+/** Null if no storage outage would reset a host. */
+volatile String outageWarning;
 
     /** Throws {@link LivesetException} if the host is not allowed to start. */
     Assembly(
@@ -190,9 +195,12 @@ final class Assembly {
                 startOrResume.goesOn(),
                 machine.threads("liveset-regions-" + name, 1, SavedRegions.FILES));
         statefile.keepRegionsIn(kept);
-        recognizer = disks.recognizer();
-        recognizer.takeMembersFrom(this::status);
-        statefile.onSectionWritten(recognizer::onWritten);
+        trial = new DiskTrial(spec.ports(), disks, store, this::status);
+        if (startOrResume.goesOn()) {
+            trial.resume(startOrResume.former().hadStatefile(self));
+        }
+        statefile.guardWith(trial);
+        statefile.onSectionWritten(disks.recognizer()::onWritten);
         highWater = new HighWaterFile(files, pool, self, log, thread("liveset-high-water-"));
 
         // The host's reporting.
@@ -539,12 +547,13 @@ final class Assembly {
         return (nowNanos, event) -> {
             modules.poll(nowNanos);
             machine.resumeNotes().note(event);
-            recognizer.note(event);
+            trial.note(nowNanos, event);
             List<Effect> effects = agent.step(nowNanos, event);
             for (int i = 0; i < effects.size() && !hasActed; i++) {
                 hasActed = isAct(effects.get(i));
             }
             highWater.storeIfChanged();
+outageWarning = config.fates().outageWarning();
             fates.update(config.fates().fates(), config.fates().validUntilNanos());
             if (scheduler != null) {
                 scheduler.advance(nowNanos, config.fates().fates());

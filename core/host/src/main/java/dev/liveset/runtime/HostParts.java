@@ -50,9 +50,8 @@ final class HostParts {
         name = spec.pool().host(self).name();
         queue = new EventQueue(spec.heartbeat()::wakeup);
         futures = new PendingFutures(machine.callbacks("liveset-continuation-" + name));
-        boolean isReal = machine instanceof RealMachine;
         resumes = StartOrResume.expectsResume(spec, machine);
-        disks = new HostDisks(spec.ports(), isReal, isReal && resumes, Mount::all);
+        disks = new HostDisks(spec.ports(), machine, resumes);
         figures = new Metrics(spec.pool().hostCount());
         fates = new FateAnswers(spec.pool(), spec.clock(), futures::over);
         requests = new HostRequests(queue, futures, spec.clock(), this::running);
@@ -182,7 +181,15 @@ final class HostParts {
         return new HostFigures.Latency(measured.lastMillis(), measured.maxMillis(), measured.minMillis());
     }
 
-    long usualWriteNanos() {
+    Optional<String> outageWarning() {
+return Optional.ofNullable(assembly == null || futures.over() ? null : assembly.outageWarning);
+}
+
+Optional<String> diskInDoubt() {
+return assembly == null ? Optional.empty() : assembly.trial.doubt();
+}
+
+long usualWriteNanos() {
         return figures.usualWriteNanos();
     }
 

@@ -426,6 +426,34 @@ public final class LivesetHost implements AutoCloseable {
     }
 
     /**
+     * Returns which outage of the whole pool's storage would reset hosts, why, and in a last sentence what to do. Empty
+     * if the pool survives an outage of any length.
+     */
+    public Optional<String> outageWarning() {
+        return parts.outageWarning();
+    }
+
+    /**
+     * Returns why this host has for some time not used a disk that it has opened again, and what to do.
+     *
+     * @hidden
+     */
+    @Internal
+    public Optional<String> diskInDoubt() {
+        return parts.diskInDoubt();
+    }
+
+    /**
+     * Returns whether the pool has recorded that a watchdog ended this incarnation of the host with that index.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean wasResetByWatchdog(int host, long incarnation) {
+        return parts.fates().wasResetByWatchdog(host, incarnation);
+    }
+
+    /**
      * Returns the share of that host's recent heartbeats that were lost, or 0 unless the link keeps losing them.
      *
      * @hidden

@@ -1,5 +1,8 @@
 package dev.liveset.runtime;
 
+import dev.liveset.runtime.disk.ParkingThread;
+import dev.liveset.runtime.disk.DiskThread;
+import dev.liveset.runtime.disk.DiskMachine;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Hypervisor;
@@ -22,9 +25,7 @@ import java.util.function.BooleanSupplier;
  * The time, threads and files that a host gets from its machine. The simulator supplies its own implementation, so
  * {@link Assembly} builds real and simulated hosts alike.
  */
-interface Machine {
-    /** Returns the time on the watchdog's clock, {@link System#nanoTime}. */
-    long nanoTime();
+interface Machine extends DiskMachine {
 
     /** Returns the milliseconds since 1970, from a clock that may be wrong. */
     long wallClockMillis();
@@ -82,7 +83,17 @@ interface Machine {
         return false;
     }
 
-    /** Runs the task in the background, with a pause after each run, until it returns false. */
+    @Override
+    default DiskThread diskThread(String name) {
+        return new ParkingThread(name);
+    }
+
+    @Override
+    default Object mounts() {
+        return Mount.all();
+    }
+
+    @Override
     default void repeat(String name, long pauseMillis, BooleanSupplier task) {
         DaemonThreads.repeat(name, pauseMillis, task);
     }

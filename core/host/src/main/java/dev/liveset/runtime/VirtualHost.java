@@ -1,5 +1,6 @@
 package dev.liveset.runtime;
 
+import dev.liveset.runtime.disk.DiskThread;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
 
 /**
  * A host for the simulator. It consists of the same parts as a {@link LivesetHost}, but gets its time and files from a
@@ -77,6 +79,19 @@ public final class VirtualHost {
         /** Runs the task, with a pause after each run, until it returns false. The default uses a real thread. */
         default void repeat(String name, long pauseMillis, BooleanSupplier task) {
             DaemonThreads.repeat(name, pauseMillis, task);
+        }
+
+        /**
+         * Returns what makes the calls of one handle of a disk. A call that has not run by the time that the consumer
+         * returns has missed its deadline, which is the second argument. Later calls must wait behind it.
+         */
+        default ObjLongConsumer<Runnable> diskCalls() {
+            return (call, deadlineNanos) -> call.run();
+        }
+
+        /** Returns a value that changes when a file system is mounted. */
+        default Object mounts() {
+            return List.of();
         }
 
         /** Receives each warning and error of the host's log, with its exception or null. */
@@ -327,6 +342,27 @@ public final class VirtualHost {
         @Override
         public void repeat(String name, long pauseMillis, BooleanSupplier task) {
             world.repeat(name, pauseMillis, task);
+        }
+
+        @Override
+        public DiskThread diskThread(String name) {
+            ObjLongConsumer<Runnable> calls = world.diskCalls();
+            return new DiskThread() {
+                @Override
+                public void run(Runnable call, BooleanSupplier hasReturned, long deadlineNanos) {
+                    calls.accept(call, deadlineNanos);
+                }
+
+                @Override
+                public void end(Runnable last) {
+                    calls.accept(last, 0);
+                }
+            };
+        }
+
+        @Override
+        public Object mounts() {
+            return world.mounts();
         }
 
         @Override

@@ -1,5 +1,7 @@
 package dev.liveset.member;
 
+import dev.liveset.runtime.LivesetHost;
+import java.util.Optional;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
@@ -39,6 +41,12 @@ final class PoolPicture {
     private final PoolStatus status;
     private final List<Manifest> manifests;
     private final List<HostReport> reports;
+
+    /** The absent hosts that their watchdogs have reset, although their manifests do not say <i>armed</i>. */
+    private final long reset;
+
+    private final Optional<String> outageWarning;
+
     private final Lazy<List<Vm>> vms = new Lazy<>(this::placeVms);
     private final Lazy<PlannerPool> planned = new Lazy<>(this::describeForPlanner);
     private final Lazy<Integer> tolerated = new Lazy<>(this::findTolerated);
@@ -50,6 +58,12 @@ final class PoolPicture {
      * @param reports what the agent knows about each host, by index; empty if it was not asked or did not answer
      */
     PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests, List<HostReport> reports) {
+        this(pool, status, manifests, reports, HostSet.EMPTY, Optional.empty());
+    }
+
+    private PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests, List<HostReport> reports, long reset, Optional<String> outageWarning) {
+        this.reset = reset;
+        this.outageWarning = outageWarning;
         this.pool = pool;
         this.status = status;
         this.manifests = manifests;
@@ -59,6 +73,22 @@ final class PoolPicture {
     /** A picture without the agent's reports. */
     PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests) {
         this(pool, status, manifests, List.of());
+    }
+
+    /** Returns a copy with what the agent knows beyond its status. */
+    PoolPicture asKnownBy(LivesetHost agent) {
+        long found = HostSet.EMPTY;
+        for (int host = 0; host < manifests.size(); host++) {
+            Manifest last = manifest(host);
+            if (last != null && !last.armed() && !isIn(host) && agent.wasResetByWatchdog(host, last.incarnation())) {
+                found = HostSet.with(found, host);
+            }
+        }
+        return new PoolPicture(pool, status, manifests, reports, found, agent.outageWarning());
+    }
+
+    Optional<String> outageWarning() {
+        return outageWarning;
     }
 
     PoolConfig pool() {
@@ -135,7 +165,7 @@ final class PoolPicture {
     boolean isSuspended(int host) {
         Manifest manifest = manifest(host);
         return manifest != null
-                && manifest.isSuspended()
+                && manifest.isSuspended() && !HostSet.contains(reset, host)
                 && !isIn(host)
                 && !StopProof.isConfirmed(table().confirmedDead(), host, manifest.incarnation());
     }
@@ -210,8 +240,9 @@ final class PoolPicture {
         return !isIn(host) && (isConfirmedDead(host) || manifest != null && manifest.armed());
     }
 
-    boolean isConfirmedDead(int host) {
-        return table().confirmedDead().stream().anyMatch(dead -> dead.host() == host);
+    /** Whether an operator, or its own announcement of a reset, has confirmed that the host has stopped. */
+boolean isConfirmedDead(int host) {
+        return HostSet.contains(reset, host) || table().confirmedDead().stream().anyMatch(dead -> dead.host() == host);
     }
 
     /** Whether a member has known a newer manifest of this host than the statefile has now. */

@@ -1,5 +1,6 @@
 package dev.liveset.agent;
 
+import dev.liveset.agent.watchdog.OutageForecast;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.changes.PoolChanges;
 import dev.liveset.agent.checks.HealthCheck;
@@ -35,6 +36,7 @@ final class AgentParts {
     final FateWatch fates;
     final Invariants invariants;
     final RecoveryLink link;
+final RegionFailures regions;
     final MachineIdentityCheck machineCheck;
     final StatefileIntake intake;
     final EvictionNotice eviction;
@@ -46,6 +48,7 @@ final class AgentParts {
     final FenceVerdicts verdicts;
     final OutageReporter outages;
     final Lease lease;
+final OutageForecast forecast;
     final Reporter reporter;
     final PacketIntake packets;
     final StartConfirmations confirmations;
@@ -63,7 +66,8 @@ final class AgentParts {
         arming = new Arming(pool.timings());
         invariants = new Invariants(config, recovery instanceof TableRecovery);
         link = new RecoveryLink(config, statefile, invariants, effects, recovery instanceof LivesetOnlyRecovery);
-        proof = new FenceProof(config, recovery, arming, link);
+        regions = new RegionFailures(pool.timings(), link.view);
+proof = new FenceProof(config, recovery, arming, link);
         fates = new FateWatch(config, quorum, recovery, arming, proof, link);
         machineCheck = new MachineIdentityCheck(pool);
         intake = new StatefileIntake(config, quorum, link.view, machineCheck, proof, fates);
@@ -77,8 +81,9 @@ final class AgentParts {
         selfFencing.speakBy(verdicts, publisher);
         outages = new OutageReporter(config, quorum);
         lease = new Lease(config, arming, quorum, outages);
+forecast = new OutageForecast(config, quorum, arming, lease);
         reporter = new Reporter(config, quorum, beats, health, intake);
-        packets = new PacketIntake(config, quorum, lease, reporter, eviction, verdicts, link.view, machineCheck);
+        packets = new PacketIntake(config, quorum, fates, lease, reporter, eviction, verdicts, link.view, machineCheck);
         confirmations = new StartConfirmations(this);
         changes = new PoolChanges(config, arming, host -> recovery.stopProof(host, link.view, link), effects);
     }

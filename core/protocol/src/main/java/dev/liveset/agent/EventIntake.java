@@ -21,7 +21,8 @@ final class EventIntake implements Event.Taker {
     private final VmRecovery recovery;
     private final StatefileLoop statefile;
     private final PendingGlobalWrites global;
-    private final CommandIntake commands;
+    private final RegionFailures regions;
+private final CommandIntake commands;
     private final CommandForwarding forwarding;
     private long nowNanos;
     private RuleBranch reason;
@@ -35,6 +36,7 @@ final class EventIntake implements Event.Taker {
         recovery = parts.recovery;
         statefile = parts.statefile;
         global = new PendingGlobalWrites(statefile);
+regions = parts.regions;
         commands = new CommandIntake(parts, lifecycle, duties, global);
         forwarding = new CommandForwarding(parts.config, commands::take, status::reported, parts.effects);
     }
@@ -110,7 +112,9 @@ final class EventIntake implements Event.Taker {
         if (startup.failsBy(nowNanos, snapshot)) {
             return;
         }
-        parts.machineCheck.tell(parts.effects);
+        parts.forecast.onRead(snapshot);
+if (regions.mustWrite(nowNanos, snapshot)) { recovery.rewriteManifest(); }
+parts.machineCheck.tell(parts.effects);
         if (!quorum.online()) {
             parts.packets.statefileCheck().onRead(nowNanos, snapshot);
         }
@@ -148,6 +152,8 @@ final class EventIntake implements Event.Taker {
         parts.changes.onReadFailed();
         startup.onRead(false);
         statefile.onRead(false);
+parts.lease.onFailure();
+regions.forget();
         quorum.onStatefileFailed();
     }
 
@@ -160,7 +166,8 @@ final class EventIntake implements Event.Taker {
             parts.lease.written(written.beganNanos);
             lifecycle.onSectionWritten(parts.publisher.saidExcluded());
         } else {
-            parts.lease.givenUp(nowNanos);
+            parts.lease.onFailure();
+regions.forget();
             quorum.onWriteFailed();
         }
     }
@@ -200,6 +207,15 @@ final class EventIntake implements Event.Taker {
             }
         } else {
             recovery.onTableWritten(written.sequence(), written.ok());
+        }
+        RegionFailures.Decision decision = regions.onWritten(nowNanos, written.kind(), written.ok());
+        if (decision == RegionFailures.Decision.FENCE && parts.arming.armed()) {
+            Evidence why = new Evidence("this host", "cannot write its manifest, while other hosts write to their regions");
+            lifecycle.fence(nowNanos, VerdictCode.STATEFILE_LOST, why);
+        } else if (decision != RegionFailures.Decision.WAIT && quorum.master() == parts.config.self()) {
+            parts.link.warn("This host gives up being the master, because it cannot write its regions of the statefile. Check the storage for errors and free space.");
+            long forNanos = parts.config.pool().timings().storageGraceNanos();
+            commands.yieldMaster(nowNanos, new ChangeInput.YieldMaster(Effect.AnswerCommand.OWN_COMMAND, forNanos));
         }
     }
 

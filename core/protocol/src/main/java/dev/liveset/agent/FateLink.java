@@ -15,6 +15,9 @@ public final class FateLink {
     private Fates fates = Fates.NONE;
     private long validUntilNanos;
 
+/** No decision depends on it, so recordings leave it out. */
+private transient String outageWarning;
+
     /** Creates the link for a machine with the given boot id, which is 0 if it is unknown. */
     public FateLink(long bootIdHigh, long bootIdLow) {
         this.bootIdHigh = bootIdHigh;
@@ -24,6 +27,16 @@ public final class FateLink {
     /** Called by the agent when its knowledge has changed. */
     public void publish(Fates known) {
         fates = known;
+    }
+
+    /** Called by the agent with the storage outage that would reset hosts and what to do, or with null. */
+    public void warnOfOutage(String sentences) {
+        outageWarning = sentences;
+    }
+
+    /** Returns the last argument of {@link #warnOfOutage}. */
+    public String outageWarning() {
+        return outageWarning;
     }
 
     /** Called by the agent in each step. */

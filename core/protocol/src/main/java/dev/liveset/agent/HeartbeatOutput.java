@@ -1,5 +1,6 @@
 package dev.liveset.agent;
 
+import dev.liveset.agent.watchdog.OutageForecast;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.changes.PoolChanges;
@@ -19,6 +20,8 @@ final class HeartbeatOutput {
     private final Publisher publisher;
     private final PacketIntake packets;
     private final Lease lease;
+private final RegionFailures regions;
+private final OutageForecast forecast;
     private final PoolChanges changes;
     private final QuorumView quorum;
     private final QuorumInput joins;
@@ -38,6 +41,8 @@ final class HeartbeatOutput {
         publisher = parts.publisher;
         packets = parts.packets;
         lease = parts.lease;
+regions = parts.regions;
+forecast = parts.forecast;
         changes = parts.changes;
         quorum = parts.quorum;
         joins = parts.quorum;
@@ -60,7 +65,8 @@ final class HeartbeatOutput {
             publisher.fill(send.message, nowNanos);
             packets.onBeat(nowNanos, send.message);
             changes.onBeat(send.message);
-            lease.fill(send.facts, nowNanos);
+            lease.fill(send.facts);
+forecast.update(nowNanos);
             effects.add(send);
         }
         if (master >= 0 && !HostSet.contains(quorum.currentLiveset(), master)) {
@@ -72,6 +78,7 @@ final class HeartbeatOutput {
         Effect.WriteSection write = statefile.takeWrite();
         if (write != null) {
             publisher.fill(write.section, nowNanos);
+write.section.networkSigns |= forecast.sign() | regions.sign();
             changes.beforeWrite(write.section);
             toRemove = changes.hostsToRemove();
             effects.add(write);

@@ -35,6 +35,9 @@ public final class LifeNote {
     /** Whether the host was running under survival rule 3, which applies when the whole network is down. */
     public boolean networkLost;
 
+    /** Whether the last read of the statefile has failed. */
+    public boolean hasReadFailed;
+
     /** The last heartbeat that was sent, without its strings, echoes and hashes. */
     public final HeartbeatMessage said = new HeartbeatMessage();
     /** What the agent knew about the other hosts when it sent its last heartbeat. */
@@ -56,6 +59,11 @@ public final class LifeNote {
     public long watchdogGranularityNanos;
     /** Whether a reset by the inherited watchdog stops every VM on the host. */
     public boolean endsEveryVm;
+
+    /** Returns whether the agent had the statefile until it ended. */
+    public boolean hadStatefile(int self) {
+        return !hasReadFailed && HostSet.contains(said.sfdomain, self);
+    }
 
     /**
      * Returns whether the watchdog may be disarmed. It may if the host had not announced itself as armed, because it

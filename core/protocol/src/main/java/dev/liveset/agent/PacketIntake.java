@@ -1,5 +1,6 @@
 package dev.liveset.agent;
 
+import dev.liveset.agent.fate.FateWatch;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.checks.MachineIdentityCheck;
@@ -28,7 +29,8 @@ final class PacketIntake {
     private final LivesetQuorum quorum;
     private final PacketGate gate;
     private final LossMeter losses;
-    private final Lease lease;
+    private final FateWatch fates;
+private final Lease lease;
     private final Reporter reporter;
     private final EvictionNotice eviction;
     private final FenceVerdicts verdicts;
@@ -47,7 +49,7 @@ final class PacketIntake {
     PacketIntake(
             AgentConfig config,
             LivesetQuorum quorum,
-            Lease lease,
+            FateWatch fates, Lease lease,
             Reporter reporter,
             EvictionNotice eviction,
             FenceVerdicts verdicts,
@@ -65,6 +67,7 @@ final class PacketIntake {
         losses = new LossMeter(config.pool().timings().heartbeatIntervalNanos());
         quietNanos = pool.timings().heartbeatTimeoutNanos() / 2;
         this.lease = lease;
+this.fates = fates;
         statefileCheck = new StatefileIdentityCheck(pool, self, quorum);
     }
 
@@ -137,7 +140,8 @@ final class PacketIntake {
         long sentNanos = lease.heardByPeers().sentAfterNanos(beat);
         quorum.onEcho(nowNanos, lease.heardByPeers().cameNanos(nowNanos), sentNanos, beat);
         if (beat.livesAtMostMillis > 0) {
-            verdicts.onFarewell(beat.hostIndex, beat.incarnation, beat.errString);
+            if (beat.endsEveryVm) { fates.onAnnouncedReset(beat.hostIndex, beat.incarnation); }
+verdicts.onFarewell(beat.hostIndex, beat.incarnation, beat.errString);
             quorum.onLastFeed(nowNanos, beat.hostIndex, beat.incarnation, beat.livesAtMostMillis * 1_000_000L);
         }
         if (beat.incarnation == view.incarnation[beat.hostIndex]) {

@@ -176,6 +176,12 @@ final class Publisher {
         fates.fill(section);
     }
 
+    /** Fills the heartbeat of a host that fences itself. */
+    void fillLast(HeartbeatMessage beat, long nowNanos) {
+        fill(beat, nowNanos);
+        beat.endsEveryVm = arming.endsEveryVm();
+    }
+
     /** Fills the section of a host that fences itself. It no longer means to stop a watchdog that is still armed. */
     void fillLast(HostSection section, long nowNanos) {
         proof.wantDisarmed(false);

@@ -132,6 +132,12 @@ final class RecoveryLink implements RecoveryActions, FateActions {
     }
 
     @Override
+    public void onReset(int host, long incarnation) {
+        view.revision += view.resetIncarnation[host] == incarnation ? 0 : 1;
+        view.resetIncarnation[host] = incarnation;
+    }
+
+    @Override
     public boolean usesRegions() {
         return usesRegions && !leavesManifest;
     }

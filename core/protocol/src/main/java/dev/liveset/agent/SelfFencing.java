@@ -84,7 +84,7 @@ final class SelfFencing {
 
     private Farewell farewell(long nowNanos, VerdictCode code) {
         HeartbeatMessage beat = new HeartbeatMessage();
-        publisher.fill(beat, nowNanos);
+        publisher.fillLast(beat, nowNanos);
         beat.errString = code.name();
         HostSection section = publisher.wouldEraseHistory() ? null : new HostSection();
         if (section != null) {

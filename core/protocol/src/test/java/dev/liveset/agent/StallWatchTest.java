@@ -40,7 +40,7 @@ class StallWatchTest {
         lease = new Lease(config, new Arming(fixture.pool.timings()), fixture.quorum, outages);
         packets = new PacketIntake(
                 config,
-                fixture.quorum,
+                fixture.quorum, null,
                 lease,
                 reporter,
                 eviction,

@@ -3,8 +3,8 @@ package dev.liveset.quorum;
 import dev.liveset.HostSet;
 
 /**
- * The hosts that a member lists as excluded because an operator has confirmed that they are off (PROTOCOL.md §6,
- * <i>Confirmed off</i>). A host stays on the list until it joins again.
+ * The hosts that a member lists as excluded because they are fenced, or an operator has confirmed that they are off
+ * (PROTOCOL.md §6, <i>Kept out</i>). A host stays on the list until it joins again.
  */
 final class ConfirmedHosts {
     private final LivesetState state;
@@ -43,6 +43,10 @@ final class ConfirmedHosts {
         }
         for (long rest = state.current & state.sfdomain; rest != 0; rest &= rest - 1) {
             confirmed |= seen.readExcluded[HostSet.lowest(rest)] & knowing & state.gone() & ~seen.excluded;
+        }
+        // A smaller group must not keep out those who could form the pool after it. A majority's lease needs no list.
+        if (!state.majority && 2 * HostSet.size(state.current) > HostSet.size(state.counted)) {
+            confirmed |= state.leftBehind() & knowing & ~seen.excluded;
         }
         // An older release assumes that a damaged section lists only hosts that have the excluded flag.
         listed = older == 0 ? confirmed & outside : 0;

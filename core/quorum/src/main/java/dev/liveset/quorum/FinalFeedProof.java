@@ -49,6 +49,11 @@ final class FinalFeedProof {
         return state.seen.observedNanos[host] >= endNanos(host);
     }
 
+    /** Like {@link #isOver(int)}, for one incarnation, whether or not the host has had another since. */
+    boolean isOver(int host, long boot) {
+        return boot != 0 && incarnation[host] == boot && state.seen.observedNanos[host] >= endNanos[host];
+    }
+
     /**
      * Returns the peers of a member that have announced their end and are not back yet. They take no part in a round, so
      * waiting until they time out of the domains would only delay the failover.

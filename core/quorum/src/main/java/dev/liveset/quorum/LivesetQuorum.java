@@ -494,6 +494,11 @@ public interface LivesetQuorum extends QuorumInput, QuorumView {
     @Override
     boolean poweredOff(int host);
 
+    /** Returns whether the incarnation has announced its reset, and the time that it stated has passed. */
+    default boolean hasAnnouncedResetPassed(int host, long incarnation) {
+        return false;
+    }
+
     /** @hidden */
     @Internal
     @Override

@@ -169,6 +169,8 @@ final class MajoritySilence {
         if (HostSet.contains(state.gone(), host)) {
             return Math.max(state.goneNanos[host], seen.signNanos[host]);
         }
-        return HostSet.contains(state.departed(), host) ? state.leftNanos(host) : Long.MAX_VALUE;
+        // A late write can show a new agent an old goodbye, while a later incarnation runs for the outage time.
+long doubtNanos = seen.mayMistakeBoot(host) ? state.timings.bootJoinTimeoutNanos() : 0;
+return HostSet.contains(state.departed(), host) ? Math.max(state.leftNanos(host), seen.signNanos[host] + doubtNanos) : Long.MAX_VALUE;
     }
 }

@@ -43,10 +43,12 @@ final class MissingHosts {
             int host = HostSet.lowest(rest);
             if (HostSet.contains(starting, host)) {
                 endNanos[host] = host == state.self ? seen.beganNanos : Math.max(seen.beganNanos, seen.bootNanos[host]);
-            } else if (state.hasLeft(host)) {
-                endNanos[host] = seen.signNanos[host];
-            } else if (silence.otherProof(host) != null) {
-                endNanos[host] = seen.signNanos[host] + fullSilence;
+            } else if (state.hasLeft(host) || silence.otherProof(host) != null) {
+endNanos[host] = seen.signNanos[host];
+}
+            if (!HostSet.contains(starting & state.hbdomain, host)) {
+                // A late write may have restored that section, while a later incarnation runs for the outage time.
+                endNanos[host] = Math.max(endNanos[host], seen.signNanos[host] + formingSilence);
             }
             ended = endNanos[host] == UNKNOWN ? ended : HostSet.with(ended, host);
         }

@@ -66,6 +66,22 @@ public final class NetworkSigns {
     @Internal
     public static final int MOSTLY_DEAF = 1 << 7;
 
+    /**
+     * A long storage outage would reset the host. Only reports use this.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final int OUTAGE_RESETS = 1 << 8;
+
+    /**
+     * The host keeps failing to write its manifest, and asks the master to show whether that is possible.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final int MANIFEST_FAILS = 1 << 9;
+
     /** What a link with a carrier adds to the weight of its host. */
     public static final int LINK_WEIGHT = 16;
 

@@ -562,6 +562,11 @@ public final class RendezvousQuorum implements LivesetQuorum {
     }
 
     @Override
+    public boolean hasAnnouncedResetPassed(int host, long incarnation) {
+        return state.finalFeeds.isOver(host, incarnation);
+    }
+
+    @Override
     public boolean restarted(int host) {
         return HostSet.contains(seen.restarted, host);
     }

@@ -55,7 +55,7 @@ final class StorageGrace {
         timeoutNanos = state.timings.statefileTimeoutNanos();
         quickNanos = Math.max(timeoutNanos / 4, 2 * state.timings.statefileIntervalNanos());
         lateNanos = 2 * quickNanos;
-        graceNanos = 2 * timeoutNanos;
+        graceNanos = state.timings.storageGraceNanos();
         Arrays.fill(cycleNanos, Sightings.NEVER);
         Arrays.fill(sectionNanos, Sightings.NEVER);
         Arrays.fill(reconnectingUntilNanos, Sightings.NEVER);

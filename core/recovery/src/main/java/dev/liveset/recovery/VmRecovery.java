@@ -148,6 +148,12 @@ public interface VmRecovery {
     }
 
     /**
+     * Writes this host's manifest again, although it is unchanged. That shows a member whose own writes fail that the
+     * storage is not to blame. The default does nothing, and such a member then stays in the pool.
+     */
+    default void rewriteManifest() {}
+
+    /**
      * Returns a message for the operator that explains why the host is not {@link #readyToJoin ready to join}, or an
      * empty string if the reason is unknown.
      */

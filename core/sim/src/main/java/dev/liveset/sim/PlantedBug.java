@@ -542,8 +542,8 @@ public enum PlantedBug {
      */
     VACANT_PLACE_COUNTS(
             edit("quorum/LivesetState", "this.counted = pool.countedHosts();", "this.counted = all;"),
-            edit("agent/watchdog/Lease", "byMajorityNanos(pool.countedHosts())", "byMajorityNanos(pool.allHosts())"),
-            edit("agent/watchdog/Lease", "pool.vacantPlaces() & readBack.shownExcluded()", "0")),
+            edit("agent/watchdog/Lease", "hosts = pool.countedHosts();", "hosts = pool.allHosts();"),
+            edit("agent/watchdog/Lease", "pool.vacantPlaces() & shownExcluded", "0")),
     /**
      * A host that left the pool cleanly cannot start the pool again while another host is dead. It should be able to do
      * so once an operator has confirmed that the dead host is off.

@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import dev.liveset.sim.faults.Remounts;
 import dev.liveset.PoolConfig;
 import dev.liveset.sim.faults.AgentRestarts;
 import dev.liveset.sim.faults.GuestFaults;
@@ -41,7 +42,8 @@ public final class Simulation {
         OPERATIONS("withOperations", Operations::join),
         GUEST_FAULTS("withGuestFaults", GuestFaults::join),
         SICK_PARTS("withSickParts", SickParts::join),
-        // Last, because it drops the commands that need a pool table.
+        REMOUNTS("withRemounts", Remounts::join),
+// Last, because it drops the commands that need a pool table.
         OUTSIDE_SCHEDULER("withOutsideScheduler", OutsideScheduling::join);
 
         private final String method;
@@ -152,6 +154,14 @@ public final class Simulation {
      */
     public Simulation withSickParts() {
         return with(Extra.SICK_PARTS);
+    }
+
+    /**
+     * Returns a copy that adds faults between a host and its disk: handles that go stale or hang, names that lead to a
+     * snapshot or a replica, and writes that land minutes late. Some of these schedules last over ten minutes.
+     */
+    public Simulation withRemounts() {
+        return with(Extra.REMOUNTS);
     }
 
     /**

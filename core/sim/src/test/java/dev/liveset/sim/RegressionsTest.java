@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class RegressionsTest {
     private static final Pattern ENTRY =
-            Pattern.compile("(.+)\n +schedule (\\d+) on (\\d) hosts, script on (\\d):\\s+((?s).+)");
+            Pattern.compile("(.+)\n +(?:schedule (\\d+) on (\\d) hosts, )?script on (\\d):\\s+((?s).+)");
 
     /** Some situations need luck, such as a hanging call that still takes effect. */
     private static final int TRIES = 6;
@@ -30,8 +30,8 @@ class RegressionsTest {
             assertTrue(entry.matches(), text);
             return new Regression(
                     entry.group(1),
-                    Long.parseLong(entry.group(2)),
-                    Integer.parseInt(entry.group(3)),
+                    entry.group(2) == null ? 0 : Long.parseLong(entry.group(2)),
+entry.group(3) == null ? 0 : Integer.parseInt(entry.group(3)),
                     Integer.parseInt(entry.group(4)),
                     List.of(entry.group(5).split(";\\s*")));
         }
@@ -67,9 +67,11 @@ class RegressionsTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("regressions")
-    void shouldSurviveTheOriginalSchedule(Regression regression) {
+    static Stream<Regression> foundBySchedules() throws IOException {
+return regressions().filter(regression -> regression.hosts() > 0);
+}
+
+@ParameterizedTest(allowZeroInvocations = true) @MethodSource("foundBySchedules") void shouldSurviveTheOriginalSchedule(Regression regression) {
         assertNull(RandomSchedulesTest.withAllOptions(regression.hosts())
                 .run(regression.seed())
                 .violation());

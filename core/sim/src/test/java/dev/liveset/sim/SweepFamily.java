@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import dev.liveset.PoolConfig;
 import dev.liveset.HostSet;
 import dev.liveset.Timings;
 import java.util.ArrayList;
@@ -29,7 +30,11 @@ enum SweepFamily {
     RECEIVE_LOSS(Part.CARD, Degrees.LOSS),
     /** The link between the host and the next one loses packets. */
     LINK_LOSS(Part.LINK, Degrees.LOSS),
-    SWITCH_LOSS(Part.SWITCH, Degrees.LOSS);
+    SWITCH_LOSS(Part.SWITCH, Degrees.LOSS),
+    /** Like {@link #OUTAGE_BEGINS}, but beyond the grace period. That is a limit of the fault model. */
+    OUTAGE_SPREADS(Part.STORAGE, Degrees.SPREAD),
+    /** Like {@link #OUTAGE_ENDS}, and every host must open the statefile again. */
+    REMOUNTS(Part.STORAGE, Degrees.RECONNECTION);
 
     /** The degree of a part that has failed altogether. A dead link keeps its carrier. */
     static final double TOTAL = Double.POSITIVE_INFINITY;
@@ -45,8 +50,7 @@ enum SweepFamily {
     private enum Degrees {
         LATENCY,
         LOSS,
-        ONSET,
-        RECONNECTION,
+        ONSET, SPREAD, RECONNECTION,
         STALL
     }
 
@@ -77,7 +81,8 @@ enum SweepFamily {
             case LATENCY -> times(0.1, 1, 3, 10, 20, 30, 40, 50, 80, 120, 200, 300);
             case LOSS -> times(1, 10, 30, 50, 70, 80, 90, 95, 99);
             case ONSET -> times(scale, 2, 5, 10, 15, 20);
-            case RECONNECTION -> times(1, 5, 15, 30, 45, 60);
+            case SPREAD -> times(scale, 26, 30, 60, 90);
+case RECONNECTION -> times(1, 5, 15, 30, 45, 60);
             case STALL -> times(scale, 4, 10, 14, 18, 26, 34, 50, 120);
         };
     }
@@ -88,6 +93,12 @@ enum SweepFamily {
 
     private static double timeoutSeconds(Timings timings) {
         return timings.statefileTimeoutNanos() / 1e9;
+    }
+
+    /** Whether FAULTS.md lets the case reset every host. The majority policy tolerates a quarter more than the grace. */
+    boolean mayResetAll(SweepCase of) {
+        boolean isTolerated = of.policy() == PoolConfig.Policy.MAJORITY && of.degree() <= 1.25 * of.timings().storageGraceNanos() / 1e9;
+        return this == OUTAGE_SPREADS && !isTolerated;
     }
 
     /** Returns the hosts of which one may be reset. Two hosts cannot tell which part of their network is at fault. */
@@ -106,7 +117,7 @@ enum SweepFamily {
     double poolWideSeconds(SweepCase of) {
         double timeout = timeoutSeconds(of.timings());
         return switch (this) {
-            case OUTAGE_BEGINS, OUTAGE_ENDS -> 10 * timeout + of.degree();
+            case OUTAGE_BEGINS, OUTAGE_SPREADS, OUTAGE_ENDS, REMOUNTS -> 10 * timeout + of.degree();
             case STALL -> of.degree() + 2 * timeout / 3;
             case STALE_MOUNT -> of.degree();
             default -> hitsOneHost() ? 0 : seconds(of);
@@ -116,7 +127,7 @@ enum SweepFamily {
     /** Returns for how long the fault lasts. */
     double seconds(SweepCase of) {
         return switch (this) {
-            case OUTAGE_BEGINS, OUTAGE_ENDS, STALL -> poolWideSeconds(of);
+            case OUTAGE_BEGINS, OUTAGE_SPREADS, OUTAGE_ENDS, REMOUNTS, STALL -> poolWideSeconds(of);
             case STALE_MOUNT -> of.degree() + 2 * of.recoverySeconds();
             default -> 2 * of.recoverySeconds();
         };
@@ -136,8 +147,8 @@ enum SweepFamily {
                 List.of(line(0, isTotal ? hang : "storage-latency " + millis + " " + host, end));
             case RANDOM_LATENCY, POOL_RANDOM_LATENCY ->
                 List.of(line(0, isTotal ? fail : "random-latency " + millis + " " + host, end));
-            case OUTAGE_BEGINS -> hostByHost(of, of.degree(), 0, random);
-            case OUTAGE_ENDS -> hostByHost(of, 0, of.degree(), random);
+            case OUTAGE_BEGINS, OUTAGE_SPREADS -> hostByHost(of, of.degree(), 0, random);
+            case OUTAGE_ENDS, REMOUNTS -> hostByHost(of, 0, of.degree(), random);
             case STALL -> hostByHost(of, 0, end - of.degree(), random);
             case STALE_MOUNT -> List.of(line(0, "hang-all-storage", of.degree()), line(0, fail, end));
             case CARD_LOSS -> List.of(line(0, isTotal ? "split " + host : "lose-on-card " + percent + " " + host, end));
@@ -156,7 +167,8 @@ enum SweepFamily {
         List<Integer> turns =
                 new ArrayList<>(IntStream.range(0, of.hosts()).boxed().toList());
         Collections.shuffle(turns, random);
-        String verb = this == STALL || random.nextBoolean() ? "hang-storage h" : "fail-storage h";
+        String outage = this == STALL || random.nextBoolean() ? "hang-storage h" : "fail-storage h";
+String verb = this == REMOUNTS ? "unmount h" : outage;
         List<String> lines = new ArrayList<>();
         for (int host = 0; host < of.hosts(); host++) {
             double share = turns.get(host) / (of.hosts() - 1.0);

@@ -1,5 +1,6 @@
 package dev.liveset.runtime.disk;
 
+import java.util.function.BooleanSupplier;
 import dev.liveset.LivesetException;
 import dev.liveset.codec.InPlaceReads;
 import dev.liveset.runtime.support.DaemonThreads;
@@ -15,12 +16,9 @@ import java.util.function.Supplier;
  * Wraps a disk so that calls fail at a deadline instead of hanging. A dead storage array would otherwise block the
  * statefile thread, which could then not switch to another disk. The calls use a private thread and buffer, so one that
  * returns late cannot touch the caller's memory. Until it returns, all further calls fail immediately.
- *
- * <p>The lock only makes callers take turns. The two threads park, because a notified thread would wake just to wait for
- * the lock.
  */
 public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
-    private static final long CLOSE_MILLIS = 100;
+    
 
     private enum Call {
         SIZE,
@@ -30,9 +28,11 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
 
     private final Supplier<StatefileVdi> opener;
     private final long deadlineNanos;
-    private final Thread thread;
+    private final DiskThread thread;
+private final Runnable serve = this::serve;
+private final BooleanSupplier hasReturned = () -> !isHanging();
     private volatile StatefileVdi disk;
-    private volatile Thread caller;
+    
     private volatile boolean closed;
 
     /** The call in progress, or null. During a call, only the private thread may use the fields below. */
@@ -47,20 +47,18 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     private Throwable failure;
 
     /** Takes ownership of an open disk. */
-    public DeadlineVdi(String threadName, StatefileVdi open, long deadlineNanos) {
-        this(threadName, open, null, deadlineNanos);
+    public DeadlineVdi(DiskThread thread, StatefileVdi open, long deadlineNanos) { this(thread, open, null, deadlineNanos);
     }
 
     /** Opens the disk during the first call, within that call's deadline. */
-    public DeadlineVdi(String threadName, Supplier<StatefileVdi> opener, long deadlineNanos) {
-        this(threadName, null, opener, deadlineNanos);
+    public DeadlineVdi(DiskThread thread, Supplier<StatefileVdi> opener, long deadlineNanos) { this(thread, null, opener, deadlineNanos);
     }
 
-    private DeadlineVdi(String threadName, StatefileVdi open, Supplier<StatefileVdi> opener, long deadlineNanos) {
+    private DeadlineVdi(DiskThread thread, StatefileVdi open, Supplier<StatefileVdi> opener, long deadlineNanos) {
         this.disk = open;
         this.opener = opener;
         this.deadlineNanos = deadlineNanos;
-        thread = DaemonThreads.start(threadName, this::serve);
+        this.thread = thread;
     }
 
     @Override
@@ -104,15 +102,24 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
         return open == null ? "" : open.warning();
     }
 
-    private void requireOpen() throws IOException {
-        if (closed) {
-            throw new IOException("the disk is closed");
-        }
+    /** Whether a call has yet to return. */
+    boolean isHanging() {
+        return call != null;
+    }
+
+    boolean isWriting() {
+        return call == Call.WRITE;
+    }
+
+    boolean hasOpened() {
+        return disk != null;
     }
 
     private void prepare(long at, int length) throws IOException {
-        requireOpen();
-        if (call != null) {
+        if (closed) {
+            throw new IOException("the disk is closed");
+        }
+        if (isHanging()) {
             throw hangs();
         }
         if (buffer.capacity() < length) {
@@ -125,22 +132,11 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     }
 
     private void await(Call next) throws IOException {
-        caller = Thread.currentThread();
         call = next;
-        LockSupport.unpark(thread);
-        requireOpen(); // The private thread may have ended just before it could see this call.
-        long untilNanos = System.nanoTime() + deadlineNanos;
-        while (call != null) {
-            long leftNanos = untilNanos - System.nanoTime();
-            if (leftNanos <= 0) {
-                throw hangs();
-            }
-            LockSupport.parkNanos(leftNanos);
-            if (Thread.interrupted()) {
-                throw new InterruptedIOException("interrupted while waiting for the disk");
-            }
-        }
-        if (failure instanceof IOException e) {
+        thread.run(serve, hasReturned, deadlineNanos);
+        if (isHanging()) {
+            throw hangs();
+        } else if (failure instanceof IOException e) {
             throw e;
         } else if (failure instanceof RuntimeException e) {
             throw e;
@@ -155,17 +151,12 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     }
 
     private void serve() {
-        for (Call next = take(); next != null; next = take()) {
-            try {
-                carryOut(next);
-                done(null);
-            } catch (IOException | RuntimeException | Error e) {
-                done(e);
-            }
+        try {
+            carryOut(call);
+        } catch (IOException | RuntimeException | Error e) {
+            failure = e;
         }
-        if (disk != null) {
-            closeQuietly(disk);
-        }
+        call = null;
     }
 
     private void carryOut(Call next) throws IOException {
@@ -183,28 +174,16 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
         }
     }
 
-    /** Returns the next call, or null once this disk is closed. */
-    private Call take() {
-        while (call == null && !closed) {
-            LockSupport.park();
-            // Liveset never interrupts this thread, since that would close the file during an I/O. Keep waiting.
-            Thread.interrupted();
-        }
-        return call;
-    }
-
-    private void done(Throwable trouble) {
-        failure = trouble;
-        call = null;
-        LockSupport.unpark(caller);
-    }
-
     /** A hung disk is closed when its call returns. */
     @Override
     public void close() {
-        closed = true;
-        LockSupport.unpark(thread);
-        DaemonThreads.awaitEnd(thread, CLOSE_MILLIS);
+        if (!closed) {
+closed = true;
+        thread.end(() -> {
+            if (disk != null) {
+                closeQuietly(disk);
+            }
+        });}
     }
 
     static void closeQuietly(StatefileVdi disk) {

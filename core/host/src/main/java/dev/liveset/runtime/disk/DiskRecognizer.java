@@ -1,149 +1,110 @@
 package dev.liveset.runtime.disk;
 
-import dev.liveset.HostSet;
-import dev.liveset.PoolConfig;
-import dev.liveset.PoolState;
-import dev.liveset.agent.Event;
-import dev.liveset.agent.PoolStatus;
-import dev.liveset.codec.PoolCodec;
-import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.StatefileStore;
-import dev.liveset.statefile.HostSection;
+import dev.liveset.Timings;
+import java.util.Arrays;
+import java.util.function.LongSupplier;
+import java.io.IOException;
+import dev.liveset.statefile.StatefileVdi;
 import dev.liveset.statefile.PoolWord;
+import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
-import dev.liveset.statefile.StatefileVdi;
-import java.io.IOException;
-import java.util.function.Supplier;
+import dev.liveset.codec.StatefileMove;
+import dev.liveset.codec.StatefileStore;
+import dev.liveset.codec.PoolCodec;
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.PoolConfig;
 
 /**
- * Decides, by reading alone, whether a disk that was opened again is the statefile that this host has lost. The rules are
- * in STORAGE.md, "Errors while the pool runs". Thread-safe.
+ * Decides, by reading alone, whether a disk that was opened again is worth a {@link DiskTrial}: it holds this pool's
+ * statefile, with this host's last write. Thread-safe.
  */
 public final class DiskRecognizer {
+    private static final String FOREIGN = "it is not the statefile of this pool";
+private static final int FAILED_WRITES = 256;
+
+    /**
+     * What a disk holds.
+     *
+     * @param objection why the host must not write to it, or null
+     * @param mark the mark in this host's section
+     */
+    record Finding(String objection, int mark) {}
+
     private final PoolConfig pool;
     private final int self;
     private final PoolKeys keys;
-    private volatile Supplier<PoolStatus> status = () -> null;
 
-    /** This host's last successful write of its section. */
+    private final LongSupplier clock;
     private long incarnation;
 
-    private long sequence;
-    /** The number of heartbeats from each host. */
-    private final long[] heartbeats = new long[HostSet.MAX_HOSTS];
-    /** The hosts whose last heartbeat said that they have the statefile. */
-    private long withAccess;
+    /** The sequence number of this agent's first write of its section, and when that returned. */
+    private long first;
 
-    DiskRecognizer(PoolConfig pool, int self, PoolKeys keys) {
+    private long firstNanos;
+
+    /** The sequence number of its last successful write, or 0. */
+    private long last;
+
+    /** The sequence numbers of its latest failed writes. */
+    private final long[] failed = new long[FAILED_WRITES];
+
+    private int nextFailed;
+
+    DiskRecognizer(PoolConfig pool, int self, PoolKeys keys, LongSupplier clock) {
         this.pool = pool;
         this.self = self;
         this.keys = keys;
+        this.clock = clock;
     }
 
-    /** @param source returns null while the host has no status */
-    public void takeMembersFrom(Supplier<PoolStatus> source) {
-        status = source;
-    }
-
-    public synchronized void onWritten(HostSection section) {
+    public synchronized void onWritten(HostSection section, boolean ok) {
         incarnation = section.incarnation;
-        sequence = section.longSequence;
-    }
-
-    /** Called with every event of the agent. */
-    public void note(Event event) {
-        if (event instanceof Event.PacketReceived packet) {
-            onHeartbeat(packet.message().hostIndex, packet.message().sfAccess);
+        if (first == 0) {
+            first = section.longSequence;
+            firstNanos = clock.getAsLong();
+        }
+        if (ok) {
+            last = section.longSequence;
+        } else {
+            failed[nextFailed] = section.longSequence;
+            nextFailed = (nextFailed + 1) % failed.length;
         }
     }
 
-    synchronized void onHeartbeat(int host, boolean hasAccess) {
-        heartbeats[host]++;
-        withAccess = hasAccess ? HostSet.with(withAccess, host) : HostSet.without(withAccess, host);
-    }
-
-    synchronized Trial examine(StatefileVdi disk) {
-        return new Trial(disk, heartbeats.clone());
-    }
-
-    /** The reads of one disk. Only what the other hosts say and write from its beginning on counts. */
-    final class Trial implements AutoCloseable {
-        private final StatefileStore store;
-        private final long[] heartbeatsBefore;
-        private final StatefileSnapshot first = new StatefileSnapshot(pool.hostCount());
-        private final StatefileSnapshot latest = new StatefileSnapshot(pool.hostCount());
-        private boolean hasRead;
-
-        private Trial(StatefileVdi disk, long[] heartbeatsBefore) {
-            this.heartbeatsBefore = heartbeatsBefore;
-            store = new StatefileStore(new PoolCodec(pool, self, keys), 0, disk);
+    /** @param isMirror whether the pool is moving to or from this disk, so that it may still be unused */
+    Finding examine(StatefileVdi disk, boolean isMirror) throws IOException {
+        if (!isMirror && !StatefileMove.hasBeenUsed(disk, pool, self, keys)) {
+            return new Finding(FOREIGN, 0);
+        }
+        try (StatefileStore store = new StatefileStore(new PoolCodec(pool, self, keys), 0, disk)) {
+            StatefileSnapshot found = new StatefileSnapshot(pool.hostCount());
             store.ignoreStrangers();
-        }
-
-        /** Reads the disk once more. Returns why it must not be used yet, or null if it is the statefile. */
-        String objection() throws IOException {
-            if (!hasRead) {
-                store.read(first, 0);
-                hasRead = true;
+            store.read(found, 0);
+            if (found.status[self] == SectionStatus.UNREADABLE) {
+                throw new IOException("this host's section cannot be read");
             }
-            store.read(latest, 0);
-            PoolWord signpost = store.signpost();
-            if (latest.globalStatus != SectionStatus.VALID
-                    || latest.global.poolState == PoolState.INIT
-                    || latest.status[self] != SectionStatus.VALID
-                    || signpost != null && signpost.running() >= pool.edition().number()) {
-                return "it is not the statefile of this pool";
-            }
-            PoolStatus now = status.get();
-            long others = now == null ? HostSet.EMPTY : HostSet.without(now.liveset() & ~now.excluded(), self);
-            return judge(others, writers());
+            return new Finding(objection(found, store.signpost()), store.diskMark(self));
         }
+    }
 
-        private long writers() {
-            long writers = HostSet.EMPTY;
-            for (int host = 0; host < pool.hostCount(); host++) {
-                boolean hasWritten = first.status[host].usable()
-                        && latest.status[host].usable()
-                        && first.section[host].sequence != latest.section[host].sequence;
-                writers = hasWritten ? HostSet.with(writers, host) : writers;
-            }
-            return writers;
+    private synchronized String objection(StatefileSnapshot found, PoolWord signpost) {
+        // Either header identifies the pool. Only a host that has the statefile can repair a damaged one.
+        boolean isOurs = found.globalStatus == SectionStatus.VALID || found.maxVms != 0;
+        if (!isOurs || signpost != null && signpost.running() > pool.edition().number()) {
+            return FOREIGN;
         }
+        // A write that failed may have torn the section.
+        SectionStatus status = found.status[self];
+        boolean isOlder = status == SectionStatus.VALID ? isFromOlderCopy(found.section[self]) : status != SectionStatus.CORRUPT;
+        return last != 0 && isOlder ? "it is an older copy of the statefile" : null;
+    }
 
-        private String judge(long others, long writers) {
-            synchronized (DiskRecognizer.this) {
-                if (others != HostSet.EMPTY && HostSet.isSubset(others, writers)) {
-                    return null;
-                }
-                HostSection own = latest.section[self];
-                if (own.incarnation < incarnation || own.incarnation == incarnation && own.longSequence < sequence) {
-                    return "it is an older copy of the statefile";
-                }
-                long heard = HostSet.EMPTY;
-                for (int host = 0; host < pool.hostCount(); host++) {
-                    heard = heartbeats[host] == heartbeatsBefore[host] ? heard : HostSet.with(heard, host);
-                }
-                long elsewhere = others & ~writers & heard & withAccess;
-                if (elsewhere != HostSet.EMPTY) {
-                    return "it may be a copy, because it does not show what " + name(elsewhere) + " writes";
-                }
-                long silent = others & ~writers & ~heard;
-                boolean isMajority = pool.policy() == PoolConfig.Policy.MAJORITY
-                        && 2 * (1 + HostSet.size(others & ~silent)) > HostSet.size(pool.countedHosts());
-                return silent == HostSet.EMPTY || isMajority
-                        ? null
-                        : "it may be a copy, and " + name(silent) + " is silent and may still use the original";
-            }
+    /** Whether the section is older than this host's last write, and no late write can explain that. */
+    private boolean isFromOlderCopy(HostSection own) {
+        if (own.incarnation != incarnation || own.longSequence < first) {
+            return clock.getAsLong() - firstNanos > Timings.LATE_WRITE_NANOS;
         }
-
-        private String name(long hosts) {
-            return pool.host(HostSet.lowest(hosts)).name();
-        }
-
-        @Override
-        public void close() {
-            store.close();
-        }
+        return own.longSequence < last && Arrays.stream(failed).noneMatch(each -> each == own.longSequence);
     }
 }

@@ -1,5 +1,7 @@
 package dev.liveset.runtime.disk;
 
+import java.util.ArrayList;
+import java.util.List;
 import dev.liveset.Edition;
 import dev.liveset.HostSet;
 import dev.liveset.IoReason;
@@ -34,11 +36,12 @@ public final class HostDisks {
     /** Null for a host that was given only one disk. */
     private final Function<String, StatefileVdi> port;
 
-    /** Whether disk calls have a deadline, which requires a thread. */
+    /** Whether calls to the first handles have a deadline. */
     private final boolean hasDeadlines;
 
-    private final boolean hasThreads;
-    private final Supplier<Object> mounts;
+    private final DiskMachine machine;
+private final DiskAgreement agreement;
+private final List<ReopeningVdi> handles = new ArrayList<>();
     private final DiskRecognizer recognizer;
 
     private StatefileVdi statefile;
@@ -48,24 +51,21 @@ public final class HostDisks {
     /**
      * Opens the disks, or throws {@link LivesetException}.
      *
-     * @param hasThreads false in the simulator
      * @param opensLater whether to open each disk on its first I/O instead, retrying until that succeeds
-     * @param mounts returns the machine's mounts, without blocking
      */
-    public HostDisks(HostPorts ports, boolean hasThreads, boolean opensLater, Supplier<Object> mounts) {
-        this.mounts = mounts;
+    public HostDisks(HostPorts ports, DiskMachine machine, boolean opensLater) { this.machine = machine;
         pool = ports.pool();
         self = pool.indexOf(ports.self());
         keys = ports.keys();
         clock = ports.clock();
         port = ports.disks();
-        this.hasThreads = hasThreads;
-        recognizer = new DiskRecognizer(pool, self, keys);
-        hasDeadlines = hasThreads && port != null && ports.nextPool() != null;
+        agreement = new DiskAgreement(pool.hostCount(), self, pool.timings().statefileIntervalNanos());
+        recognizer = new DiskRecognizer(pool, self, keys, clock);
+        hasDeadlines = port != null && ports.nextPool() != null;
         threadName = "liveset-disk-" + pool.host(self).name();
         Edition edition = pool.edition();
         boolean isGiven = port == null && edition.statefile().equals(StatefilePlace.GIVEN);
-        StatefileVdi read = isGiven ? ports.statefile() : open(edition.statefile(), opensLater);
+        StatefileVdi read = isGiven ? reopening(ports.statefile(), StatefilePlace.GIVEN) : open(edition.statefile(), opensLater);
         try {
             statefile = edition.mirror() == null
                     ? read
@@ -77,27 +77,33 @@ public final class HostDisks {
     }
 
     private StatefileVdi open(StatefilePlace place, boolean later) {
-        StatefileVdi disk = openFirst(place, later);
-        if (!hasThreads) {
-            return disk;
-        }
+        return reopening(openFirst(place, later), place);
+    }
+
+    private StatefileVdi reopening(StatefileVdi first, StatefilePlace place) {
+        boolean isMirror = !place.equals(pool.edition().statefile());
         DiskSearch search = new DiskSearch(
-                pool,
-                () -> new DeadlineVdi(threadName, () -> open(place), pool.longestWatchdogNanos()),
-                recognizer,
-                mounts,
-                unwanted -> DaemonThreads.start(threadName, () -> DeadlineVdi.closeQuietly(unwanted)),
-                System::nanoTime);
-        return new ReopeningVdi(disk, search, task -> DaemonThreads.repeat(threadName, DiskSearch.STEP_MILLIS, task));
+                () -> withDeadline(() -> open(place)),
+                disk -> recognizer.examine(disk, isMirror),
+                machine,
+                pool.longestWatchdogNanos());
+        ReopeningVdi disk = new ReopeningVdi(first, search, agreement, task -> machine.repeat(threadName, DiskSearch.STEP_MILLIS, task));
+        handles.add(disk);
+        return disk;
     }
 
     /** The deadline is the watchdog timeout, because a slower call is too late to feed the watchdog. */
+    private DeadlineVdi withDeadline(Supplier<StatefileVdi> opener) {
+        return new DeadlineVdi(machine.diskThread(threadName), opener, pool.longestWatchdogNanos());
+    }
+
     private StatefileVdi openFirst(StatefilePlace place, boolean later) {
         if (later && port != null) {
             boolean isRead = place.equals(pool.edition().statefile());
-            return new DeadlineVdi(threadName, () -> isRead ? reopen(place) : open(place), pool.longestWatchdogNanos());
+            return withDeadline(() -> isRead ? reopen(place) : open(place));
         }
-        return hasDeadlines ? new DeadlineVdi(threadName, open(place), pool.longestWatchdogNanos()) : open(place);
+        StatefileVdi disk = open(place);
+return hasDeadlines ? new DeadlineVdi(machine.diskThread(threadName), disk, pool.longestWatchdogNanos()) : disk;
     }
 
     /** The name may now refer to a new disk, which a resuming agent must not mistake for the one that it lost. */
@@ -125,7 +131,7 @@ public final class HostDisks {
     public StatefileVdi openReplacement(StatefilePlace place) {
         dropReplacement();
         replacement = hasDeadlines
-                ? new DeadlineVdi(threadName, () -> open(place), pool.longestWatchdogNanos())
+                ? withDeadline(() -> open(place))
                 : open(place);
         return replacement;
     }
@@ -147,7 +153,8 @@ public final class HostDisks {
     /** Closes the lost statefile and uses the replacement from now on. */
     public void useReplacement() {
         DeadlineVdi.closeQuietly(statefile);
-        statefile = replacement;
+        handles.clear(); // Every member has written its vote to the replacement.
+statefile = replacement;
         replacement = null;
     }
 
@@ -178,6 +185,15 @@ public final class HostDisks {
             throw refused("This host cannot open the disk '" + place.disk() + "'; build it with statefiles(...).");
         }
         return port.apply(place.disk());
+    }
+
+    DiskAgreement agreement() {
+        return agreement;
+    }
+
+    /** Returns the disks behind {@link #statefile} that can be opened again. */
+    List<ReopeningVdi> handles() {
+        return handles;
     }
 
     public DiskRecognizer recognizer() {

@@ -1,16 +1,18 @@
 package dev.liveset.runtime.disk;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.ArrayList;
+import java.util.List;
+import java.nio.ByteBuffer;
 import dev.liveset.codec.InPlaceReads;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * A disk that is opened again by its name while it fails, because a handle does not survive a remount or a new login to
  * the storage. The {@link DiskSearch} runs on a thread of its own, so it delays no call to the old handle, which may
- * still recover.
+ * still recover. A new handle must pass the {@link DiskTrial}.
  */
 final class ReopeningVdi implements StatefileVdi, InPlaceReads {
     private enum Call {
@@ -20,16 +22,30 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
     }
 
     private final DiskSearch search;
+    private final DiskAgreement agreement;
     private final Consumer<BooleanSupplier> repeater;
+
+    /** The replaced handles that have a write in progress. */
+    private final List<DeadlineVdi> abandoned = new ArrayList<>();
+
     private volatile StatefileVdi disk;
     private volatile boolean isFailing;
+    private volatile boolean isClosed;
+
+    /** Why all reads and writes fail at once, or null. */
+    private String refusal;
+
+    /** The handle that takes over unless the old one works in this cycle, or null. */
+    private DiskSearch.Offer next;
+
     /** Whether a thread runs the search. */
     private boolean isSearching;
 
     /** @param repeater runs a task on another thread, with pauses, until it returns false */
-    ReopeningVdi(StatefileVdi disk, DiskSearch search, Consumer<BooleanSupplier> repeater) {
+    ReopeningVdi(StatefileVdi disk, DiskSearch search, DiskAgreement agreement, Consumer<BooleanSupplier> repeater) {
         this.disk = disk;
         this.search = search;
+        this.agreement = agreement;
         this.repeater = repeater;
     }
 
@@ -59,10 +75,9 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
     }
 
     private void call(Call call, long offset, ByteBuffer buffer) throws IOException {
-        StatefileVdi found = isFailing ? search.take() : null;
-        if (found != null) {
-            search.discard(disk);
-            disk = found;
+        if (refusal != null) {
+            startSearch();
+            throw new IOException(refusal);
         }
         try {
             if (call == Call.WRITE) {
@@ -75,13 +90,64 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
             }
             isFailing = false;
         } catch (IOException e) {
-            onFailure();
+            isFailing = true;
+            startSearch();
             throw search.explain(e);
         }
     }
 
-    private synchronized void onFailure() {
-        isFailing = true;
+    /** Makes all reads and writes fail with this reason, or work again if it is null. */
+    void refuse(String reason) {
+        refusal = reason;
+    }
+
+    /**
+     * Called once in each cycle. Returns whether the handle has changed. The old one needs no agreement, so it gets a
+     * last cycle after a new one has worked. During a trial, only another disk replaces a handle that works.
+     */
+    boolean reopen() {
+        DiskSearch.Offer found = next;
+        next = found == null ? search.take() : null;
+        if (found == null) {
+            return false;
+        }
+        boolean isBetter = search.isCurrent(found) && (isFailing || isOnTrial() && found.mark() != agreement.mark());
+        discard(isBetter ? disk : found.disk());
+        disk = isBetter ? found.disk() : disk;
+        isFailing &= !isBetter;
+        return isBetter;
+    }
+
+    private void discard(StatefileVdi unwanted) {
+        if (unwanted instanceof DeadlineVdi handle && handle.isWriting()) {
+            abandoned.add(handle);
+        }
+        repeater.accept(() -> {
+            DeadlineVdi.closeQuietly(unwanted);
+            return false;
+        });
+    }
+
+    /** Whether a call has failed because the name could not be opened. */
+    boolean failsToOpen() {
+        return isFailing && disk instanceof DeadlineVdi handle && !handle.hasOpened();
+    }
+
+    /** Whether a write that has missed its deadline has still not returned. */
+    boolean hasHangingWrite() {
+        abandoned.removeIf(handle -> !handle.isWriting());
+        return !abandoned.isEmpty() || disk instanceof DeadlineVdi handle && handle.isWriting();
+    }
+
+    private boolean isOnTrial() {
+        return agreement.state() == DiskAgreement.State.ON_TRIAL;
+    }
+
+    private boolean needsSearch() {
+        return !isClosed && (isFailing || isOnTrial());
+    }
+
+    private synchronized void startSearch() {
         if (!isSearching) {
             isSearching = true;
             repeater.accept(this::searchOn);
@@ -89,13 +155,13 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
     }
 
     private boolean searchOn() {
-        if (isFailing) {
+        if (needsSearch()) {
             search.step();
             return true;
         }
         search.end();
         synchronized (this) {
-            isSearching = isFailing;
+            isSearching = needsSearch();
             return isSearching;
         }
     }
@@ -107,7 +173,10 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
 
     @Override
     public void close() throws IOException {
-        isFailing = false;
+        isClosed = true;
+        if (next != null) {
+            next.disk().close();
+        }
         disk.close();
     }
 }

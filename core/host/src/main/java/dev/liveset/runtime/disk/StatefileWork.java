@@ -21,6 +21,7 @@ import dev.liveset.statefile.StatefileSnapshot;
 import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -70,7 +71,8 @@ public final class StatefileWork implements Runnable, AutoCloseable {
     private volatile boolean ending;
     private final StatefileReports reports = new StatefileReports(this::report);
     private SavedRegions kept;
-    private Consumer<HostSection> onWritten = any -> {};
+private DiskTrial trial;
+    private BiConsumer<HostSection, Boolean> onWritten = (any, ok) -> {};
 
     /** The request in progress, its start time and its answer. A host's first request is always the reseal. */
     private Object request = RESEAL;
@@ -115,7 +117,12 @@ public final class StatefileWork implements Runnable, AutoCloseable {
     }
 
     /** Call this before the work starts. */
-    public void onSectionWritten(Consumer<HostSection> listener) {
+    public void guardWith(DiskTrial guard) {
+        trial = guard;
+    }
+
+    /** Call this before the work starts. */
+    public void onSectionWritten(BiConsumer<HostSection, Boolean> listener) {
         onWritten = listener;
     }
 
@@ -264,6 +271,7 @@ public final class StatefileWork implements Runnable, AutoCloseable {
         isResealDue |= hasResealFailed && told instanceof Event.StatefileRead;
         if (request instanceof Effect.WriteSection) {
             figures.sectionWriteTook(clock.getAsLong() - beganNanos);
+onWritten.accept(section, written.ok);
         } else if (request instanceof Words last) {
             last.done().countDown();
         }
@@ -294,9 +302,6 @@ public final class StatefileWork implements Runnable, AutoCloseable {
             return readStatefile();
         } else if (effect instanceof Effect.WriteSection) {
             boolean ok = attempt(Access.SECTION_WRITE, () -> store.writeSection(section));
-            if (ok) {
-                onWritten.accept(section);
-            }
             figures.statefileTook(clock.getAsLong() - beganNanos);
             return written.with(ok, beganNanos);
         } else if (effect instanceof Effect.WriteGlobal write) {
@@ -327,7 +332,9 @@ public final class StatefileWork implements Runnable, AutoCloseable {
 
     private Event readStatefile() {
         try {
-            store.readInPlace(snapshot, beganNanos);
+            if (trial != null) { trial.beforeRead(); }
+store.readInPlace(snapshot, beganNanos);
+if (trial != null) { trial.afterRead(snapshot); }
             figures.statefileTook(clock.getAsLong() - beganNanos);
             figures.sectionsRead(snapshot).ifPresent(news);
             reports.onSuccess(Access.READ);

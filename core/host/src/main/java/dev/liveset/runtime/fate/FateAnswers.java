@@ -53,6 +53,10 @@ public final class FateAnswers {
         return describe(host, current().of(key(host), incarnation));
     }
 
+    public boolean wasResetByWatchdog(int host, long incarnation) {
+        return host < pool.hostCount() && fates.of(BootRecord.key(pool.idOf(host)), incarnation).reason() == Fates.Reason.WATCHDOG;
+    }
+
     /** Returns the fate that the record describes, or null if its host has been removed and its place reused. */
     Fate of(BootRecord record) {
         for (HostConfig host : pool.hosts()) {

@@ -104,6 +104,9 @@ public final class FateWatch {
                 section.history.records().forEach(ledger::add);
             }
         }
+        if (section.livesAtMostMillis > 0 && section.history != null && section.history.status() == Status.ARMED) {
+            onAnnouncedReset(host, section.incarnation);
+        }
         long before = hosts[host].number;
         if (hosts[host].read(section, isStrict() && !proof.isNeeded())) {
             hasChanged = true;
@@ -118,6 +121,11 @@ public final class FateWatch {
             own.onSection(section);
             confirmations.onReadBack(section.incarnation == config.incarnation() ? section.longSequence : 0);
         }
+    }
+
+    /** Records that an incarnation will never feed or stop its watchdog again, and that the reset stops every VM. */
+    public void onAnnouncedReset(int host, long incarnation) {
+        hosts[host].resetting = Math.max(hosts[host].resetting, incarnation);
     }
 
     /** Processes a read of a manifest. Returns whether this class requested it. */
@@ -218,6 +226,8 @@ public final class FateWatch {
         }
         if (quorum.poweredOff(host) && removed == last.number) {
             last.record(End.POWERED_OFF);
+        } else if (last.resetting == last.number && quorum.hasAnnouncedResetPassed(host, last.number)) {
+            last.record(End.WATCHDOG); // Even if its manifest was written for a disarming that did not happen.
         }
         if (needsManifest(last) && quorum.statefileAccess()) {
             checks.request(nowNanos, host);
@@ -302,6 +312,10 @@ public final class FateWatch {
         publishedGone = gone;
         publishedExamined = examined;
         publishedMaster = isMaster;
+        for (int host = 0; host < hosts.length; host++) {
+            BootRecord record = BootLedger.find(published, hosts[host].key, hosts[host].number);
+            link.onReset(host, record != null && record.end() == End.WATCHDOG ? record.last() : 0);
+        }
         fenced = 0;
         List<Fates.Host> seen = new ArrayList<>();
         for (long rest = quorum.online() ? pool.allHosts() : 0; rest != 0; rest &= rest - 1) {

@@ -119,6 +119,11 @@ public final class Arming {
         return armed() && told ? timeoutMillis : 0;
     }
 
+    /** Whether the watchdog is running, and its reset stops every VM. */
+    public boolean endsEveryVm() {
+        return guaranteesAllVms && armed();
+    }
+
     /** Returns the timeout to publish in the manifest. It is also 0 if a reset would not stop every VM. */
     public int trustedTimeoutMillis() {
         return guaranteesAllVms && armed() && trust == Trust.TRUSTED && !unwanted && ha == Ha.ON ? timeoutMillis : 0;

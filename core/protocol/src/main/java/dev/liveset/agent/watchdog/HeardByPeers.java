@@ -87,15 +87,15 @@ public final class HeardByPeers {
     /**
      * Returns the latest time since which more than half of the hosts, including this one, have heard this host. Under
      * the majority policy, this lets a host keep running without the statefile. Only packets passed to {@link #onVouch}
-     * count.
-     */
-    long byMajorityNanos(long hosts) {
+     * count, and only those of the {@code peers}.
+ */
+ long byMajorityNanos(long hosts, long peers) {
         int needed = HostSet.size(hosts) / 2; // Together with this host, that is more than half.
         long latest = Sightings.NEVER;
-        for (long rest = hosts; rest != 0; rest &= rest - 1) {
+        for (long rest = hosts & peers; rest != 0; rest &= rest - 1) {
             long nanos = vouchedNanos[HostSet.lowest(rest)];
             int asLate = 0;
-            for (long others = hosts; others != 0; others &= others - 1) {
+            for (long others = hosts & peers; others != 0; others &= others - 1) {
                 asLate += vouchedNanos[HostSet.lowest(others)] >= nanos ? 1 : 0;
             }
             latest = asLate >= needed ? Math.max(latest, nanos) : latest;

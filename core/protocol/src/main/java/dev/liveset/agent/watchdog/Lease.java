@@ -1,5 +1,6 @@
 package dev.liveset.agent.watchdog;
 
+import dev.liveset.statefile.SectionStatus;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
@@ -30,6 +31,8 @@ public final class Lease {
     private final int self;
     private final DeadManSwitch deadMan;
     private final ReadBack readBack;
+    private final SectionEntries excludedEntries = new SectionEntries();
+    private final SectionEntries memberEntries = new SectionEntries();
     private final HeardByPeers heardByPeers;
     private final Arming arming;
     private final PoolConfig pool;
@@ -38,11 +41,18 @@ public final class Lease {
 
     /** Whether a majority cannot extend the lease, because the pool is changing what counts as one (EDITIONS.md). */
     private final boolean diskOnly;
+
+    private final long incarnation;
+
+    /** Whether an earlier agent of this host is known to have run. */
+    private boolean hasPredecessor;
+
+    /** The hosts that this host's section listed as excluded when it was last read back. */
+    private long shownExcluded;
     /** The start time of this host's latest write that has been read back. */
     private long readBackNanos = Sightings.NEVER;
     /**
-     * The latest time since which more than half of the pool, including this host, has heard this host. Only the
-     * majority policy uses it.
+     * The latest result of {@link #heardByMajorityNanos}. Only the majority policy uses it.
      */
     private long majorityNanos = Sightings.NEVER;
 
@@ -66,6 +76,8 @@ public final class Lease {
         this.quorum = quorum;
         this.outages = outages;
         diskOnly = pool.edition().diskOnly();
+incarnation = config.incarnation();
+hasPredecessor = config.former() != 0 || config.goesOn() != null;
     }
 
     public void beatSent(long nowNanos, long longSequence) {
@@ -80,8 +92,39 @@ public final class Lease {
         boolean keepsUs = HostSet.contains(beat.currentLiveset & beat.proposedLiveset, self);
         if (pool.policy() == PoolConfig.Policy.MAJORITY && isMember && keepsUs) {
             heardByPeers.onVouch(nowNanos, beat);
-            majorityNanos = heardByPeers.byMajorityNanos(pool.countedHosts());
+            majorityNanos = heardByMajorityNanos();
         }
+    }
+
+    /**
+     * Returns the latest time since which more than half of the pool, including this host, has heard this host. A
+     * starting host believes a peer's goodbye, which a late write may have restored, unless this host's section lists
+     * that peer as a member. Other peers therefore count only for the outage time.
+     */
+    long heardByMajorityNanos() {
+        long hosts = pool.countedHosts();
+        long byAnyNanos = heardByPeers.byMajorityNanos(hosts, hosts);
+        return byAnyNanos <= outageLimitNanos()
+                ? byAnyNanos
+                : Math.max(outageLimitNanos(), heardByPeers.byMajorityNanos(hosts, memberEntries.settled()));
+    }
+
+    /** With this evidence, the watchdog fires when the outage time has passed since the last write. */
+    private long outageLimitNanos() {
+        long outageNanos = pool.timings().diskOutageNanos() - pool.timings().statefileWatchdogTimeoutNanos();
+        return readBackNanos + outageNanos;
+    }
+
+    /** Whether echoes would keep this host running through a storage outage of any length, once any join is done. */
+    boolean outlastsAnyOutage() {
+        long outside = pool.countedHosts() & ~quorum.currentLiveset() & ~quorum.proposedLiveset();
+        return HostSet.isSubset(outside, quorum.listed() & excludedEntries.settled())
+                || isMajority(memberEntries.settled() & quorum.currentLiveset());
+    }
+
+    /** Whether these hosts are enough to renew each other's leases under the majority policy. */
+    boolean isMajority(long hosts) {
+        return pool.policy() == PoolConfig.Policy.MAJORITY && !diskOnly && 2 * HostSet.size(hosts) > HostSet.size(pool.countedHosts());
     }
 
     public HeardByPeers heardByPeers() {
@@ -91,6 +134,8 @@ public final class Lease {
     /** Called when a write of this host's section starts. This does not extend the lease yet. */
     public void writeBegins(HostSection section) {
         readBack.writing(section);
+excludedEntries.onWrite(section.excludedHosts);
+memberEntries.onWrite(section.currentLiveset);
     }
 
     /** Called when the disk reports that the write, which started at the given time, is durable. */
@@ -101,13 +146,23 @@ public final class Lease {
     /** Called before this host can first write its section. */
     public void begin(long nowNanos) {
         beganNanos = nowNanos;
-        readBack.begin(nowNanos);
+        if (hasPredecessor) {
+            onPredecessor();
+        }
+    }
+
+    private void onPredecessor() {
+        hasPredecessor = true;
+        excludedEntries.onPredecessor(beganNanos);
+        memberEntries.onPredecessor(beganNanos);
     }
 
     /** Takes over what the previous agent of this incarnation knew. */
     public void goOn(OutageFacts facts) {
         readBackNanos = facts.readBackNanos;
-        readBack.goOn(facts.listed);
+        shownExcluded = facts.listed;
+excludedEntries.resume(facts.listed);
+memberEntries.resume(facts.listsMembers ? quorum.currentLiveset() : HostSet.EMPTY);
         Timings others = Objects.requireNonNullElse(pool.edition().others(), pool.timings());
         long timeoutNanos = pool.timings().watchdogTimeoutNanos();
         long lateNanos = arming.timeoutMillis() * 1_000_000L - timeoutNanos;
@@ -116,18 +171,20 @@ public final class Lease {
     }
 
     /** Fills in the facts that a resuming agent needs. A slot that the next edition adds has had no host so far. */
-    public void fill(OutageFacts facts, long nowNanos) {
+    public void fill(OutageFacts facts) {
         long unfilled = ~pool.allHosts();
         facts.gone = quorum.gone() | unfilled;
         facts.leftBehind = quorum.leftBehind() | unfilled;
         facts.excluded = quorum.listed() & facts.gone & pool.countedHosts();
-        facts.listed = keptOut(nowNanos) & facts.gone;
+        facts.listed = keptOut() & facts.gone;
+facts.listsMembers = HostSet.isSubset(quorum.currentLiveset(), memberEntries.settled());
         facts.readBackNanos = readBackNanos;
     }
 
-    /** Called when the write has failed or timed out. */
-    public void givenUp(long nowNanos) {
-        readBack.givenUp(nowNanos);
+    /** Called when a write has failed, or a read: the last write may then be repeated on a disk that is opened again. */
+    public void onFailure() {
+        excludedEntries.onAbandoned();
+        memberEntries.onAbandoned();
     }
 
     /**
@@ -135,6 +192,15 @@ public final class Lease {
      * another host is silent.
      */
     public boolean read(long nowNanos, StatefileSnapshot snapshot) {
+        HostSection own = snapshot.section[self];
+        boolean isUnused = snapshot.status[self] == SectionStatus.NEVER_WRITTEN;
+        if (!hasPredecessor && !readBack.hasWritten() && !isUnused && own.incarnation != incarnation) {
+            onPredecessor(); // The state directory is new, but the host is not.
+        }
+        if (!snapshot.hasHangingWrite) {
+            excludedEntries.onReturned(nowNanos);
+            memberEntries.onReturned(nowNanos);
+        }
         boolean shown = readBack.isShownBy(snapshot);
         if (shown && readBack.hasWritten()) {
             readBackNanos = readBack.beganNanos();
@@ -142,7 +208,9 @@ public final class Lease {
             deadMan.sectionWritten(readBackNanos);
             arming.onShown(readBackNanos);
             outages.onReadBack(nowNanos, readBackNanos);
-            readBack.shown(snapshot);
+            shownExcluded = own.excludedHosts;
+excludedEntries.onReadBack(own.excludedHosts, readBackNanos);
+memberEntries.onReadBack(own.currentLiveset, readBackNanos);
         }
         return shown;
     }
@@ -181,7 +249,7 @@ public final class Lease {
      * echo unless it is known to wait that long.
      */
     public long heardByAllNanos(long nowNanos) {
-        long keptOut = keptOut(nowNanos);
+        long keptOut = keptOut();
         long members = quorum.currentLiveset();
         long outside = pool.allHosts() & ~members;
         long forGoodNanos = HostSet.isSubset(outside, keptOut)
@@ -191,10 +259,9 @@ public final class Lease {
         // Under the majority policy, a starting host of 0.2.0 does not wait out an outage, even if it had left.
         boolean olderHostsWait = pool.policy() != PoolConfig.Policy.MAJORITY && !diskOnly;
         long waiting = quorum.leftBehind() | (olderHostsWait ? keptOut : keptOut & pool.vacantPlaces());
-        long outageNanos = pool.timings().diskOutageNanos() - pool.timings().statefileWatchdogTimeoutNanos();
         long heardNanos = heardByPeers.byAllNanos(nowNanos, members | outside & ~waiting);
         boolean mayWait = pool.mode() == PoolConfig.Mode.STRICT || HostSet.isSubset(outside, waiting);
-        long forNowNanos = mayWait ? Math.min(heardNanos, readBackNanos + outageNanos) : Sightings.NEVER;
+        long forNowNanos = mayWait ? Math.min(heardNanos, outageLimitNanos()) : Sightings.NEVER;
         return Math.max(forGoodNanos, forNowNanos) - unstatedNanos;
     }
 
@@ -202,7 +269,7 @@ public final class Lease {
      * Returns the slots whose hosts will not form a liveset. No host starts in a vacant slot. However, a host that was
      * already starting when it was removed from the configuration learns of that only from the sections.
      */
-    private long keptOut(long nowNanos) {
-        return quorum.keptOut() & readBack.toldExcluded(nowNanos) | pool.vacantPlaces() & readBack.shownExcluded();
+    private long keptOut() {
+        return quorum.keptOut() & excludedEntries.settled() | pool.vacantPlaces() & shownExcluded;
     }
 }

@@ -1,5 +1,7 @@
 package dev.liveset.agent.watchdog;
 
+import dev.liveset.agent.FateLink;
+import java.util.Objects;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
@@ -25,6 +27,7 @@ public final class OutageReporter {
     private final Timings timings;
     private final int self;
     private final QuorumView quorum;
+private final FateLink link;
     private boolean diskLost;
     private boolean networkLost;
     /** For each host: when a long gap in its packets was last recorded. This host's entry is for gaps in its writes. */
@@ -48,6 +51,7 @@ public final class OutageReporter {
         this.timings = pool.timings();
         this.self = config.self();
         this.quorum = quorum;
+link = config.fates();
         Arrays.fill(reportedNanos, Sightings.NEVER);
     }
 
@@ -110,9 +114,10 @@ public final class OutageReporter {
 
     private void reportNearTimeout(long nowNanos, List<Output> effects) {
         if (HostSet.contains(near, self) && isNew(nowNanos, HostSet.of(self))) {
-            String sentence = "The statefile did not answer this host for more than half of the "
-                    + seconds(timings.statefileTimeoutNanos())
-                    + " after which the host is lost. Check the storage and the path to it.";
+            boolean hasGrace = pool.mode() == PoolConfig.Mode.STRICT;
+            String sentence = "The statefile did not answer this host for more than " + seconds(timings.statefileTimeoutNanos() / 2)
+                    + ". A host that alone lacks it for " + seconds(hasGrace ? timings.storageGraceNanos() : timings.statefileTimeoutNanos())
+                    + " can be reset. Check the storage and the path to it.";
             add(effects, new PoolNews.LimitNear(self, true, sentence));
         }
         long peers = HostSet.without(near, self);
@@ -147,18 +152,8 @@ public final class OutageReporter {
     }
 
     private String diskLost() {
-        String lost =
-                "The whole pool has lost the statefile. VMs keep running, and nothing is started or moved until it is"
-                        + " back.";
-        long outside = pool.countedHosts() & ~quorum.currentLiveset() & ~quorum.keptOut();
-        if (outside == 0) {
-            return lost;
-        }
-        boolean waits = HostSet.isSubset(outside, quorum.leftBehind());
-        long limitNanos = waits ? timings.diskOutageNanos() : timings.statefileWatchdogTimeoutNanos();
-        return lost + " After " + seconds(limitNanos) + " without it the hosts reset themselves, because "
-                + pool.host(HostSet.lowest(outside)).name()
-                + " is down and could form the pool alone.";
+        return "The whole pool has lost the statefile. " + Objects.requireNonNullElse(link.outageWarning(),
+                "VMs keep running, and nothing is started or moved until it is back.");
     }
 
     private static String seconds(long nanos) {

@@ -54,16 +54,16 @@ class HeardByPeersTest {
     @Test
     void shouldCountForAMajorityFromWhenMoreThanHalfOfThePoolHadHeardIt() {
         heard.onVouch(10_000 * MILLI, age(1, 300, false));
-        assertEquals(9_700 * MILLI, heard.byMajorityNanos(HostSet.firstHosts(2)));
-        assertEquals(9_700 * MILLI, heard.byMajorityNanos(HostSet.firstHosts(3)), "two of three");
-        assertTrue(heard.byMajorityNanos(HostSet.firstHosts(4)) < 0, "two of four are only half");
+        assertEquals(9_700 * MILLI, heard.byMajorityNanos(HostSet.firstHosts(2), ~HostSet.EMPTY));
+        assertEquals(9_700 * MILLI, heard.byMajorityNanos(HostSet.firstHosts(3), ~HostSet.EMPTY), "two of three");
+        assertTrue(heard.byMajorityNanos(HostSet.firstHosts(4), ~HostSet.EMPTY) < 0, "two of four are only half");
         heard.onVouch(10_000 * MILLI, age(3, 1_500, false));
-        assertEquals(8_500 * MILLI, heard.byMajorityNanos(HostSet.firstHosts(4)));
-        assertEquals(8_500 * MILLI, heard.byMajorityNanos(HostSet.firstHosts(5)));
+        assertEquals(8_500 * MILLI, heard.byMajorityNanos(HostSet.firstHosts(4), ~HostSet.EMPTY));
+        assertEquals(8_500 * MILLI, heard.byMajorityNanos(HostSet.firstHosts(5), ~HostSet.EMPTY));
         heard.onVouch(10_000 * MILLI, age(2, 500, false));
-        assertEquals(9_500 * MILLI, heard.byMajorityNanos(HostSet.firstHosts(5)), "the third of five");
+        assertEquals(9_500 * MILLI, heard.byMajorityNanos(HostSet.firstHosts(5), ~HostSet.EMPTY), "the third of five");
         heard.onVouch(10_100 * MILLI, age(2, -1, false));
-        assertEquals(9_500 * MILLI, heard.byMajorityNanos(HostSet.firstHosts(5)));
+        assertEquals(9_500 * MILLI, heard.byMajorityNanos(HostSet.firstHosts(5), ~HostSet.EMPTY));
     }
 
     @Test
@@ -105,7 +105,7 @@ class HeardByPeersTest {
     void shouldCountForAMajorityFromWhenItSentWhatThePeersHeard() {
         heard.onBeat(10 * SECOND, 1, true);
         heard.onVouch(30 * SECOND, echo(1, BOOT, 1));
-        assertEquals(10 * SECOND, heard.byMajorityNanos(HostSet.firstHosts(3)));
+        assertEquals(10 * SECOND, heard.byMajorityNanos(HostSet.firstHosts(3), ~HostSet.EMPTY));
     }
 
     @Test

@@ -377,7 +377,11 @@ public final class OwnManifest {
         return inMemory;
     }
 
-    /** Writes the manifest if it has changed. */
+    public void rewrite() {
+version++;
+}
+
+/** Writes the manifest if it has changed. */
     public void pump(long nowNanos, RecoveryActions actions) {
         if (armedMayLand && armStamp != 0 && watchdogTimeoutMillis == 0 && hasPoolVms() && !toldMayLand) {
             toldMayLand = true;

@@ -95,6 +95,20 @@ public enum Verb {
     HANG_ALL_STORAGE(Shape.TIME),
     /** {@code fail-all-storage for 10}: like fail-storage, but for every host. */
     FAIL_ALL_STORAGE(Shape.TIME),
+    /** {@code unmount 110 for 10}: the handles of these hosts go stale for good, and no disk can be opened meanwhile. */
+    UNMOUNT(Shape.SET_TIME),
+    /** {@code hang-handle h1 for 700}: the host's open handles hang beyond their deadline, but new ones work. */
+    HANG_HANDLE(Shape.HOST_TIME),
+    /** {@code mount-replica 110 for 10}: the handles go stale, and the name leads to a copy from that moment. */
+    MOUNT_REPLICA(Shape.SET_TIME),
+    /** {@code mount-follower 110 for 10}: like mount-replica, but the copy also gets the writes to the original. */
+    MOUNT_FOLLOWER(Shape.SET_TIME),
+    /** {@code mount-snapshot 110 for 10}: like mount-replica, but the handles work for three more cycles. */
+    MOUNT_SNAPSHOT(Shape.SET_TIME),
+    /** {@code fail-regions 110 for 10}: these hosts can write the sections, but no region. */
+    FAIL_REGIONS(Shape.SET_TIME),
+    /** {@code late-goodbye h1 for 100}: the first write of the host's goodbye fails, and lands when this fault ends. */
+    LATE_GOODBYE(Shape.HOST_TIME),
     /** {@code tear-writes h1 for 10}: writes land only partly, and return errors. */
     TEAR_WRITES(Shape.HOST_TIME),
     /** {@code delay-writes h1 for 10}: writes return errors, but still land later. */

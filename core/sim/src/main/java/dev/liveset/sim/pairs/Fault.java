@@ -23,7 +23,9 @@ enum Fault implements Happening {
     SLOW_PATH(Target.EACH_HOST, Cost.HOST, 120),
     /** The host's card loses nine packets in ten. */
     LOSSY_CARD(Target.EACH_HOST, Cost.HOST, 120),
-    /** The process is killed, and the service manager starts another. */
+    /** The host can write its section, but no region. */
+REGION_WRITES(Target.EACH_HOST, Cost.HOST, 120),
+/** The process is killed, and the service manager starts another. */
     DAEMON_CRASH(Target.EACH_HOST, Cost.HOST, 0),
     DAEMON_HANG(Target.ONE_HOST, Cost.HOST, 0),
     /** The process pauses for nearly its pause budget. */
@@ -35,8 +37,14 @@ enum Fault implements Happening {
     PACKET_LOSS(Target.POOL, Cost.NOTHING, 30),
     STORAGE_STALL(Target.POOL, Cost.DELAY, 20),
     STORAGE_OUTAGE(Target.POOL, Cost.DELAY, 120),
-    /** A storage outage when every host has been up for longer than an abandoned write can be on its way. */
+    /** A storage outage just after every host has rebooted, while a write from before may be on its way. */
+    EARLY_OUTAGE(Target.POOL, Cost.DELAY, 120),
+    /** The same, when no such write can land any more. */
     LATE_OUTAGE(Target.POOL, Cost.DELAY, 120),
+    /** An outage that reaches the last host later than the grace period allows. */
+    SPREADING_OUTAGE(Target.POOL, Cost.DELAY, 120),
+    /** An outage after which every host must open the statefile again. */
+    REMOUNT(Target.POOL, Cost.DELAY, 20),
     /** Each I/O takes a third of the statefile's timeout. */
     SLOW_STORAGE(Target.POOL, Cost.DELAY, 120),
     /** Every link loses its carrier. */
@@ -136,7 +144,10 @@ enum Fault implements Happening {
             }
             case PACKET_LOSS -> lasting(change -> pool.network().loseMore(change * LOSS_PERCENT / 100.0));
             case STORAGE_STALL -> lasting(pool, host, Verb.HANG_ALL_STORAGE);
-            case STORAGE_OUTAGE, LATE_OUTAGE -> lasting(pool, host, Verb.FAIL_ALL_STORAGE);
+            case REGION_WRITES -> lasting(host.storage()::failRegions);
+            case REMOUNT -> lasting(change -> pool.hosts().forEach(each -> each.storage().mount().unmount(change)));
+            case SPREADING_OUTAGE -> spread(pool, Math.min(timings.storageGraceNanos() * 5 / 4, seconds * Pace.SECOND / 2));
+            case STORAGE_OUTAGE, EARLY_OUTAGE, LATE_OUTAGE -> lasting(pool, host, Verb.FAIL_ALL_STORAGE);
             case SWITCH_DOWN -> lasting(pool, host, Verb.CUT_ALL_LINKS);
             case SWITCH_HANG -> lasting(pool, host, Verb.MUTE_SWITCH);
             case SHARED_SWITCH_DOWN -> lasting(pool, host, Verb.CUT_ALL_LINKS, Verb.HANG_ALL_STORAGE);
@@ -148,6 +159,13 @@ enum Fault implements Happening {
     private static Runnable slow(List<SimHost> hosts, Timings timings) {
         long nanos = timings.statefileTimeoutNanos() / 3;
         return lasting(change -> hosts.forEach(host -> host.storage().addLatency(change * nanos)));
+    }
+
+    private static Runnable spread(SimPool pool, long nanos) {
+        for (SimHost host : pool.hosts()) {
+            pool.queue().after(nanos * host.index() / (pool.hosts().size() - 1), () -> host.storage().hang(1));
+        }
+        return () -> pool.hosts().forEach(host -> host.storage().hang(-1));
     }
 
     private static Runnable once(Runnable fault) {

@@ -53,10 +53,16 @@ public final class PairRun {
     }
 
     public static Outcome play(Pair pair, SimPool pool, Stack stack) {
+        if (pair.has(Fault.EARLY_OUTAGE) || pair.has(Fault.LATE_OUTAGE)) {
+            // A host's first agent has no predecessor whose writes could land late.
+            pool.hosts().forEach(host -> host.die("power"));
+            pool.runUntil(pool.queue().now() + pool.config().timings().bootJoinTimeoutNanos());
+        }
         return new PairRun(pair, pool, stack).play();
     }
 
     private Outcome play() {
+        
         pool.showTo(Stream.concat(pool.checkers().stream(), Stream.of(judge, accounts))
                 .toList());
         try {
@@ -73,6 +79,8 @@ public final class PairRun {
         }
         return new Outcome(pair, judge.harms(), judge.resets(), isCarriedOut(), judge.longestDownNanos());
     }
+
+    
 
     /** If both halves need the same host in some state, the first has its way. Returns whether all went well. */
     private boolean enterStates() {

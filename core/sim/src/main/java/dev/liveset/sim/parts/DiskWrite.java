@@ -1,6 +1,7 @@
 package dev.liveset.sim.parts;
 
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 
 /** A write that has not reached the disk yet. */
 public final class DiskWrite {
@@ -24,7 +25,13 @@ public final class DiskWrite {
         return bytes.length;
     }
 
-    public void land(SimDisk disk) {
+    public long checksum() {
+CRC32C crc = new CRC32C();
+crc.update(bytes);
+return crc.getValue();
+}
+
+public void land(SimDisk disk) {
         disk.land(offset, bytes, bytes.length);
     }
 

@@ -21,6 +21,7 @@ public final class SimDisk {
     private final List<Long> dead = new ArrayList<>();
 
     private final List<String> lost = new ArrayList<>();
+private final List<SimDisk> followers = new ArrayList<>();
 
     public SimDisk(long sizeBytes) {
         bytes = new byte[Math.toIntExact(sizeBytes)];
@@ -89,6 +90,20 @@ public final class SimDisk {
         bytes[(int) offset] ^= (byte) (1 << bit);
     }
 
+    /** Returns another disk with this content. One that follows gets every further write too, until it is dropped. */
+    public SimDisk replicate(boolean follows) {
+        SimDisk copy = new SimDisk(0);
+        copy.bytes = image();
+        if (follows) {
+            followers.add(copy);
+        }
+        return copy;
+    }
+
+    public void drop(SimDisk copy) {
+        followers.remove(copy);
+    }
+
     /** Returns a copy of the whole disk. */
     public byte[] image() {
         return bytes.clone();
@@ -106,6 +121,11 @@ public final class SimDisk {
     /** Applies the first {@code length} bytes of a write. */
     public void land(long offset, byte[] written, int length) {
         System.arraycopy(written, 0, bytes, (int) offset, length);
+        for (int i = 0; i < followers.size(); i++) {
+            if (followers.get(i).holds(offset, length)) {
+                followers.get(i).land(offset, written, length);
+            }
+        }
         if (!bad.isEmpty()) {
             bad.removeIf(block -> offset <= block && block + BLOCK_BYTES <= offset + length);
         }

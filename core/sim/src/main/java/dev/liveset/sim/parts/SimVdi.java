@@ -1,5 +1,7 @@
 package dev.liveset.sim.parts;
 
+import dev.liveset.HostSet;
+import java.util.function.Predicate;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,6 +22,8 @@ public final class SimVdi implements StatefileVdi {
 
     private static final int MOST_SPARE = 4;
 
+private static final long END_OF_SECTIONS = BitRot.sectionOffset(HostSet.MAX_HOSTS);
+
     private final ArrayDeque<byte[]> spare = new ArrayDeque<>(MOST_SPARE);
     private final List<DiskWrite> collected = new ArrayList<>();
     /** Whether bad blocks affect this access. They do not affect the simulator's own inspection of the disk. */
@@ -31,6 +35,12 @@ public final class SimVdi implements StatefileVdi {
 
     private boolean failed;
     private int accesses;
+
+/** The name by which this operation has written to a copy, or null. */
+private String copyWritten;
+
+    /** Whether the name may still lead to a copy; null if this access never gets one. */
+    private Predicate<SimMount.Copy> keepsCopy;
 
     /** Creates a host's access, which goes through the given link. */
     public SimVdi(SimDisk disk, StorageLink link) {
@@ -48,6 +58,11 @@ public final class SimVdi implements StatefileVdi {
         this.meetsBadBlocks = meetsBadBlocks;
     }
 
+    /** Lets names lead to the mount's copy, for as long as the condition holds. */
+    public void meetCopies(Predicate<SimMount.Copy> condition) {
+        keepsCopy = condition;
+    }
+
     /** Sets whether this operation's reads return the link's stale image. */
     public void showStale(boolean stale) {
         showsStale = stale;
@@ -60,6 +75,7 @@ public final class SimVdi implements StatefileVdi {
         writesUntilGivenUp = -1;
         failed = false;
         accesses = 0;
+copyWritten = null;
     }
 
     /** Returns the number of reads and writes in this operation. */
@@ -72,7 +88,11 @@ public final class SimVdi implements StatefileVdi {
         writesUntilGivenUp = number;
     }
 
-    /** Whether the last write of this operation returned an error. */
+    public boolean hasWrittenToCopyOf(String name) {
+return name.equals(copyWritten);
+}
+
+/** Whether the last write of this operation returned an error. */
     public boolean hasFailed() {
         return failed;
     }
@@ -84,7 +104,7 @@ public final class SimVdi implements StatefileVdi {
 
     /** Opens another disk on the same link. It is a range of the same storage, and its name encodes its offset. */
     public StatefileVdi open(String name) {
-        return new Part(this, name, name.isEmpty() ? 0 : Long.parseLong(name));
+        return new Handle(name);
     }
 
     /** A lost disk fails every access, and a stack trace would cost more than the rest of the cycle. */
@@ -100,29 +120,64 @@ public final class SimVdi implements StatefileVdi {
         }
     }
 
-    private record Part(SimVdi whole, String name, long begin) implements StatefileVdi {
+    private final class Handle implements StatefileVdi {
+        private final String name;
+        private final long begin;
+        private final int generation = link.mount().generation();
+
+        Handle(String name) {
+            this.name = name;
+            begin = name.isEmpty() ? 0 : Long.parseLong(name);
+        }
+
         @Override
         public long sizeBytes() {
-            return Math.max(0, whole.sizeBytes() - begin);
+            return Math.max(0, SimVdi.this.sizeBytes() - begin);
         }
 
         @Override
         public void read(long offset, ByteBuffer into) throws IOException {
-            requireThere();
-            whole.read(begin + offset, into);
+            SimDisk copy = reach(offset, into);
+            if (copy == null) {
+                SimVdi.this.read(begin + offset, into);
+            } else {
+                mayFail("read");
+                copy.read(begin + offset, into);
+            }
         }
 
+        /** To the checkers, a write to a copy has not happened. */
         @Override
         public void write(long offset, ByteBuffer from) throws IOException {
-            whole.failed = true; // cleared if the write completes
-            requireThere();
-            whole.write(begin + offset, from);
+            failed = true; // cleared if the write completes
+            SimDisk copy = reach(offset, from);
+            if (link.failsRegions() && offset >= END_OF_SECTIONS) {
+                throw new Fault("simulated write error in a region");
+            } else if (copy == null) {
+                SimVdi.this.write(begin + offset, from);
+            } else {
+                mayFail("write");
+                byte[] bytes = new byte[from.remaining()];
+                from.get(bytes);
+                copy.land(begin + offset, bytes, bytes.length);
+copyWritten = name;
+                failed = false;
+            }
         }
 
-        private void requireThere() throws IOException {
-            if (whole.meetsBadBlocks && whole.disk.isLost(name)) {
-                throw new Fault("simulated loss of the disk");
+        /** Returns the copy that this handle leads to, or null for the original. Throws if it leads nowhere. */
+        private SimDisk reach(long offset, ByteBuffer buffer) throws IOException {
+            SimMount mount = link.mount();
+            SimMount.Copy copy = keepsCopy == null ? null : mount.copy();
+            if (copy != null && !keepsCopy.test(copy)) {
+                mount.leadTo(null);
             }
+            if (meetsBadBlocks && disk.isLost(name)) {
+                throw new Fault("simulated loss of the disk");
+            } else if (generation != mount.generation() || !mount.isMounted() || copy != null && !mount.isNoticed()) {
+                throw new Fault("simulated stale handle");
+            }
+            return copy != null && copy.name().equals(name) && copy.disk().holds(begin + offset, buffer.remaining()) ? copy.disk() : null;
         }
 
         @Override

@@ -10,6 +10,10 @@ import java.util.TreeSet;
  */
 public final class StorageLink {
     private final List<Runnable> parked = new ArrayList<>();
+    private final SimMount mount = new SimMount();
+    private final List<Runnable> goodbyes = new ArrayList<>();
+    private int goodbyeDelays;
+    private int regionFailures;
     private long readStallNanos;
     private boolean wasTruncated;
     private long writeStallNanos;
@@ -32,6 +36,40 @@ public final class StorageLink {
     /** The blocks that are unreadable through this link, with one entry per active fault. */
     private final List<Long> blind = new ArrayList<>();
 
+    public SimMount mount() {
+        return mount;
+    }
+
+    /** Starts ({@code +1}) or ends ({@code -1}) a fault in which only the sections can be written. */
+    public void failRegions(int change) {
+        regionFailures += change;
+    }
+
+    boolean failsRegions() {
+        return regionFailures > 0;
+    }
+
+    /** Starts ({@code +1}) a fault in which the write of one goodbye fails, or ends it ({@code -1}), so that it lands. */
+    public void delayGoodbye(int change) {
+        goodbyeDelays += change;
+        while (change < 0 && !goodbyes.isEmpty()) {
+            goodbyes.remove(0).run();
+        }
+    }
+
+    public boolean delaysGoodbye() {
+        return goodbyeDelays > 0 && goodbyes.isEmpty();
+    }
+
+    public void holdGoodbye(Runnable landing) {
+        goodbyes.add(landing);
+    }
+
+    /** Returns the least time that is added to each I/O. */
+    public long leastLatencyNanos() {
+        return latencyNanos;
+    }
+
     public boolean hangs() {
         return hangs > 0;
     }
@@ -45,8 +83,7 @@ public final class StorageLink {
     }
 
     public boolean works() {
-        return hangs == 0 && failures == 0 && tears == 0 && delays == 0 && loses == 0 && stale == 0 && ends.isEmpty();
-    }
+        return hangs == 0 && failures == 0 && tears == 0 && delays == 0 && loses == 0 && stale == 0 && ends.isEmpty() && mount.isHealthy(); }
 
     /** Whether writes land only partly and return errors. */
     public boolean tears() {

@@ -25,10 +25,12 @@ public final class TransientFaults {
 
     private final SimPool pool;
     private final SimNetwork network;
+private final MountedCopies copies;
 
     public TransientFaults(SimPool pool) {
         this.pool = pool;
         this.network = pool.network();
+this.copies = new MountedCopies(pool);
     }
 
     public void change(SimAction action, int change) {
@@ -98,6 +100,11 @@ public final class TransientFaults {
                 links(action).forEach(link -> link.addRandomLatency(MILLI * change * action.number()));
             case HANG_ALL_STORAGE -> pool.hosts().forEach(host -> host.storage().hang(change));
             case FAIL_ALL_STORAGE -> pool.hosts().forEach(host -> host.storage().fail(change));
+            case UNMOUNT -> links(action).forEach(link -> link.mount().unmount(change));
+            case HANG_HANDLE -> host(action).storage().mount().hold(change);
+            case MOUNT_REPLICA, MOUNT_FOLLOWER, MOUNT_SNAPSHOT -> copies.change(action, change);
+            case FAIL_REGIONS -> links(action).forEach(link -> link.failRegions(change));
+            case LATE_GOODBYE -> host(action).storage().delayGoodbye(change);
             case TEAR_WRITES -> host(action).storage().tear(change);
             case DELAY_WRITES -> host(action).storage().delay(change);
             case LOSE_WRITES -> host(action).storage().lose(change);

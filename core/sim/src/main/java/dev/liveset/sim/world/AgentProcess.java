@@ -1,5 +1,6 @@
 package dev.liveset.sim.world;
 
+import dev.liveset.HostSet;
 import dev.liveset.Timings;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Command;
@@ -33,6 +34,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * One host's process, built from the same parts as a real one. The simulation shows the host's actions to the checkers.
@@ -70,6 +72,9 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
     private FencingPolicy policy;
     private HostAgent agent;
     private VirtualHost.Agent watched;
+
+/** The liveset that the agent resumes, until its first step. */
+private long resumedLiveset;
     /** The effects of the agent's last step. */
     private List<Effect> wanted = List.of();
 
@@ -97,7 +102,7 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
         pool = host.pool();
         random = pool.random().split();
         channel = new SimChannel(pool.network(), host.index(), this::wakeup);
-        statefile = new SimStatefile(host);
+        statefile = new SimStatefile(host, this::members);
         ofLastRelease = host.givenConfig().isLastRelease();
         host.files().forget(ofLastRelease);
         life = new ProcessState(host, "agent", this::take);
@@ -109,6 +114,11 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
 
     boolean isOnline() {
         return agent != null && agent.status().online();
+    }
+
+    private long members() {
+        long liveset = agent == null ? HostSet.EMPTY : resumedLiveset | agent.status().liveset();
+        return HostSet.contains(liveset, host.index()) ? liveset : HostSet.EMPTY;
     }
 
     /** Whether the agent has ended without leaving the pool, so that another can take over. */
@@ -410,6 +420,16 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
     }
 
     @Override
+    public ObjLongConsumer<Runnable> diskCalls() {
+        return statefile.threads().newThread();
+    }
+
+    @Override
+    public Object mounts() {
+        return host.storage().mount().generation();
+    }
+
+    @Override
     public void repeat(String name, long pauseMillis, BooleanSupplier task) {
         Runnable once = () -> {
             if (task.getAsBoolean()) {
@@ -457,7 +477,8 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
         agent = made;
         watched = pool.births().onLooker().watch(agent, config, settings);
         if (config.goesOn() != null) {
-            pool.tally().count("agents that went on");
+            resumedLiveset = config.goesOn().said.currentLiveset;
+pool.tally().count("agents that went on");
             pool.log().add(host.index(), () -> "goes on with the life of its former agent");
         }
         host.livesBy(config.pool());
@@ -471,7 +492,8 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
             host.heard(packet.message().hostIndex);
         } else if (event instanceof Event.CommandGiven given) {
             host.disarmState().onCommand(given);
-        }
+        } else if (event instanceof Event.StatefileReadFailed) { host.storage().mount().onReadFailed(); }
+resumedLiveset = HostSet.EMPTY;
         if (ofLastRelease) {
             LastRelease.forget(event);
         }

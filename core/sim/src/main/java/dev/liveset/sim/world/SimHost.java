@@ -538,6 +538,7 @@ public final class SimHost {
         disarmState.boot();
         boots.boot(random);
         files.boot();
+storage.mount().leadTo(null);
         pool.reports().hostBoots(index);
         persists = false;
         clock.boot();

@@ -1,5 +1,9 @@
 package dev.liveset.sim.world;
 
+import dev.liveset.sim.parts.BitRot;
+import dev.liveset.sim.parts.SimMount;
+import java.util.ArrayDeque;
+import java.util.function.LongSupplier;
 import dev.liveset.StatefilePlace;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Manifest;
@@ -23,6 +27,8 @@ import java.util.List;
  */
 public final class SimStatefile {
     private static final long BUSY_NANOS = 100_000;
+private static final long PAUSED_LOOK_NANOS = 100_000_000;
+private static final int KEPT_SECTIONS = 32;
 
     /** The share of reads that are stale while a cache on the path holds old content. */
     private static final double STALE = 0.7;
@@ -34,11 +40,22 @@ public final class SimStatefile {
     private final StorageLink link;
     private final SimDisk disk;
     private final SimVdi vdi;
+    private final SimDiskThreads threads;
     private Operation current;
+
+    /** The last operation that has missed its deadline, or null. */
+    private Operation overdue;
+
+    /** Checksums of the latest writes of the section that have succeeded on the original, the newest last. */
+    private final ArrayDeque<Long> sections = new ArrayDeque<>();
+
+    /** The last copy in which this host could tell that its section is outdated, or null. */
+    private SimMount.Copy outdated;
     /** The request that the agent is waiting for, or null. */
     private Effect asked;
 
-    SimStatefile(SimHost host) {
+    /** @param liveset returns the liveset of the agent, which is empty unless it is a member */
+SimStatefile(SimHost host, LongSupplier liveset) {
         this.host = host;
         this.queue = host.pool().queue();
         this.random = host.pool().random().split();
@@ -46,6 +63,39 @@ public final class SimStatefile {
         this.link = host.storage();
         this.disk = host.pool().disk();
         this.vdi = new SimVdi(disk, link);
+        threads = new SimDiskThreads(host, vdi, this::landHeld);
+        // A copy that all members could rightly take, while the original stays writable, is outside the fault model.
+        vdi.meetCopies(copy -> (liveset.getAsLong() & ~copy.hosts()) != 0 || liveset.getAsLong() != 0 && isOutdated(copy));
+    }
+
+    private boolean isOutdated(SimMount.Copy copy) {
+        if (!copy.equals(outdated) && copy.isSnapshot()) {
+            long offset = StatefileSwap.begin(copy.name()) + BitRot.sectionOffset(host.index());
+            boolean isThere = copy.disk().holds(offset, StatefileVdi.ALIGNMENT_BYTES);
+            long shown = isThere ? new DiskWrite(offset, copy.disk().image((int) offset, StatefileVdi.ALIGNMENT_BYTES)).checksum() : -1;
+            outdated = sections.contains(shown) && sections.getLast() != shown ? copy : null;
+        }
+        return copy.equals(outdated);
+    }
+
+    private void onSectionWritten(long checksum) {
+        sections.add(checksum);
+        if (sections.size() > KEPT_SECTIONS) {
+            sections.remove();
+        }
+    }
+
+    SimDiskThreads threads() {
+        return threads;
+    }
+
+    /** The ten minutes of an agent that has ended count from its end, so its held write never lands. */
+    private void landHeld(DiskWrite write) {
+        if (host.isServedBy(this)) {
+            host.pool().tally().count("writes late through an old handle");
+            host.pool().log().add(host.index(), () -> "given up and yet on the disk: write through an old handle");
+            write.land(disk);
+        }
     }
 
     StatefileVdi open(String name) {
@@ -97,6 +147,7 @@ public final class SimStatefile {
         if (current != null && machineToo) {
             current.abandon();
         }
+if (overdue != null && machineToo) { overdue.abandon(); }
     }
 
     /** One access, as a series of timed steps. Each step waits while the link hangs or the process is paused. */
@@ -107,6 +158,11 @@ public final class SimStatefile {
         private final List<Runnable> steps = new ArrayList<>();
         private int next;
         private boolean abandoned;
+
+/** Whether its calls fail at once, behind one that hangs. */
+private final boolean isRefused = threads.isStuck();
+
+
         /** The latency of the further I/Os that the last step turned out to need. */
         long furtherNanos;
 
@@ -124,12 +180,37 @@ public final class SimStatefile {
 
         /** Spreads the steps over the duration of the operation, which has at least this many I/Os. */
         final void go(int ios) {
-            long most = settings.diskLatency().toNanos() * (link.slow() ? StorageLink.SLOWDOWN : 1);
+            if (isRefused) { queue.after(BUSY_NANOS, () -> proceed(0)); return; }
+long most = settings.diskLatency().toNanos() * (link.slow() ? StorageLink.SLOWDOWN : 1);
             long usual = link.slowest() ? most : random.between(most / 50, most);
             long share = (usual + link.latencyNanos(ios, random)) / steps.size();
             long stall = link.takeStall(writes());
-            queue.after(share + stall, () -> proceed(share));
+            queue.after(share + stall + furtherNanos, () -> proceed(share));
+            if (share * steps.size() / Math.max(1, ios) + stall > threads.deadlineNanos()) {
+                queue.after(threads.deadlineNanos(), this::missDeadline);
+            }
         }
+
+        /** Fails the access. The I/O in progress goes on, and returns with the next step. */
+        private void missDeadline() {
+            if (current != this || !host.isServedBy(SimStatefile.this)) {
+                return;
+            } else if (host.standsStill()) {
+                queue.after(PAUSED_LOOK_NANOS, this::missDeadline);
+                return;
+            }
+            host.pool().tally().count("disk calls overdue");
+            Runnable returns = threads.miss(access::carryOut);
+            steps.subList(next, steps.size()).clear();
+            step(() -> {
+                onOverdueReturn();
+                returns.run();
+            });
+            overdue = this;
+            done();
+        }
+
+        void onOverdueReturn() {}
 
         /** Returns whether the operation changes the disk. */
         boolean writes() {
@@ -141,7 +222,15 @@ public final class SimStatefile {
                 return;
             }
             boolean last = next == steps.size() - 1;
-            if (link.hangs() || host.clock().isSuspended() || host.standsStill() && next > 0 && !last) {
+            if (link.hangs() && !isRefused && threads.deadlineNanos() != Long.MAX_VALUE) {
+                int hanging = next;
+                queue.after(threads.deadlineNanos(), () -> {
+                    if (next == hanging) {
+                        missDeadline();
+                    }
+                });
+            }
+            if (link.hangs() && !isRefused || host.clock().isSuspended() || host.standsStill() && next > 0 && !last) {
                 link.park(() -> proceed(share));
                 return;
             }
@@ -171,9 +260,12 @@ public final class SimStatefile {
             vdi.showStale(link.staleImage() != null && random.chance(STALE));
             vdi.begin(fails ? link.fails() ? 0 : random.below(3) : -1);
             if (link.tears() || link.delays()) {
-                vdi.giveUpWrite(random.below(mostWrites()));
-            }
-            access.carryOut();
+                vdi.giveUpWrite(random.below(mostWrites())); } else if (isDelayedGoodbye()) { vdi.giveUpWrite(0); }
+            furtherNanos = threads.carryOut(access::carryOut);
+        }
+
+        final boolean isDelayedGoodbye() {
+            return link.delaysGoodbye() && effect instanceof Effect.WriteSection write && write.section.excluded && !write.section.starting && write.section.watchdogTimeoutMillis == 0;
         }
 
         private int mostWrites() {
@@ -192,7 +284,7 @@ public final class SimStatefile {
             step(() -> {
                 if (host.isServedBy(SimStatefile.this)) {
                     attempt();
-                    furtherNanos = link.latencyNanos(vdi.accesses() - 1, random);
+                    furtherNanos += link.latencyNanos(vdi.accesses() - 1, random);
                     if (!link.fails() && !link.loses()) { // A host that replaces a lost statefile writes here.
                         vdi.collected().forEach(write -> write.land(disk));
                     }
@@ -222,6 +314,9 @@ public final class SimStatefile {
             attempt();
             List<DiskWrite> writes = vdi.collected();
             ok = !vdi.hasFailed();
+if (effect != null && vdi.hasWrittenToCopyOf(host.config().edition().statefile().disk())) {
+host.pool().claims().violated("OneDisk", host.name() + " uses a copy that is outdated, or that another member lacks");
+}
             noteRegion(writes);
             if (ok && link.loses() && !writes.isEmpty()) {
                 host.pool().tally().count("writes lost");
@@ -230,7 +325,9 @@ public final class SimStatefile {
                 notLanded.addAll(writes);
             }
             int landing = ok ? notLanded.size() : Math.max(0, notLanded.size() - 1);
-            for (int i = 0; i < landing; i++) {
+            boolean isSection = ok && landing > 0 && effect instanceof Effect.WriteSection;
+long checksum = isSection ? notLanded.get(0).checksum() : 0;
+for (int i = 0; i < landing; i++) {
                 step(() -> {
                     DiskWrite write = notLanded.remove(0);
                     write.land(disk);
@@ -242,7 +339,8 @@ public final class SimStatefile {
                 });
             }
             step(() -> {
-                landLate();
+                if (isSection) { onSectionWritten(checksum); }
+landLate();
                 done();
             });
             go(vdi.accesses());
@@ -296,17 +394,31 @@ public final class SimStatefile {
             landLate();
         }
 
+        @Override
+        void onOverdueReturn() {
+            if (!notLanded.isEmpty()) {
+                lateLanding(notLanded.get(0), false).run();
+            }
+            notLanded.clear();
+        }
+
         /** An abandoned write may land now, later or never, whole or in part. Only one write was in flight. */
         private void landLate() {
             boolean meant = link.tears() || link.delays();
-            if (!notLanded.isEmpty() && (meant || random.chance(settings.lateWrite()))) {
+            if (!notLanded.isEmpty() && isDelayedGoodbye()) { link.holdGoodbye(lateLanding(notLanded.get(0), false)); } else if (!notLanded.isEmpty() && (meant || random.chance(settings.lateWrite()))) {
                 DiskWrite write = notLanded.get(0);
                 boolean torn = meant ? !link.delays() : random.chance(0.3);
                 long delay = random.chance(0.5)
                         ? 0
                         : random.between(0, settings.lateWriteDelay().toNanos());
-                link.late(1);
-                queue.after(delay, () -> {
+                queue.after(delay, lateLanding(write, torn));
+            }
+            notLanded.clear();
+        }
+
+        private Runnable lateLanding(DiskWrite write, boolean torn) {
+            link.late(1);
+            return () -> {
                     link.late(-1);
                     boolean alive = host.isServedBy(SimStatefile.this);
                     host.pool()
@@ -332,10 +444,7 @@ public final class SimStatefile {
                         shown(write);
                     } else if (write.tear(disk, random)) {
                         shown(write); // The padding after the content does not count.
-                    }
-                });
-            }
-            notLanded.clear();
+} };
         }
 
         private String words() {

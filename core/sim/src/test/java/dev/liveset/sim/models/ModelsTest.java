@@ -37,7 +37,7 @@ class ModelsTest {
                 "editions",
                 "rebuild",
                 "departure",
-                "majority"
+                "majority", "disks", "forming"
             })
     void shouldExpectACounterExampleForEveryRule(String model) throws IOException {
         Matcher rules =

@@ -165,6 +165,9 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "Add slow storage, outages that go from host to host, and network cards that lose packets.")
     private boolean sickParts;
 
+    @Option(names = "--remounts", description = "Add stale handles, names that lead to a copy of the statefile, and writes that land minutes late.")
+    private boolean remounts;
+
     @Option(
             names = "--outside-scheduler",
             description = "Let a scheduler outside the pool run the VMs. It restarts one only if its host is fenced.")
@@ -337,7 +340,8 @@ public final class SimulateCommand implements Callable<Integer> {
         Simulation changed = changes ? followed.withChanges() : followed;
         Simulation faulty = guestFaults ? changed.withGuestFaults() : changed;
         Simulation sick = sickParts ? faulty.withSickParts() : faulty;
-        Simulation operated = operations ? sick.withOperations() : sick;
+        Simulation remounted = remounts ? sick.withRemounts() : sick;
+Simulation operated = operations ? remounted.withOperations() : remounted;
         return outsideScheduler ? operated.withOutsideScheduler() : operated;
     }
 
@@ -372,7 +376,7 @@ public final class SimulateCommand implements Callable<Integer> {
                 + (successors ? " --successors" : "") + (changes ? " --changes" : "")
                 + (operations ? " --operations" : "")
                 + (guestFaults ? " --guest-faults" : "")
-                + (sickParts ? " --sick-parts" : "")
+                + (sickParts ? " --sick-parts" : "") + (remounts ? " --remounts" : "")
                 + (outsideScheduler ? " --outside-scheduler" : "")
                 + (bug == PlantedBug.NONE ? "" : " --bug " + bug);
     }

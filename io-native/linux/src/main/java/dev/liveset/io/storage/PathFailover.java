@@ -76,7 +76,7 @@ record PathFailover(long seconds, boolean multipath, String settings) {
 
     /** Why these timings do not tolerate a failover. Empty if they do, or if there is no other path to wait for. */
     Optional<String> against(Timings timings) {
-        long tolerated = timings.proof().storageMargin().nanos();
+        long tolerated = timings.proof().storageStall().nanos();
         return multipath && TimeUnit.SECONDS.toNanos(seconds) > tolerated
                 ? Optional.of("path failover takes up to " + seconds + " s, but "
                         + TimeUnit.NANOSECONDS.toSeconds(tolerated) + " s are tolerated")

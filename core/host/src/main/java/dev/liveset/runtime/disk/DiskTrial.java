@@ -1,0 +1,165 @@
+package dev.liveset.runtime.disk;
+
+import java.util.Optional;
+import dev.liveset.runtime.support.HostPorts;
+import dev.liveset.statefile.SectionStatus;
+import dev.liveset.agent.Event;
+import dev.liveset.Words;
+import dev.liveset.HostSet;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.codec.StatefileStore;
+import dev.liveset.codec.PoolCodec;
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.PoolConfig;
+import java.util.function.IntUnaryOperator;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.List;
+import dev.liveset.statefile.StatefileVdi;
+import dev.liveset.IoReason;
+import java.io.IOException;
+
+/**
+ * Does the I/O for the {@link DiskAgreement}, and keeps the agent off a disk until the members have agreed on it. To the
+ * agent, the statefile then simply comes back. It runs on the statefile thread.
+ */
+public final class DiskTrial {
+    private final PoolConfig pool;
+    private final int self;
+    private final PoolKeys keys;
+    private final DiskAgreement agreement;
+    private final LongSupplier clock;
+    private final StatefileStore store;
+    private final IntUnaryOperator marks;
+    private final IntUnaryOperator echoes;
+    private final Supplier<PoolStatus> status;
+    private final HostDisks disks;
+
+    /** When the trial began. */
+    private volatile long beganNanos;
+
+    /**
+     * @param store the agent's store
+     * @param status returns null while the host has no status
+     */
+    public DiskTrial(HostPorts ports, HostDisks disks, StatefileStore store, Supplier<PoolStatus> status) {
+        this.disks = disks;
+        this.store = store;
+        this.status = status;
+        pool = ports.pool();
+        self = pool.indexOf(ports.self());
+        keys = ports.keys();
+        clock = ports.clock();
+        agreement = disks.agreement();
+        marks = store::diskMark;
+        echoes = store::diskEcho;
+    }
+
+    /** Called before the first I/O of an agent that resumes an incarnation, and so has opened the name again. */
+    public void resume(boolean hadStatefile) {
+        begin(hadStatefile ? DiskAgreement.State.PRESUMED : DiskAgreement.State.ON_TRIAL);
+    }
+
+    private void begin(DiskAgreement.State state) {
+        beganNanos = clock.getAsLong();
+        agreement.onOpened(beganNanos, state);
+        settle();
+    }
+
+    /** Called on the agent's thread, with every event. */
+    public void note(long nowNanos, Event event) {
+        if (event instanceof Event.PacketReceived packet) {
+            agreement.onHeartbeat(nowNanos, packet.message());
+        }
+    }
+
+    /** Called before the read of each cycle, which fails while the trial lasts. */
+    void beforeRead() {
+        List<ReopeningVdi> handles = disks.handles();
+        for (int i = 0; i < handles.size(); i++) {
+            ReopeningVdi handle = handles.get(i);
+            if (handle.reopen() || handle.failsToOpen() && agreement.state() == DiskAgreement.State.PRESUMED) {
+                begin(DiskAgreement.State.ON_TRIAL);
+            }
+        }
+        if (agreement.state() == DiskAgreement.State.ON_TRIAL && !handles.isEmpty()) {
+            refuse(null);
+            try {
+                exchangeMarks(disks.statefile());
+                settle();
+            } catch (IOException e) {
+                refuse(IoReason.of(e));
+            }
+        }
+    }
+
+    /** Reads through a store of its own, so that nothing on a copy reaches the agent. */
+    private void exchangeMarks(StatefileVdi disk) throws IOException {
+        try (StatefileStore reader = new StatefileStore(new PoolCodec(pool, self, keys), 0, disk)) {
+            StatefileSnapshot found = new StatefileSnapshot(pool.hostCount());
+            reader.ignoreStrangers();
+            reader.read(found, 0);
+            if (found.globalStatus == SectionStatus.WRONG_GENERATION) {
+                throw new IOException("the disk holds the statefile of another pool");
+            }
+            agreement.onRead(found, reader::diskMark, reader::diskEcho, peers());
+            boolean isShown = found.status[self] == SectionStatus.VALID
+                    && reader.diskMark(self) == agreement.mark()
+                    && reader.diskEcho(self) == agreement.echo();
+            if (!isShown && agreement.state() == DiskAgreement.State.ON_TRIAL) {
+                store.rewriteSection(disk, agreement.mark(), agreement.echo());
+            }
+        }
+    }
+
+    /** Called with each read that the agent is about to get. */
+    void afterRead(StatefileSnapshot snapshot) {
+        agreement.onRead(snapshot, marks, echoes, peers());
+        settle();
+        List<ReopeningVdi> handles = disks.handles();
+        snapshot.hasHangingWrite = false;
+        for (int i = 0; i < handles.size(); i++) {
+            snapshot.hasHangingWrite |= handles.get(i).hasHangingWrite();
+        }
+    }
+
+    private void settle() {
+        store.markSections(agreement.mark(), agreement.echo());
+        refuse(agreement.state() == DiskAgreement.State.ON_TRIAL ? whyNotYet() : null);
+    }
+
+    private void refuse(String reason) {
+        List<ReopeningVdi> handles = disks.handles();
+        for (int i = 0; i < handles.size(); i++) {
+            handles.get(i).refuse(reason);
+        }
+    }
+
+    /** A starting host may join any host that it hears. Before the first status, any host may be a member. */
+    private long peers() {
+        PoolStatus now = status.get();
+        if (now == null) {
+            return pool.countedHosts();
+        }
+        return now.proposed() | (HostSet.contains(now.liveset(), self) ? now.liveset() : now.hbdomain());
+    }
+
+    private String whyNotYet() {
+        return suspicion().orElse("it was opened again, and the other hosts have yet to confirm that they use the same disk");
+    }
+
+    /** Returns why the trial takes so long, and what to do. Any thread may call this. */
+    public Optional<String> doubt() {
+        return suspicion().map(why -> "This host does not use the statefile: " + why + ".");
+    }
+
+    private Optional<String> suspicion() {
+        long awaited = agreement.state() == DiskAgreement.State.ON_TRIAL ? agreement.awaited(peers()) : HostSet.EMPTY;
+        if (awaited == HostSet.EMPTY || clock.getAsLong() - beganNanos < pool.timings().statefileTimeoutNanos() / 2) {
+            return Optional.empty();
+        }
+        return Optional.of("it was opened again, but may be a copy, because it shows no answer from " + Words.few(pool.names(awaited))
+                + ". Give every host the same disk");
+    }
+}

@@ -1,0 +1,357 @@
+package dev.liveset.runtime.disk;
+
+import java.util.stream.Collectors;
+import dev.liveset.agent.Event;
+import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.Phase;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.runtime.support.HostPorts;
+import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.statefile.HostSection;
+import dev.liveset.codec.PoolCodec;
+import dev.liveset.codec.StatefileStore;
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileFormat;
+import dev.liveset.PoolState;
+import dev.liveset.TimingPresets;
+import dev.liveset.Generation;
+import dev.liveset.HostId;
+import dev.liveset.HostConfig;
+import dev.liveset.PoolConfig;
+import dev.liveset.statefile.StatefileVdi;
+import java.nio.ByteBuffer;
+import java.io.IOException;
+import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/** Three members whose handles go stale, and whose names for the statefile then lead to various disks. */
+public class ReopeningTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final int SECTION = StatefileVdi.ALIGNMENT_BYTES;
+    private static final PoolConfig POOL = pool("a");
+
+    private final byte[] original = format(POOL, PoolState.ACTIVE);
+    private final List<Host> hosts = List.of(new Host(0), new Host(1), new Host(2));
+    private final Host first = hosts.get(0);
+
+    /** A copy that gets every write to the original, or null. */
+    private byte[] follower;
+
+    @Test
+    void shouldUseARemountedStatefileAndLeaveNothingElseOpen() {
+        pass(3);
+        hosts.forEach(host -> host.mount(original));
+
+        assertEquals("111", pass(12));
+        assertEquals(List.of(), first.machine.tasks);
+        assertEquals(1, first.open);
+    }
+
+    @Test
+    void shouldUseItBesideMembersThatNeverLostIt() {
+        pass(3);
+        first.mount(original);
+
+        assertEquals("111", pass(8));
+    }
+
+    @Test
+    void shouldMoveToAReplicaOnlyTogether() {
+        pass(3);
+        byte[] replica = original.clone();
+        first.mount(replica);
+        hosts.get(1).mount(replica);
+        hosts.get(2).mount(original);
+        assertEquals("000", pass(30));
+        assertTrue(first.trial.doubt().orElseThrow().contains("no answer from h3."), first.failure);
+
+        hosts.get(2).mounted = replica; // Its handle to the original still works.
+        assertEquals("111", pass(10));
+    }
+
+    @Test
+    void shouldRefuseAReplicaThatShowsWhatTheOthersWrite() {
+        pass(3);
+        follower = original.clone();
+        first.mount(follower);
+
+        assertEquals("011", pass(30));
+    }
+
+    @Test
+    void shouldNotTakeAnEchoOfAnEarlierHandle() {
+        pass(3);
+        first.mount(original);
+        assertEquals("111", pass(10));
+        first.mount(original.clone());
+
+        assertEquals("011", pass(30));
+    }
+
+    @Test
+    void shouldNotWriteToASnapshot() {
+        pass(3);
+        byte[] snapshot = original.clone();
+        pass(1);
+        assertRefused(snapshot, "older copy");
+
+        hosts.forEach(host -> host.mount(original));
+        assertEquals("111", pass(10));
+    }
+
+    @Test
+    void shouldNotWriteToAnotherPoolsDiskOrABlankOrUnusedOne() {
+        pass(3);
+        for (byte[] other : List.of(format(pool("b"), PoolState.ACTIVE), new byte[original.length], format(POOL, PoolState.INIT))) {
+            assertRefused(other, "not the statefile of this pool");
+        }
+    }
+
+    private void assertRefused(byte[] disk, String why) {
+        byte[] before = disk.clone();
+        hosts.forEach(host -> host.mount(disk));
+
+        assertEquals("000", pass(10));
+        assertTrue(first.failure.startsWith("Stale file handle") && first.failure.contains(why), first.failure);
+        assertArrayEquals(before, disk);
+    }
+
+    @Test
+    void shouldReportAWriteUntilItsCallReturnsAndNotTakeItForASnapshot() {
+        pass(3);
+        first.machine.hangs = true;
+        pass(1);
+        first.machine.hangs = false;
+        assertEquals("111", pass(10));
+        assertTrue(first.snapshot.hasHangingWrite);
+
+        first.machine.hanging.forEach(Runnable::run);
+        first.mount(original);
+        assertEquals("111", pass(10));
+        assertFalse(first.snapshot.hasHangingWrite);
+    }
+
+    @Test
+    void shouldLeaveFewHungThreadsBehindAndStillNoticeANewMountAtOnce() {
+        pass(3);
+        first.machine.hangs = true;
+        assertEquals("011", pass(3600));
+        assertTrue(first.machine.hanging.size() <= 20, first.machine.hanging.size() + " calls and closes");
+
+        first.machine.hangs = false;
+        first.machine.mounts++;
+        assertEquals("111", pass(6));
+    }
+
+    @Test
+    void shouldLetANewAgentUseTheDiskAtOnceAlsoBesideADeadMember() {
+        pass(3);
+        hosts.get(2).mount(null);
+        first.resume(true);
+
+        assertEquals("110", pass(1));
+        assertEquals("110", pass(30));
+    }
+
+    @Test
+    void shouldTakeANewAgentOffADiskThatItsPeersDoNotRead() {
+        pass(3);
+        follower = original.clone();
+        first.mount(follower);
+        first.resume(true);
+
+        assertEquals("011", pass(10));
+    }
+
+    @Test
+    void shouldTryTheDiskOfANewAgentWhosePredecessorHadLostIt() {
+        pass(3);
+        first.mount(original.clone());
+        first.resume(false);
+        assertEquals("011", pass(1));
+
+        first.mount(original);
+        assertEquals("111", pass(10));
+    }
+
+    @Test
+    void shouldTryTheDiskOfANewAgentThatCouldNotOpenItAtFirst() {
+        pass(3);
+        first.mount(null);
+        first.resume(true);
+        pass(1);
+        first.mount(original.clone());
+
+        assertEquals("011", pass(1));
+    }
+
+    @Test
+    void shouldSeeAMemberOfAnOlderReleaseWrite() {
+        hosts.get(1).isOlderRelease = true;
+        hosts.get(2).isOlderRelease = true;
+        pass(3);
+        first.mount(original.clone());
+        assertEquals("011", pass(20));
+
+        first.mount(original);
+        assertEquals("111", pass(10));
+    }
+
+    /** Runs one cycle a second, and returns which hosts then have the statefile. */
+    private String pass(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            hosts.forEach(Host::cycle);
+        }
+        return hosts.stream().map(host -> host.failure == null ? "1" : "0").collect(Collectors.joining());
+    }
+
+    private final class Host {
+        final int index;
+        final InlineMachine machine = new InlineMachine();
+        final HostSection section = new HostSection();
+        byte[] mounted = original;
+        int open;
+        boolean isOlderRelease;
+        StatefileSnapshot snapshot;
+        HostDisks disks;
+        StatefileStore store;
+        DiskTrial trial;
+        String failure;
+
+        Host(int index) {
+            this.index = index;
+            section.incarnation = 1;
+            start(false);
+        }
+
+        private void start(boolean resumes) {
+            HostPorts ports = new HostPorts(POOL, POOL.idOf(index), PoolKeys.none(), machine::nanoTime, null, name -> new Handle(mounted, this), null, null, next -> {}, null);
+            disks = new HostDisks(ports, machine, resumes);
+            store = new StatefileStore(new PoolCodec(POOL, index), 1, disks.statefile());
+            store.ignoreStrangers();
+            snapshot = new StatefileSnapshot(POOL.hostCount());
+            trial = new DiskTrial(ports, disks, store, () -> amongAll(index));
+            failure = "not read yet";
+        }
+
+        void resume(boolean hadStatefile) {
+            disks.close();
+            start(true);
+            trial.resume(hadStatefile);
+        }
+
+        /** Makes the handles stale. The name then leads to this disk, or nowhere if it is null. */
+        void mount(byte[] disk) {
+            mounted = disk;
+            machine.mounts++;
+        }
+
+        void cycle() {
+            machine.nowNanos += SECOND;
+            machine.tasks.removeIf(task -> !task.getAsBoolean());
+            if (failure == null) {
+                section.longSequence = ++section.sequence;
+                disks.recognizer().onWritten(section, write());
+            }
+            try {
+                trial.beforeRead();
+                store.readInPlace(snapshot, 0);
+                if (!isOlderRelease) {
+                    trial.afterRead(snapshot);
+                }
+                failure = null;
+                HeartbeatMessage beat = new HeartbeatMessage();
+                beat.hostIndex = index;
+                hosts.forEach(host -> host.trial.note(machine.nowNanos, new Event.PacketReceived(beat)));
+            } catch (IOException e) {
+                failure = e.getMessage();
+            }
+        }
+
+        private boolean write() {
+            try {
+                store.writeSection(section);
+                return true;
+            } catch (IOException e) {
+                return false;
+            }
+        }
+    }
+
+    private final class Handle implements StatefileVdi {
+        private final byte[] bytes;
+        private final Host host;
+        private final int mount;
+
+        /** @param host null for a handle that never goes stale */
+        Handle(byte[] bytes, Host host) {
+            this.bytes = bytes;
+            this.host = host;
+            mount = host == null ? 0 : host.machine.mounts;
+            if (host != null) {
+                host.open++;
+            }
+        }
+
+        private byte[] content() throws IOException {
+            if (bytes == null || host != null && mount != host.machine.mounts) {
+                throw new IOException("Stale file handle");
+            }
+            return bytes;
+        }
+
+        @Override
+        public long sizeBytes() throws IOException {
+            return content().length;
+        }
+
+        @Override
+        public void read(long offset, ByteBuffer into) throws IOException {
+            into.put(content(), (int) offset, into.remaining());
+        }
+
+        @Override
+        public void write(long offset, ByteBuffer from) throws IOException {
+            from.get(content(), (int) offset, from.remaining());
+            if (follower != null && bytes == original) {
+                System.arraycopy(original, (int) offset, follower, (int) offset, SECTION);
+            }
+        }
+
+        @Override
+        public void close() {
+            host.open--;
+        }
+    }
+
+    private static PoolStatus amongAll(int self) {
+        long all = POOL.allHosts();
+        return new PoolStatus(self, Phase.STARTED, PoolState.ACTIVE, all, all, all, 0, 0, false, true, 0, true, 0, 0, PoolTable.EMPTY, List.of(), true);
+    }
+
+    private static PoolConfig pool(String generation) {
+        List<HostConfig> hosts = Stream.of("1", "2", "3")
+                .map(digit -> new HostConfig(new HostId(digit.repeat(32)), "h" + digit, List.of()))
+                .toList();
+        return new PoolConfig("Lab", new Generation(generation.repeat(32)), hosts, TimingPresets.balanced(), PoolConfig.Mode.STRICT);
+    }
+
+    private byte[] format(PoolConfig of, PoolState state) {
+        byte[] bytes = new byte[(int) StatefileFormat.sizeBytes(of, 10)];
+        Handle disk = new Handle(bytes, null);
+        try (StatefileStore store = new StatefileStore(new PoolCodec(of, 0), 1, disk)) {
+            StatefileFormat.format(disk, of, 10, PoolKeys.none());
+            store.writeGlobal(state, StatefileStore.KEEP_MASTER);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,57 @@
+/* Reopening the statefile (PROTOCOL.md §1): no two members ever use different disks.
+ *
+ * Disk 1 is a copy of disk 0. The storage copies any section at any time, or never, so the copy stands for a snapshot,
+ * a replica that has stopped and one that still follows. A name may lead to either disk.
+ */
+#include "common.pml"
+
+mtype = { ECHO_OF_EVERY_MEMBER, MARK_IS_ECHOED, MARK_IS_NEW, OLD_HANDLE_IS_CLOSED, DOUBT_IS_INHERITED };
+
+#define AT(d, h) ((d) * N + (h))
+#define MARKS(d) (mark[AT(d, 0)] + 5 * mark[AT(d, 1)] + (N > 2 -> 25 * mark[AT(d, N - 1)] : 0))
+
+byte mark[2 * N], echo[2 * N];       /* the sections of both disks */
+byte disk[N], before[N];             /* where each host's handle leads, and where its previous one did */
+bool uses[N] = true;
+byte ownMark[N], ownEcho[N];
+byte agreed[N];                      /* the hosts that have echoed this host's mark */
+byte lateAt = 2 * N, lateMark, lateEcho;
+
+/* ---- The rule (DiskAgreement) ---- */
+
+#define ECHOES(h) (mark[AT(disk[me], me)] == ownMark[me] && (echo[AT(disk[me], h)] == MARKS(disk[me]) || OFF(MARK_IS_ECHOED)))
+#define IS_AGREED (OFF(ECHO_OF_EVERY_MEMBER) -> (agreed[me] & ~BIT(me)) != 0 : (agreed[me] | BIT(me)) == EVERYONE)
+
+inline reopen(d) {
+    before[me] = (OFF(OLD_HANDLE_IS_CLOSED) -> disk[me] : 0);
+    disk[me] = d;
+    uses[me] = false;
+    agreed[me] = 0;
+    ownMark[me] = (OFF(MARK_IS_NEW) -> 1 : ownMark[me] + 1)
+}
+
+/* ---- The world ---- */
+
+#define SHARES(h) (!uses[h] || disk[h] == disk[me])
+
+active [N] proctype host() {
+    byte me = _pid;
+end:do
+    :: d_step { ownEcho[me] = MARKS(disk[me]);
+                for (i : 0 .. N - 1) { PUT(agreed[me], i, i != me && (IN(agreed[me], i) || ECHOES(i))) };
+                uses[me] = uses[me] || IS_AGREED;
+                agreed[me] = (uses[me] -> 0 : agreed[me]) }
+    :: d_step { mark[AT(disk[me], me)] = ownMark[me]; echo[AT(disk[me], me)] = ownEcho[me] }
+    :: d_step { uses[me] -> assert(ALL(SHARES)) }
+
+    /* A new agent whose predecessor had lost the statefile reopens it in the same way. */
+    :: d_step { FAULT(true); reopen(0) }
+    :: d_step { FAULT(true); reopen(1) }
+    :: d_step { OFF(DOUBT_IS_INHERITED) && !uses[me] -> uses[me] = true }
+    :: d_step { OFF(OLD_HANDLE_IS_CLOSED) && !uses[me] -> disk[me] = before[me]; uses[me] = true }
+
+    :: d_step { FAULT(lateAt == 2 * N); lateAt = AT(disk[me], me); lateMark = ownMark[me]; lateEcho = ownEcho[me] }
+    :: d_step { lateAt < 2 * N -> mark[lateAt] = lateMark; echo[lateAt] = lateEcho; lateAt = 2 * N; lateMark = 0; lateEcho = 0 }
+    :: d_step { mark[AT(1, me)] = mark[AT(0, me)]; echo[AT(1, me)] = echo[AT(0, me)] }
+    od
+}

@@ -1,0 +1,128 @@
+package dev.liveset.agent.watchdog;
+
+import dev.liveset.Words;
+import dev.liveset.quorum.NetworkSigns;
+import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.Timings;
+import dev.liveset.HostSet;
+import dev.liveset.quorum.roles.QuorumView;
+import dev.liveset.PoolConfig;
+import dev.liveset.agent.FateLink;
+import dev.liveset.agent.AgentConfig;
+
+/**
+ * Says beforehand which storage outage would reset the pool, and what to do. Only a host itself knows the limit of its
+ * {@link Lease}, so each member's section says whether there is one. It allocates only when the warning changes.
+ */
+public final class OutageForecast {
+    private static final long SECOND = 1_000_000_000L;
+
+    private final PoolConfig pool;
+    private final int self;
+    private final QuorumView quorum;
+    private final Arming arming;
+    private final Lease lease;
+    private final FateLink link;
+
+    /** When this host's lease last had no limit. */
+    private long unlimitedNanos;
+
+    /** The hosts whose leases have a limit. */
+    private long limited;
+
+    // The facts behind the current warning.
+    private long warnedOf;
+    private long absent;
+    private long unlisted;
+    private long limitNanos;
+    private boolean isInOutage;
+
+    /** Null if no outage would reset a host. */
+    private String warning;
+
+    public OutageForecast(AgentConfig config, QuorumView quorum, Arming arming, Lease lease) {
+        this.quorum = quorum;
+        this.arming = arming;
+        this.lease = lease;
+        pool = config.pool();
+        self = config.self();
+        link = config.fates();
+    }
+
+    /** Returns the bit for this host's section. */
+    public int sign() {
+        return HostSet.contains(limited, self) ? NetworkSigns.OUTAGE_RESETS : 0;
+    }
+
+    public void onRead(StatefileSnapshot snapshot) {
+        limited &= HostSet.of(self);
+        for (long rest = HostSet.without(quorum.currentLiveset(), self); rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            boolean says = (snapshot.section[host].networkSigns & NetworkSigns.OUTAGE_RESETS) != 0;
+            limited = snapshot.status[host].usable() && says ? HostSet.with(limited, host) : limited;
+        }
+    }
+
+    /** Brings the warning up to date, and passes it on. */
+    public void update(long nowNanos) {
+        judge(nowNanos);
+        link.warnOfOutage(warning);
+    }
+
+    private void judge(long nowNanos) {
+        boolean inOutage = quorum.sr2() || !HostSet.contains(quorum.sfdomain(), self);
+        boolean hasLimit = quorum.online() && arming.armed() && !lease.outlastsAnyOutage();
+        unlimitedNanos = hasLimit ? unlimitedNanos : nowNanos;
+        // The statefile needs a few cycles to record that a host is out.
+        boolean lasts = inOutage || nowNanos - unlimitedNanos > pool.timings().statefileTimeoutNanos() / 2;
+        limited = hasLimit && lasts ? HostSet.with(limited, self) : HostSet.without(limited, self);
+
+        long out = pool.countedHosts() & ~quorum.currentLiveset();
+        long hosts = out == HostSet.EMPTY || !quorum.online() ? HostSet.EMPTY : limited & quorum.currentLiveset();
+        if (hosts == HostSet.EMPTY) {
+            warnedOf = HostSet.EMPTY;
+            warning = null;
+            return;
+        }
+        Timings timings = pool.timings();
+        boolean isMajority = lease.isMajority(quorum.currentLiveset());
+        boolean wait = isMajority || HostSet.isSubset(out, quorum.leftBehind() | quorum.hbdomain());
+        long limit = wait ? timings.diskOutageNanos() : timings.statefileWatchdogTimeoutNanos();
+        long open = isMajority ? HostSet.EMPTY : out & ~quorum.listed();
+        if (hosts != warnedOf || out != absent || open != unlisted || limit != limitNanos || inOutage != isInOutage) {
+            warnedOf = hosts;
+            absent = out;
+            unlisted = open;
+            limitNanos = limit;
+            isInOutage = inOutage;
+            warning = describe(lease.isMajority(quorum.currentLiveset() & ~hosts) ? names(hosts) : "every host");
+        }
+    }
+
+    private String describe(String victims) {
+        String limit = "about " + (limitNanos + SECOND / 2) / SECOND + " s";
+        String what = isInOutage
+                ? "After " + limit + " without the statefile, the watchdog resets " + victims
+                : "A storage outage of " + limit + " would reset " + victims;
+        String why;
+        String advice;
+        if (unlisted == HostSet.EMPTY) {
+            why = subject(absent) + " out of the pool, and " + names(warnedOf)
+                    + " started or had a storage error less than ten minutes ago";
+            advice = "Do not take the storage down until this warning has ended.";
+        } else {
+            why = subject(unlisted) + " down and could form the pool alone";
+            advice = "Before you take the storage down, start " + names(unlisted) + ", or confirm that "
+                    + (HostSet.size(unlisted) == 1 ? "it is" : "they are") + " off.";
+        }
+        return what + ", because " + why + ". " + (isInOutage ? "Restore the storage at once." : advice);
+    }
+
+    private String subject(long hosts) {
+        return names(hosts) + (HostSet.size(hosts) == 1 ? " is" : " are");
+    }
+
+    private String names(long hosts) {
+        return Words.few(pool.names(hosts));
+    }
+}

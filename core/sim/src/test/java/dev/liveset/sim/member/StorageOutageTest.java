@@ -1,0 +1,142 @@
+package dev.liveset.sim.member;
+
+import dev.liveset.member.JournalEvent;
+import dev.liveset.member.Problem;
+import dev.liveset.sim.TestPool;
+import dev.liveset.sim.SimSettings;
+import dev.liveset.sim.SimPools;
+import dev.liveset.Timings;
+import dev.liveset.TimingPresets;
+import dev.liveset.PoolConfig;
+import java.util.Map;
+import java.util.UUID;
+import java.util.List;
+import java.util.Optional;
+import java.time.Duration;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/** What trouble with the storage costs a pool with the balanced timings, and what the pool says beforehand. */
+class StorageOutageTest {
+    private static final Timings TIMINGS = TimingPresets.balanced();
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, XENSERVER, '', ''",
+        "3, MAJORITY, '', ''",
+        "2, XENSERVER, '', 'start h2, or confirm that it is off'",
+        "2, MAJORITY, '', 'start h2, or confirm that it is off'",
+        "2, XENSERVER, confirm-dead h2, ''",
+        "3, XENSERVER, reset h3, 'h3 started or had a storage error less than ten minutes ago'",
+        "3, MAJORITY, reboot h3, 'h3 started or had a storage error less than ten minutes ago'",
+    })
+    void shouldWarnOfJustTheOutagesThatResetIt(int hosts, PoolConfig.Policy policy, String then, String words) {
+        try (TestPool pool = pool(hosts, policy)) {
+            pass(pool.play("lose-host h2"), 40);
+            pass(then.isEmpty() ? pool : pool.play(then), 50);
+            Optional<String> warning = problem(pool, Problem.Code.OUTAGE_NOT_TOLERATED);
+            assertEquals(!words.isEmpty(), warning.filter(text -> text.contains(words)).isPresent(), warning::toString);
+
+            pass(pool.play("hang-all-storage for 100"), 30);
+            problem(pool, Problem.Code.POOL_LOST_STATEFILE).ifPresent(text -> assertEquals(words.isEmpty(), text.contains("VMs keep running"), text));
+            pass(pool, 65);
+
+            assertEquals(words.isEmpty() ? 0 : hosts - 1, resets(pool));
+        }
+    }
+
+    @Test
+    void shouldEndTheWarningAndSurviveTenMinutesAfterABoot() {
+        try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {
+            pass(pool.play("reset h3"), 40);
+            pass(pool.play("lose-host h2"), 540);
+            assertTrue(problem(pool, Problem.Code.OUTAGE_NOT_TOLERATED).isPresent());
+            pass(pool, 40);
+            assertEquals(Optional.empty(), problem(pool, Problem.Code.OUTAGE_NOT_TOLERATED));
+
+            pass(pool.play("unmount all for 100"), 120);
+            pass(pool.play("power-on h2"), 20);
+
+            assertEquals(0, resets(pool));
+            pool.play("expect-online all");
+        }
+    }
+
+    @Test
+    void shouldNameTheHostThatHasAnotherDisk() {
+        try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {
+            pass(pool.play("unmount all for 16", "mount-replica h2 for 70"), 60);
+            assertTrue(problem(pool, Problem.Code.STORAGE_FAILING).orElseThrow().contains("no answer from h2."));
+
+            pass(pool, 30);
+            pool.startVm("web", "h2");
+            assertEquals(0, resets(pool));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"hang-storage", "fail-storage"})
+    void shouldSurviveTheStatedStallAndNotTheGracePeriod(String fault) {
+        try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {
+            for (int turn = 0; turn < 5; turn++) {
+                pass(pool.play(fault + " h3 for " + TIMINGS.proof().storageStall().nanos() / 1e9), 30);
+            }
+            assertEquals(0, resets(pool));
+            assertTrue(pool.log().stream().anyMatch(line -> line.contains("lacks it for 24 s can be reset")));
+
+            pass(pool.play(fault + " h3 for 27"), 30);
+            assertEquals(1, resets(pool));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"h1", "h2", "h3"})
+    void shouldRestartAVmAlthoughASurvivorCannotWriteItsRegions(String sick) {
+        try (TestPool pool = pool(4, PoolConfig.Policy.XENSERVER)) {
+            UUID vm = pool.startVm("web", "h4");
+
+            pass(pool.play("fail-regions " + sick + " for 130", "lose-host h4"), 120);
+
+            assertTrue(pool.hostOf(vm).isPresent());
+            assertTrue(resets(pool) <= 1);
+        }
+    }
+
+    @Test
+    void shouldResetNobodyIfNoHostCanWriteItsRegions() {
+        try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {
+            UUID vm = pool.startVm("web", "h3");
+
+            pass(pool.play("fail-regions all for 150", "lose-host h3"), 190);
+
+            assertTrue(pool.hostOf(vm).isPresent());
+            assertEquals(0, resets(pool));
+        }
+    }
+
+    private static TestPool pool(int hosts, PoolConfig.Policy policy) {
+        TestPool pool = TestPool.of(SimPools.withTimings(hosts, TIMINGS).withPolicy(policy), SimSettings.calm()).allowExtraResets();
+        pool.startVm("db", "h1");
+        return pool;
+    }
+
+    private static void pass(TestPool pool, int seconds) {
+        pool.run(Duration.ofSeconds(seconds));
+    }
+
+    private static Optional<String> problem(TestPool pool, Problem.Code code) {
+        return pool.await(pool.member("h1").view()).problems().stream()
+                .filter(problem -> problem.code() == code)
+                .map(problem -> problem.message() + " " + problem.advice())
+                .findFirst();
+    }
+
+    private static long resets(TestPool pool) {
+        return pool.log().stream().filter(line -> line.matches(".* dead \\((fence|watchdog).*")).count();
+    }
+}
