@@ -1,5 +1,6 @@
 package dev.liveset.examples.machines;
 
+import dev.liveset.codec.FormatGuard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -103,6 +104,7 @@ final class MachineImage implements HostImage {
                 PoolConfig.class,
                 HeartbeatChannel.class,
                 StatefileVdi.class,
+                FormatGuard.class,
                 FencingPolicy.class,
                 LivesetQuorum.class,
                 Hypervisor.class,
