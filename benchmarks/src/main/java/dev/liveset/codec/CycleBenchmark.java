@@ -1,9 +1,9 @@
 package dev.liveset.codec;
 
-import dev.liveset.runtime.disk.ParkingThread;
 import dev.liveset.PoolConfig;
 import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.runtime.disk.DeadlineVdi;
+import dev.liveset.runtime.disk.ParkingThread;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.SectionStatus;
@@ -86,7 +86,9 @@ public class CycleBenchmark {
                 }
             }
         }
-        disk = deadline ? new DeadlineVdi(new ParkingThread("disk"), new Turns(), pool.longestWatchdogNanos()) : new Turns();
+        disk = deadline
+                ? new DeadlineVdi(new ParkingThread("disk"), new Turns(), pool.longestWatchdogNanos())
+                : new Turns();
         store = new StatefileStore(new PoolCodec(pool, 1, keys), 5, disk);
         store.keepCopy();
         store.talkOfPool(new NoChanges());

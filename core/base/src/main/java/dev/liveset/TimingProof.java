@@ -204,7 +204,7 @@ public final class TimingProof {
                 margins.stream().mapToLong(TimingBound::nanos).min().orElseThrow());
         margins.forEach(margin -> text.append("  ").append(margin.words()).append('\n'));
         text.append(storageStall().words()).append('\n');
-return text.append("safe\n").toString();
+        return text.append("safe\n").toString();
     }
 
     private static void line(StringBuilder text, String format, long... nanos) {

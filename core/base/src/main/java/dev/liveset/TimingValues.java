@@ -121,10 +121,10 @@ record TimingValues(
     }
 
     long storageGrace() {
-return 2 * statefileTimeout;
-}
+        return 2 * statefileTimeout;
+    }
 
-long rendezvous1Limit() {
+    long rendezvous1Limit() {
         return 2 * longestTimeout() + heartbeatInterval;
     }
 

@@ -12,8 +12,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Timings {
-/** Liveset assumes that a failed write lands within this time after its call has returned, or never. */
-public static final long LATE_WRITE_NANOS = 600_000_000_000L;
+    /** Liveset assumes that a failed write lands within this time after its call has returned, or never. */
+    public static final long LATE_WRITE_NANOS = 600_000_000_000L;
 
     private final TimingValues values;
     private final TimingProof proof;

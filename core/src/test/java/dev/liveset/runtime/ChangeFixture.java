@@ -1,6 +1,5 @@
 package dev.liveset.runtime;
 
-import dev.liveset.runtime.disk.InlineMachine;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.Phase;
@@ -25,6 +24,7 @@ import dev.liveset.runtime.changes.ChangeContext;
 import dev.liveset.runtime.changes.ChangeRunner;
 import dev.liveset.runtime.changes.DiskMessages;
 import dev.liveset.runtime.disk.HostDisks;
+import dev.liveset.runtime.disk.InlineMachine;
 import dev.liveset.runtime.state.ResumeNotes;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.runtime.support.HostPorts;

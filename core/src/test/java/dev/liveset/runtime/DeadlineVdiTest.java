@@ -1,11 +1,11 @@
 package dev.liveset.runtime;
 
-import dev.liveset.runtime.disk.ParkingThread;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.liveset.LivesetException;
 import dev.liveset.runtime.disk.DeadlineVdi;
+import dev.liveset.runtime.disk.ParkingThread;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,7 +60,8 @@ class DeadlineVdiTest {
     @Test
     void shouldOpenTheDiskAgainUntilThatWorks() throws IOException {
         AtomicInteger opens = new AtomicInteger();
-        try (DeadlineVdi disk = new DeadlineVdi(new ParkingThread("disk"),
+        try (DeadlineVdi disk = new DeadlineVdi(
+                new ParkingThread("disk"),
                 () -> {
                     if (opens.incrementAndGet() == 1) {
                         throw new LivesetException(LivesetException.Code.CANNOT_ACCESS_STATEFILE, "It is not there.");

@@ -1,6 +1,5 @@
 package dev.liveset.runtime;
 
-import dev.liveset.runtime.disk.InlineMachine;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -23,6 +22,7 @@ import dev.liveset.codec.StatefileStore;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.runtime.disk.HostDisks;
+import dev.liveset.runtime.disk.InlineMachine;
 import dev.liveset.sim.SimPools;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;

@@ -82,8 +82,8 @@ public final class HeartbeatMessage {
      */
     public int livesAtMostMillis;
 
-/** Whether the reset that the sender announces is done by a watchdog that stops every VM. */
-public boolean endsEveryVm;
+    /** Whether the reset that the sender announces is done by a watchdog that stops every VM. */
+    public boolean endsEveryVm;
 
     /**
      * Returns the value by which a receiver acknowledges a packet to its sender. The sender knows when it sent that

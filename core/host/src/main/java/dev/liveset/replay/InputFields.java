@@ -48,7 +48,7 @@ final class InputFields {
         beat.wantsMore = (flags & 64) != 0;
         beat.trailer = (flags & 128) != 0;
         beat.goodbye = (flags & 256) != 0;
-beat.endsEveryVm = (flags & 512) != 0;
+        beat.endsEveryVm = (flags & 512) != 0;
         beat.incarnation = to.next(beat.incarnation);
         beat.longSequence = to.next(beat.longSequence);
         beat.regionSequence = to.next(beat.regionSequence);
@@ -67,7 +67,8 @@ beat.endsEveryVm = (flags & 512) != 0;
                 | (beat.joining ? 32 : 0)
                 | (beat.wantsMore ? 64 : 0)
                 | (beat.trailer ? 128 : 0)
-                | (beat.goodbye ? 256 : 0) | (beat.endsEveryVm ? 512 : 0);
+                | (beat.goodbye ? 256 : 0)
+                | (beat.endsEveryVm ? 512 : 0);
     }
 
     static void snapshot(FieldCodec to, StatefileSnapshot disk, int hosts) {

@@ -1,12 +1,12 @@
 package dev.liveset.replay;
 
-import dev.liveset.agent.OutageFacts;
 import static java.util.Map.entry;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.LifeNote;
+import dev.liveset.agent.OutageFacts;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.Manifest;
@@ -32,7 +32,7 @@ final class OlderShapes {
     private static final Map<Class<?>, List<String>> ADDED = Map.ofEntries(
             entry(Opening.class, List.of("policy")),
             entry(HeartbeatMessage.class, List.of("endsEveryVm", "goodbye")),
-entry(OutageFacts.class, List.of("listsMembers")),
+            entry(OutageFacts.class, List.of("listsMembers")),
             entry(PoolConfig.class, List.of("countedHosts")),
             entry(AgentConfig.class, List.of("fates", "firstOfBoot")),
             entry(Event.CommandGiven.class, List.of("change", "packet", "untilNanos")),

@@ -1,6 +1,5 @@
 package dev.liveset.runtime;
 
-import dev.liveset.runtime.disk.DiskTrial;
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
@@ -38,7 +37,7 @@ import dev.liveset.runtime.changes.DiskMessages;
 import dev.liveset.runtime.commands.CommandChannel;
 import dev.liveset.runtime.commands.VmWaits;
 import dev.liveset.runtime.disk.CloneWarning;
-import dev.liveset.runtime.disk.DiskRecognizer;
+import dev.liveset.runtime.disk.DiskTrial;
 import dev.liveset.runtime.disk.HostDisks;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.fate.FateAnswers;
@@ -89,7 +88,7 @@ final class Assembly {
     final ChildVms children;
     final VerdictStore verdicts;
     final VmHistory vms;
-final DiskTrial trial;
+    final DiskTrial trial;
     final AgentDuty duty;
 
     private final HostSpec spec;
@@ -117,7 +116,7 @@ final DiskTrial trial;
 
     private final PoolCodec codec;
     private final StatefileWork statefile;
-    
+
     private final SavedRegions kept;
     private final HighWaterFile highWater;
     private final CommandChannel orders;
@@ -126,8 +125,8 @@ final DiskTrial trial;
 
     private volatile boolean hasActed;
 
-/** Null if no storage outage would reset a host. */
-volatile String outageWarning;
+    /** Null if no storage outage would reset a host. */
+    volatile String outageWarning;
 
     /** Throws {@link LivesetException} if the host is not allowed to start. */
     Assembly(
@@ -553,7 +552,7 @@ volatile String outageWarning;
                 hasActed = isAct(effects.get(i));
             }
             highWater.storeIfChanged();
-outageWarning = config.fates().outageWarning();
+            outageWarning = config.fates().outageWarning();
             fates.update(config.fates().fates(), config.fates().validUntilNanos());
             if (scheduler != null) {
                 scheduler.advance(nowNanos, config.fates().fates());

@@ -182,14 +182,14 @@ final class HostParts {
     }
 
     Optional<String> outageWarning() {
-return Optional.ofNullable(assembly == null || futures.over() ? null : assembly.outageWarning);
-}
+        return Optional.ofNullable(assembly == null || futures.over() ? null : assembly.outageWarning);
+    }
 
-Optional<String> diskInDoubt() {
-return assembly == null ? Optional.empty() : assembly.trial.doubt();
-}
+    Optional<String> diskInDoubt() {
+        return assembly == null ? Optional.empty() : assembly.trial.doubt();
+    }
 
-long usualWriteNanos() {
+    long usualWriteNanos() {
         return figures.usualWriteNanos();
     }
 

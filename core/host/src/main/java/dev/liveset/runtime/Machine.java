@@ -1,13 +1,13 @@
 package dev.liveset.runtime;
 
-import dev.liveset.runtime.disk.ParkingThread;
-import dev.liveset.runtime.disk.DiskThread;
-import dev.liveset.runtime.disk.DiskMachine;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.runtime.calls.HypervisorPort;
+import dev.liveset.runtime.disk.DiskMachine;
+import dev.liveset.runtime.disk.DiskThread;
+import dev.liveset.runtime.disk.ParkingThread;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.ResumeNotes;

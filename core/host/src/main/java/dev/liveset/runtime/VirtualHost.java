@@ -1,6 +1,5 @@
 package dev.liveset.runtime;
 
-import dev.liveset.runtime.disk.DiskThread;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
@@ -16,6 +15,7 @@ import dev.liveset.recovery.VmRecovery;
 import dev.liveset.runtime.calls.BlockingHypervisor;
 import dev.liveset.runtime.calls.HypervisorPort;
 import dev.liveset.runtime.calls.NoOpHypervisor;
+import dev.liveset.runtime.disk.DiskThread;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.ResumeNotes;

@@ -1,12 +1,12 @@
 package dev.liveset.codec;
 
-import dev.liveset.runtime.disk.ParkingThread;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.runtime.disk.DeadlineVdi;
+import dev.liveset.runtime.disk.ParkingThread;
 import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;

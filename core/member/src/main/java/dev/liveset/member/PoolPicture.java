@@ -1,7 +1,5 @@
 package dev.liveset.member;
 
-import dev.liveset.runtime.LivesetHost;
-import java.util.Optional;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
@@ -24,11 +22,13 @@ import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.runtime.LivesetHost;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The facts behind a {@link PoolView}, with hosts by index as the protocol has them. Immutable. */
@@ -61,7 +61,13 @@ final class PoolPicture {
         this(pool, status, manifests, reports, HostSet.EMPTY, Optional.empty());
     }
 
-    private PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests, List<HostReport> reports, long reset, Optional<String> outageWarning) {
+    private PoolPicture(
+            PoolConfig pool,
+            PoolStatus status,
+            List<Manifest> manifests,
+            List<HostReport> reports,
+            long reset,
+            Optional<String> outageWarning) {
         this.reset = reset;
         this.outageWarning = outageWarning;
         this.pool = pool;
@@ -165,7 +171,8 @@ final class PoolPicture {
     boolean isSuspended(int host) {
         Manifest manifest = manifest(host);
         return manifest != null
-                && manifest.isSuspended() && !HostSet.contains(reset, host)
+                && manifest.isSuspended()
+                && !HostSet.contains(reset, host)
                 && !isIn(host)
                 && !StopProof.isConfirmed(table().confirmedDead(), host, manifest.incarnation());
     }
@@ -241,7 +248,7 @@ final class PoolPicture {
     }
 
     /** Whether an operator, or its own announcement of a reset, has confirmed that the host has stopped. */
-boolean isConfirmedDead(int host) {
+    boolean isConfirmedDead(int host) {
         return HostSet.contains(reset, host) || table().confirmedDead().stream().anyMatch(dead -> dead.host() == host);
     }
 

@@ -169,8 +169,8 @@ public final class Problem {
         HOST_SUSPENDED("suspended", Severity.WARNING, Scope.POOL, "LIVESET"),
         /** A VM was running when its host was suspended. Only {@link VmView#whyNotRunning} reports this. */
         VM_ON_SUSPENDED_HOST(VM_STOPPED),
-/** A long outage of the storage would reset hosts, because another one is out of the pool. */
-OUTAGE_NOT_TOLERATED("outage", Severity.WARNING, Scope.POOL, "LIVESET");
+        /** A long outage of the storage would reset hosts, because another one is out of the pool. */
+        OUTAGE_NOT_TOLERATED("outage", Severity.WARNING, Scope.POOL, "LIVESET");
 
         private final String kind;
         private final Severity severity;

@@ -22,7 +22,7 @@ final class EventIntake implements Event.Taker {
     private final StatefileLoop statefile;
     private final PendingGlobalWrites global;
     private final RegionFailures regions;
-private final CommandIntake commands;
+    private final CommandIntake commands;
     private final CommandForwarding forwarding;
     private long nowNanos;
     private RuleBranch reason;
@@ -36,7 +36,7 @@ private final CommandIntake commands;
         recovery = parts.recovery;
         statefile = parts.statefile;
         global = new PendingGlobalWrites(statefile);
-regions = parts.regions;
+        regions = parts.regions;
         commands = new CommandIntake(parts, lifecycle, duties, global);
         forwarding = new CommandForwarding(parts.config, commands::take, status::reported, parts.effects);
     }
@@ -113,8 +113,10 @@ regions = parts.regions;
             return;
         }
         parts.forecast.onRead(snapshot);
-if (regions.mustWrite(nowNanos, snapshot)) { recovery.rewriteManifest(); }
-parts.machineCheck.tell(parts.effects);
+        if (regions.mustWrite(nowNanos, snapshot)) {
+            recovery.rewriteManifest();
+        }
+        parts.machineCheck.tell(parts.effects);
         if (!quorum.online()) {
             parts.packets.statefileCheck().onRead(nowNanos, snapshot);
         }
@@ -152,8 +154,8 @@ parts.machineCheck.tell(parts.effects);
         parts.changes.onReadFailed();
         startup.onRead(false);
         statefile.onRead(false);
-parts.lease.onFailure();
-regions.forget();
+        parts.lease.onFailure();
+        regions.forget();
         quorum.onStatefileFailed();
     }
 
@@ -167,7 +169,7 @@ regions.forget();
             lifecycle.onSectionWritten(parts.publisher.saidExcluded());
         } else {
             parts.lease.onFailure();
-regions.forget();
+            regions.forget();
             quorum.onWriteFailed();
         }
     }
@@ -210,10 +212,12 @@ regions.forget();
         }
         RegionFailures.Decision decision = regions.onWritten(nowNanos, written.kind(), written.ok());
         if (decision == RegionFailures.Decision.FENCE && parts.arming.armed()) {
-            Evidence why = new Evidence("this host", "cannot write its manifest, while other hosts write to their regions");
+            Evidence why =
+                    new Evidence("this host", "cannot write its manifest, while other hosts write to their regions");
             lifecycle.fence(nowNanos, VerdictCode.STATEFILE_LOST, why);
         } else if (decision != RegionFailures.Decision.WAIT && quorum.master() == parts.config.self()) {
-            parts.link.warn("This host gives up being the master, because it cannot write its regions of the statefile. Check the storage for errors and free space.");
+            parts.link.warn(
+                    "This host gives up being the master, because it cannot write its regions of the statefile. Check the storage for errors and free space.");
             long forNanos = parts.config.pool().timings().storageGraceNanos();
             commands.yieldMaster(nowNanos, new ChangeInput.YieldMaster(Effect.AnswerCommand.OWN_COMMAND, forNanos));
         }

@@ -15,8 +15,8 @@ public final class FateLink {
     private Fates fates = Fates.NONE;
     private long validUntilNanos;
 
-/** No decision depends on it, so recordings leave it out. */
-private transient String outageWarning;
+    /** No decision depends on it, so recordings leave it out. */
+    private transient String outageWarning;
 
     /** Creates the link for a machine with the given boot id, which is 0 if it is unknown. */
     public FateLink(long bootIdHigh, long bootIdLow) {

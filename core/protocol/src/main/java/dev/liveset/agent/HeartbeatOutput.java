@@ -1,10 +1,10 @@
 package dev.liveset.agent;
 
-import dev.liveset.agent.watchdog.OutageForecast;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.changes.PoolChanges;
 import dev.liveset.agent.watchdog.Lease;
+import dev.liveset.agent.watchdog.OutageForecast;
 import dev.liveset.quorum.roles.QuorumInput;
 import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.recovery.VmRecovery;
@@ -20,8 +20,8 @@ final class HeartbeatOutput {
     private final Publisher publisher;
     private final PacketIntake packets;
     private final Lease lease;
-private final RegionFailures regions;
-private final OutageForecast forecast;
+    private final RegionFailures regions;
+    private final OutageForecast forecast;
     private final PoolChanges changes;
     private final QuorumView quorum;
     private final QuorumInput joins;
@@ -41,8 +41,8 @@ private final OutageForecast forecast;
         publisher = parts.publisher;
         packets = parts.packets;
         lease = parts.lease;
-regions = parts.regions;
-forecast = parts.forecast;
+        regions = parts.regions;
+        forecast = parts.forecast;
         changes = parts.changes;
         quorum = parts.quorum;
         joins = parts.quorum;
@@ -66,7 +66,7 @@ forecast = parts.forecast;
             packets.onBeat(nowNanos, send.message);
             changes.onBeat(send.message);
             lease.fill(send.facts);
-forecast.update(nowNanos);
+            forecast.update(nowNanos);
             effects.add(send);
         }
         if (master >= 0 && !HostSet.contains(quorum.currentLiveset(), master)) {
@@ -78,7 +78,7 @@ forecast.update(nowNanos);
         Effect.WriteSection write = statefile.takeWrite();
         if (write != null) {
             publisher.fill(write.section, nowNanos);
-write.section.networkSigns |= forecast.sign() | regions.sign();
+            write.section.networkSigns |= forecast.sign() | regions.sign();
             changes.beforeWrite(write.section);
             toRemove = changes.hostsToRemove();
             effects.add(write);

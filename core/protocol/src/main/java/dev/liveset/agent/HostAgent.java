@@ -193,9 +193,10 @@ public final class HostAgent {
             return;
         }
         parts.verdicts.reportFarewells(parts.effects);
-        if (quorum.sr2()) { parts.forecast.update(nowNanos); // The report of the outage quotes it.
-}
-parts.outages.tell(nowNanos, parts.effects);
+        if (quorum.sr2()) {
+            parts.forecast.update(nowNanos); // The report of the outage quotes it.
+        }
+        parts.outages.tell(nowNanos, parts.effects);
         status.tell(nowNanos);
     }
 }

@@ -21,8 +21,8 @@ public final class OutageFacts {
     /** The hosts that this host's section on disk definitely lists as excluded. */
     public long listed;
 
-/** Whether that section definitely lists every member as one. */
-public boolean listsMembers;
+    /** Whether that section definitely lists every member as one. */
+    public boolean listsMembers;
     /** The start time of this host's latest write that was read back, or {@link Sightings#NEVER} if unknown. */
     public long readBackNanos = Sightings.NEVER;
 
@@ -32,7 +32,7 @@ public boolean listsMembers;
         leftBehind = other.leftBehind;
         excluded = other.excluded;
         listed = other.listed;
-listsMembers = other.listsMembers;
+        listsMembers = other.listsMembers;
         readBackNanos = other.readBackNanos;
     }
 }

@@ -1,10 +1,10 @@
 package dev.liveset.agent;
 
-import dev.liveset.agent.fate.FateWatch;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.checks.MachineIdentityCheck;
 import dev.liveset.agent.checks.StatefileIdentityCheck;
+import dev.liveset.agent.fate.FateWatch;
 import dev.liveset.agent.watchdog.Lease;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.heartbeat.HeartbeatMessage;
@@ -30,7 +30,7 @@ final class PacketIntake {
     private final PacketGate gate;
     private final LossMeter losses;
     private final FateWatch fates;
-private final Lease lease;
+    private final Lease lease;
     private final Reporter reporter;
     private final EvictionNotice eviction;
     private final FenceVerdicts verdicts;
@@ -49,7 +49,8 @@ private final Lease lease;
     PacketIntake(
             AgentConfig config,
             LivesetQuorum quorum,
-            FateWatch fates, Lease lease,
+            FateWatch fates,
+            Lease lease,
             Reporter reporter,
             EvictionNotice eviction,
             FenceVerdicts verdicts,
@@ -67,7 +68,7 @@ private final Lease lease;
         losses = new LossMeter(config.pool().timings().heartbeatIntervalNanos());
         quietNanos = pool.timings().heartbeatTimeoutNanos() / 2;
         this.lease = lease;
-this.fates = fates;
+        this.fates = fates;
         statefileCheck = new StatefileIdentityCheck(pool, self, quorum);
     }
 
@@ -140,8 +141,10 @@ this.fates = fates;
         long sentNanos = lease.heardByPeers().sentAfterNanos(beat);
         quorum.onEcho(nowNanos, lease.heardByPeers().cameNanos(nowNanos), sentNanos, beat);
         if (beat.livesAtMostMillis > 0) {
-            if (beat.endsEveryVm) { fates.onAnnouncedReset(beat.hostIndex, beat.incarnation); }
-verdicts.onFarewell(beat.hostIndex, beat.incarnation, beat.errString);
+            if (beat.endsEveryVm) {
+                fates.onAnnouncedReset(beat.hostIndex, beat.incarnation);
+            }
+            verdicts.onFarewell(beat.hostIndex, beat.incarnation, beat.errString);
             quorum.onLastFeed(nowNanos, beat.hostIndex, beat.incarnation, beat.livesAtMostMillis * 1_000_000L);
         }
         if (beat.incarnation == view.incarnation[beat.hostIndex]) {

@@ -1,13 +1,13 @@
 package dev.liveset.agent;
 
-import dev.liveset.statefile.StatefileSnapshot;
-import dev.liveset.quorum.NetworkSigns;
-import java.util.Arrays;
-import dev.liveset.quorum.Sightings;
 import dev.liveset.HostSet;
-import dev.liveset.recovery.RegionKind;
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.Timings;
+import dev.liveset.quorum.NetworkSigns;
+import dev.liveset.quorum.Sightings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.RegionKind;
+import dev.liveset.statefile.StatefileSnapshot;
+import java.util.Arrays;
 
 /**
  * Judges a member whose region writes keep failing while its section works (PROTOCOL.md §4, <i>Grace period</i>). It
@@ -35,8 +35,8 @@ final class RegionFailures {
     /** When a peer was first seen to have written a region since. */
     private long referenceNanos = Long.MAX_VALUE;
 
-/** When this host, as master, last wrote its manifest for a peer. */
-private long shownNanos = Sightings.NEVER;
+    /** When this host, as master, last wrote its manifest for a peer. */
+    private long shownNanos = Sightings.NEVER;
 
     RegionFailures(Timings timings, RecoveryView view) {
         this.timings = timings;
@@ -61,7 +61,8 @@ private long shownNanos = Sightings.NEVER;
         boolean isDue = view.lockHolder == view.self && nowNanos - shownNanos >= edgeNanos();
         for (long rest = isDue ? HostSet.without(view.liveset, view.self) : 0; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            if (snapshot.status[host].usable() && (snapshot.section[host].networkSigns & NetworkSigns.MANIFEST_FAILS) != 0) {
+            if (snapshot.status[host].usable()
+                    && (snapshot.section[host].networkSigns & NetworkSigns.MANIFEST_FAILS) != 0) {
                 shownNanos = nowNanos;
                 return true;
             }
@@ -79,25 +80,30 @@ private long shownNanos = Sightings.NEVER;
             return Decision.WAIT;
         }
         long failingNanos = nowNanos - firstNanos[region];
-        if (kind == RegionKind.MANIFEST && failsAlone(nowNanos, failingNanos, peers) && failingNanos >= timings.storageGraceNanos()) {
+        if (kind == RegionKind.MANIFEST
+                && failsAlone(nowNanos, failingNanos, peers)
+                && failingNanos >= timings.storageGraceNanos()) {
             return Decision.FENCE;
         }
-        return view.lockHolder == view.self && failingNanos >= timings.statefileTimeoutNanos() ? Decision.YIELD_MASTER : Decision.WAIT;
+        return view.lockHolder == view.self && failingNanos >= timings.statefileTimeoutNanos()
+                ? Decision.YIELD_MASTER
+                : Decision.WAIT;
     }
 
     /** A fault that all hosts share does not begin and end for all at once, so writes near its edges do not count. */
     private long edgeNanos() {
-return timings.statefileTimeoutNanos() / 2;
-}
+        return timings.statefileTimeoutNanos() / 2;
+    }
 
-private boolean failsAlone(long nowNanos, long failingNanos, long peers) {
+    private boolean failsAlone(long nowNanos, long failingNanos, long peers) {
         if (failingNanos < edgeNanos()) {
             System.arraycopy(view.regionSequence, 0, sequences, 0, sequences.length);
             referenceNanos = Long.MAX_VALUE;
         }
         for (long rest = peers; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            referenceNanos = view.regionSequence[host] > sequences[host] ? Math.min(referenceNanos, nowNanos) : referenceNanos;
+            referenceNanos =
+                    view.regionSequence[host] > sequences[host] ? Math.min(referenceNanos, nowNanos) : referenceNanos;
         }
         return referenceNanos <= nowNanos - edgeNanos();
     }

@@ -328,9 +328,9 @@ class AgentFenceStoriesTest {
 
     @Test
     void shouldFenceItselfUnderRule2WhileAnExcludedHostMightNotKnowIt() {
-pool.readsFail = 0b01; // The section from before the departure may then be written again.
-pool.run(2 * SECOND);
-pool.readsFail = 0;
+        pool.readsFail = 0b01; // The section from before the departure may then be written again.
+        pool.run(2 * SECOND);
+        pool.readsFail = 0;
         command(1, new Command.SetExcluded(true));
         pool.run(60 * SECOND);
         pool.readsFail = 0b01;

@@ -40,7 +40,8 @@ class StallWatchTest {
         lease = new Lease(config, new Arming(fixture.pool.timings()), fixture.quorum, outages);
         packets = new PacketIntake(
                 config,
-                fixture.quorum, null,
+                fixture.quorum,
+                null,
                 lease,
                 reporter,
                 eviction,

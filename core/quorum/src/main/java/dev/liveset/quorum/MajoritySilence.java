@@ -170,7 +170,9 @@ final class MajoritySilence {
             return Math.max(state.goneNanos[host], seen.signNanos[host]);
         }
         // A late write can show a new agent an old goodbye, while a later incarnation runs for the outage time.
-long doubtNanos = seen.mayMistakeBoot(host) ? state.timings.bootJoinTimeoutNanos() : 0;
-return HostSet.contains(state.departed(), host) ? Math.max(state.leftNanos(host), seen.signNanos[host] + doubtNanos) : Long.MAX_VALUE;
+        long doubtNanos = seen.mayMistakeBoot(host) ? state.timings.bootJoinTimeoutNanos() : 0;
+        return HostSet.contains(state.departed(), host)
+                ? Math.max(state.leftNanos(host), seen.signNanos[host] + doubtNanos)
+                : Long.MAX_VALUE;
     }
 }

@@ -44,8 +44,8 @@ final class MissingHosts {
             if (HostSet.contains(starting, host)) {
                 endNanos[host] = host == state.self ? seen.beganNanos : Math.max(seen.beganNanos, seen.bootNanos[host]);
             } else if (state.hasLeft(host) || silence.otherProof(host) != null) {
-endNanos[host] = seen.signNanos[host];
-}
+                endNanos[host] = seen.signNanos[host];
+            }
             if (!HostSet.contains(starting & state.hbdomain, host)) {
                 // A late write may have restored that section, while a later incarnation runs for the outage time.
                 endNanos[host] = Math.max(endNanos[host], seen.signNanos[host] + formingSilence);

@@ -63,8 +63,8 @@ public final class RecoveryView {
      */
     public long silentHosts;
 
-/** For each host, its newest incarnation in a liveset if its watchdog has provably reset it; otherwise 0. */
-public final long[] resetIncarnation = new long[HostSet.MAX_HOSTS];
+    /** For each host, its newest incarnation in a liveset if its watchdog has provably reset it; otherwise 0. */
+    public final long[] resetIncarnation = new long[HostSet.MAX_HOSTS];
     /**
      * For each host, a time at or after which the host last obtained its list of VMs from the hypervisor, according to
      * its heartbeats. The host's {@link Manifest} includes every VM in that list.

@@ -202,11 +202,13 @@ public final class TableRecovery implements VmRecovery {
         own.onWritten(sequence, ok);
     }
 
-@Override
-public void rewriteManifest() {
-if (start.isDone()) {touched = true;
-own.rewrite();}
-}
+    @Override
+    public void rewriteManifest() {
+        if (start.isDone()) {
+            touched = true;
+            own.rewrite();
+        }
+    }
 
     @Override
     public void onTableWritten(long sequence, boolean ok) {

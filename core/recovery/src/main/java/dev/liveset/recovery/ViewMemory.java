@@ -19,7 +19,7 @@ final class ViewMemory {
     private final long[] leftNanos = new long[HostSet.MAX_HOSTS];
     private final long[] incarnation = new long[HostSet.MAX_HOSTS];
     private final long[] resetIncarnation = new long[HostSet.MAX_HOSTS];
-private final long[] regionSequence = new long[HostSet.MAX_HOSTS];
+    private final long[] regionSequence = new long[HostSet.MAX_HOSTS];
 
     boolean isChanged(RecoveryView view) {
         if (online != view.online
@@ -39,7 +39,8 @@ private final long[] regionSequence = new long[HostSet.MAX_HOSTS];
         }
         boolean isChanged = isOther(leftNanos, view.leftNanos, view.hostCount)
                 || isOther(incarnation, view.incarnation, view.hostCount)
-                || isOther(resetIncarnation, view.resetIncarnation, view.hostCount) || isOther(regionSequence, view.regionSequence, view.hostCount);
+                || isOther(resetIncarnation, view.resetIncarnation, view.hostCount)
+                || isOther(regionSequence, view.regionSequence, view.hostCount);
         comparedRevision = isChanged ? 0 : view.revision;
         return isChanged;
     }
@@ -62,6 +63,6 @@ private final long[] regionSequence = new long[HostSet.MAX_HOSTS];
         System.arraycopy(view.leftNanos, 0, leftNanos, 0, view.hostCount);
         System.arraycopy(view.incarnation, 0, incarnation, 0, view.hostCount);
         System.arraycopy(view.resetIncarnation, 0, resetIncarnation, 0, view.hostCount);
-System.arraycopy(view.regionSequence, 0, regionSequence, 0, view.hostCount);
+        System.arraycopy(view.regionSequence, 0, regionSequence, 0, view.hostCount);
     }
 }

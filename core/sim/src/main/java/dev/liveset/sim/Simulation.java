@@ -1,6 +1,5 @@
 package dev.liveset.sim;
 
-import dev.liveset.sim.faults.Remounts;
 import dev.liveset.PoolConfig;
 import dev.liveset.sim.faults.AgentRestarts;
 import dev.liveset.sim.faults.GuestFaults;
@@ -10,6 +9,7 @@ import dev.liveset.sim.faults.Operations;
 import dev.liveset.sim.faults.OutsideScheduling;
 import dev.liveset.sim.faults.Plot;
 import dev.liveset.sim.faults.PoolChangeFaults;
+import dev.liveset.sim.faults.Remounts;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SickParts;
 import dev.liveset.sim.faults.SimAction;
@@ -43,7 +43,7 @@ public final class Simulation {
         GUEST_FAULTS("withGuestFaults", GuestFaults::join),
         SICK_PARTS("withSickParts", SickParts::join),
         REMOUNTS("withRemounts", Remounts::join),
-// Last, because it drops the commands that need a pool table.
+        // Last, because it drops the commands that need a pool table.
         OUTSIDE_SCHEDULER("withOutsideScheduler", OutsideScheduling::join);
 
         private final String method;

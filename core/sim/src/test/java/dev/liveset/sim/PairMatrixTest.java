@@ -73,9 +73,9 @@ class PairMatrixTest {
                 // The journal is copied again after a change of the pool that met an outage of the network.
                 "3/majority/outside/remove-host:h2/switch-down/+1",
                 // A host refuses to suspend, and announces its reset before its manifest says "armed" again.
-"3/xenserver/pool/suspend:h1/slow-path:h1/-2",
-"3/majority/pool/suspend:h1/slow-path:h1/-14",
-// A migration fails, and its source leaves the pool at once.
+                "3/xenserver/pool/suspend:h1/slow-path:h1/-2",
+                "3/majority/pool/suspend:h1/slow-path:h1/-14",
+                // A migration fails, and its source leaves the pool at once.
                 "2/xenserver/pool/maintenance:h2/vm-crash:h2/+10",
                 "2/xenserver/pool/maintenance:h1/vm-crash:h1/+10",
                 "3/majority/pool/maintenance:h1/vm-crash:h1/+10",

@@ -1,11 +1,11 @@
 package dev.liveset.sim;
 
-import dev.liveset.agent.watchdog.SectionEntriesTest;
 import static dev.liveset.sim.SourceEdit.edit;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.liveset.agent.watchdog.LeaseTest;
+import dev.liveset.agent.watchdog.SectionEntriesTest;
 import dev.liveset.quorum.StorageGraceTest;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,7 +30,11 @@ class PlantedLeaseTest {
                         ECHOES,
                         "HostSet.contains(beat.currentLiveset, host)",
                         "true"),
-                lease("shouldEndAtTheOutageTimeWhileAHostIsDown", LEASE, "heardNanos, outageLimitNanos()", "heardNanos, nowNanos"),
+                lease(
+                        "shouldEndAtTheOutageTimeWhileAHostIsDown",
+                        LEASE,
+                        "heardNanos, outageLimitNanos()",
+                        "heardNanos, nowNanos"),
                 lease("shouldEndAtTheOutageTimeWhileAHostIsDown", LEASE, "HostSet.isSubset(outside, keptOut)", "true"),
                 lease("shouldNeedTheEchoOfAHostThatIsNotKnownToWait", LEASE, "outside & ~waiting", "0"),
                 lease(
@@ -44,10 +48,13 @@ class PlantedLeaseTest {
                         LEASE,
                         "forNowNanos) - unstatedNanos",
                         "forNowNanos)"),
-                entries("shouldNeedAWriteFromAfterThePredecessorsHaveLanded", "beganNanos >= threatenedUntilNanos[host]", "true"),
-entries("shouldWaitFromTheReturnOfAnAbandonedWriteForTheEntriesThatItLacks", " & ~abandoned", ""),
-entries("shouldDropAnEntryAsSoonAsAWriteWithoutItBegins", "settled &= entries;", ""),
-grace("shouldTreatLateCyclesLikeNone", "ownGapNanos <= lateNanos", "ownGapNanos <= timeoutNanos"),
+                entries(
+                        "shouldNeedAWriteFromAfterThePredecessorsHaveLanded",
+                        "beganNanos >= threatenedUntilNanos[host]",
+                        "true"),
+                entries("shouldWaitFromTheReturnOfAnAbandonedWriteForTheEntriesThatItLacks", " & ~abandoned", ""),
+                entries("shouldDropAnEntryAsSoonAsAWriteWithoutItBegins", "settled &= entries;", ""),
+                grace("shouldTreatLateCyclesLikeNone", "ownGapNanos <= lateNanos", "ownGapNanos <= timeoutNanos"),
                 grace("shouldNotEndWhileTheOthersAreAlmostAsSlow", "Math.max(quickNanos, w", "Math.max(lateNanos, w"),
                 grace("shouldEndBesideSlowMembersForAHostThatIsFarBehind", "waitedNanos / FAR_BEHIND", "0"),
                 grace("shouldNotEndInAnOutageThatReachesTheOthersInTime", "ageNanos < nowNanos - beforeNanos", "true"),
@@ -71,10 +78,10 @@ grace("shouldTreatLateCyclesLikeNone", "ownGapNanos <= lateNanos", "ownGapNanos 
     }
 
     private static Arguments entries(String method, String text, String replacement) {
-return arguments(SectionEntriesTest.class, method, edit("agent/watchdog/SectionEntries", text, replacement));
-}
+        return arguments(SectionEntriesTest.class, method, edit("agent/watchdog/SectionEntries", text, replacement));
+    }
 
-private static Arguments grace(String method, String text, String replacement) {
+    private static Arguments grace(String method, String text, String replacement) {
         return arguments(StorageGraceTest.class, method, edit(GRACE, text, replacement));
     }
 }

@@ -31,7 +31,7 @@ class RegressionsTest {
             return new Regression(
                     entry.group(1),
                     entry.group(2) == null ? 0 : Long.parseLong(entry.group(2)),
-entry.group(3) == null ? 0 : Integer.parseInt(entry.group(3)),
+                    entry.group(3) == null ? 0 : Integer.parseInt(entry.group(3)),
                     Integer.parseInt(entry.group(4)),
                     List.of(entry.group(5).split(";\\s*")));
         }
@@ -68,10 +68,12 @@ entry.group(3) == null ? 0 : Integer.parseInt(entry.group(3)),
     }
 
     static Stream<Regression> foundBySchedules() throws IOException {
-return regressions().filter(regression -> regression.hosts() > 0);
-}
+        return regressions().filter(regression -> regression.hosts() > 0);
+    }
 
-@ParameterizedTest(allowZeroInvocations = true) @MethodSource("foundBySchedules") void shouldSurviveTheOriginalSchedule(Regression regression) {
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("foundBySchedules")
+    void shouldSurviveTheOriginalSchedule(Regression regression) {
         assertNull(RandomSchedulesTest.withAllOptions(regression.hosts())
                 .run(regression.seed())
                 .violation());

@@ -1,13 +1,14 @@
 package dev.liveset.sim;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
+
 import dev.liveset.PoolConfig;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertNull;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Random schedules with stale handles, copies and late writes keep every rule, and catch these bugs. */
 @Tag("slow")
@@ -21,10 +22,18 @@ class RemountsScheduleTest {
         EACH_TAKES_ITS_OWN_DISK(1, "OneDisk", AGREEMENT, "return peers & ~agreed;", "return 0;"),
         SEEING_OTHERS_WRITE_IS_ENOUGH(1, "OneDisk", AGREEMENT, "itsEcho == 0 ||", "true ||"),
         NEW_AGENT_FORGETS_THE_TRIAL(21, "OneDisk", ASSEMBLY, "startOrResume.former().hadStatefile(self)", "true"),
-        SNAPSHOT_GUARD_UNPLUGGED(1, "OneDisk", ASSEMBLY, "statefile.onSectionWritten(disks.recognizer()::onWritten);", ""),
-        NEW_AGENT_FORGETS_THE_OUTAGE(22, "Expectations", "quorum/StorageGrace", "void goOn(long nowNanos) {", "void goOn(long nowNanos) { if (true) return;"),
-        MAJORITY_LEASE_UNLIMITED(3, "NoDisjointLivesets", "agent/watchdog/Lease", "byAnyNanos <= outageLimitNanos()", "true"),
-        LATE_WRITES_NOT_AWAITED(3, "NoDisjointLivesets", "agent/watchdog/Lease", "excludedEntries.onPredecessor(beganNanos);", ""),
+        SNAPSHOT_GUARD_UNPLUGGED(
+                1, "OneDisk", ASSEMBLY, "statefile.onSectionWritten(disks.recognizer()::onWritten);", ""),
+        NEW_AGENT_FORGETS_THE_OUTAGE(
+                22,
+                "Expectations",
+                "quorum/StorageGrace",
+                "void goOn(long nowNanos) {",
+                "void goOn(long nowNanos) { if (true) return;"),
+        MAJORITY_LEASE_UNLIMITED(
+                3, "NoDisjointLivesets", "agent/watchdog/Lease", "byAnyNanos <= outageLimitNanos()", "true"),
+        LATE_WRITES_NOT_AWAITED(
+                3, "NoDisjointLivesets", "agent/watchdog/Lease", "excludedEntries.onPredecessor(beganNanos);", ""),
         WAIT_FROM_THE_DEADLINE(82, "NoDisjointLivesets", "agent/watchdog/Lease", "!snapshot.hasHangingWrite", "true");
 
         private final long firstSeed;
@@ -48,13 +57,19 @@ class RemountsScheduleTest {
     @ParameterizedTest
     @EnumSource
     void shouldCatch(Bug bug) {
-        PoolConfig pool = SimPools.fast(3).withPolicy(bug == Bug.MAJORITY_LEASE_UNLIMITED ? PoolConfig.Policy.MAJORITY : PoolConfig.Policy.XENSERVER);
-        BrokenSimulation broken = new BrokenSimulation(BrokenClasses.withInvariants(List.of(bug.edit)), pool, SimSettings.rough(), List.of("withRemounts"));
+        PoolConfig pool = SimPools.fast(3)
+                .withPolicy(
+                        bug == Bug.MAJORITY_LEASE_UNLIMITED ? PoolConfig.Policy.MAJORITY : PoolConfig.Policy.XENSERVER);
+        BrokenSimulation broken = new BrokenSimulation(
+                BrokenClasses.withInvariants(List.of(bug.edit)), pool, SimSettings.rough(), List.of("withRemounts"));
         List<String> others = new ArrayList<>();
         for (long seed = bug.firstSeed; seed < bug.firstSeed + MOST_SEEDS; seed++) {
             Violation violation = broken.run(seed).violation();
             if (violation != null && violation.checker().equals(bug.checker)) {
-                assertNull(new Simulation(pool, SimSettings.rough()).withRemounts().run(seed).violation());
+                assertNull(new Simulation(pool, SimSettings.rough())
+                        .withRemounts()
+                        .run(seed)
+                        .violation());
                 return;
             } else if (violation != null) {
                 others.add(seed + ": " + violation.checker());

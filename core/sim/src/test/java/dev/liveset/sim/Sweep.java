@@ -85,7 +85,8 @@ final class Sweep {
         if (!cost.violation().isEmpty()) {
             return "UNSAFE: " + cost.violation();
         } else if (of.family().mayResetAll(of)) {
-            boolean isBack = cost.downSeconds() <= of.family().seconds(of) + of.recoverySeconds() && cost.refusedSeconds() <= of.recoverySeconds();
+            boolean isBack = cost.downSeconds() <= of.family().seconds(of) + of.recoverySeconds()
+                    && cost.refusedSeconds() <= of.recoverySeconds();
             return isBack ? "" : "the pool did not come back: a VM was down for " + cost.downSeconds() + " s";
         } else if (!HostSet.isSubset(reset, suspects) || HostSet.size(reset) > 1) {
             return "a healthy host was reset: " + cost.restarts() + " VM restarts";

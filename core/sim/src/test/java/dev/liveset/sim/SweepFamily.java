@@ -1,7 +1,7 @@
 package dev.liveset.sim;
 
-import dev.liveset.PoolConfig;
 import dev.liveset.HostSet;
+import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,7 +50,9 @@ enum SweepFamily {
     private enum Degrees {
         LATENCY,
         LOSS,
-        ONSET, SPREAD, RECONNECTION,
+        ONSET,
+        SPREAD,
+        RECONNECTION,
         STALL
     }
 
@@ -82,7 +84,7 @@ enum SweepFamily {
             case LOSS -> times(1, 10, 30, 50, 70, 80, 90, 95, 99);
             case ONSET -> times(scale, 2, 5, 10, 15, 20);
             case SPREAD -> times(scale, 26, 30, 60, 90);
-case RECONNECTION -> times(1, 5, 15, 30, 45, 60);
+            case RECONNECTION -> times(1, 5, 15, 30, 45, 60);
             case STALL -> times(scale, 4, 10, 14, 18, 26, 34, 50, 120);
         };
     }
@@ -97,7 +99,8 @@ case RECONNECTION -> times(1, 5, 15, 30, 45, 60);
 
     /** Whether FAULTS.md lets the case reset every host. The majority policy tolerates a quarter more than the grace. */
     boolean mayResetAll(SweepCase of) {
-        boolean isTolerated = of.policy() == PoolConfig.Policy.MAJORITY && of.degree() <= 1.25 * of.timings().storageGraceNanos() / 1e9;
+        boolean isTolerated = of.policy() == PoolConfig.Policy.MAJORITY
+                && of.degree() <= 1.25 * of.timings().storageGraceNanos() / 1e9;
         return this == OUTAGE_SPREADS && !isTolerated;
     }
 
@@ -168,7 +171,7 @@ case RECONNECTION -> times(1, 5, 15, 30, 45, 60);
                 new ArrayList<>(IntStream.range(0, of.hosts()).boxed().toList());
         Collections.shuffle(turns, random);
         String outage = this == STALL || random.nextBoolean() ? "hang-storage h" : "fail-storage h";
-String verb = this == REMOUNTS ? "unmount h" : outage;
+        String verb = this == REMOUNTS ? "unmount h" : outage;
         List<String> lines = new ArrayList<>();
         for (int host = 0; host < of.hosts(); host++) {
             double share = turns.get(host) / (of.hosts() - 1.0);

@@ -1,6 +1,5 @@
 package dev.liveset.examples.machines;
 
-import dev.liveset.codec.FormatGuard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.sun.jna.Native;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.HostAgent;
+import dev.liveset.codec.FormatGuard;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.heartbeat.HeartbeatChannel;

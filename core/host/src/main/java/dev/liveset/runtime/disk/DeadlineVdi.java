@@ -1,15 +1,12 @@
 package dev.liveset.runtime.disk;
 
-import java.util.function.BooleanSupplier;
 import dev.liveset.LivesetException;
 import dev.liveset.codec.InPlaceReads;
-import dev.liveset.runtime.support.DaemonThreads;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -18,7 +15,6 @@ import java.util.function.Supplier;
  * returns late cannot touch the caller's memory. Until it returns, all further calls fail immediately.
  */
 public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
-    
 
     private enum Call {
         SIZE,
@@ -29,10 +25,10 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     private final Supplier<StatefileVdi> opener;
     private final long deadlineNanos;
     private final DiskThread thread;
-private final Runnable serve = this::serve;
-private final BooleanSupplier hasReturned = () -> !isHanging();
+    private final Runnable serve = this::serve;
+    private final BooleanSupplier hasReturned = () -> !isHanging();
     private volatile StatefileVdi disk;
-    
+
     private volatile boolean closed;
 
     /** The call in progress, or null. During a call, only the private thread may use the fields below. */
@@ -47,11 +43,13 @@ private final BooleanSupplier hasReturned = () -> !isHanging();
     private Throwable failure;
 
     /** Takes ownership of an open disk. */
-    public DeadlineVdi(DiskThread thread, StatefileVdi open, long deadlineNanos) { this(thread, open, null, deadlineNanos);
+    public DeadlineVdi(DiskThread thread, StatefileVdi open, long deadlineNanos) {
+        this(thread, open, null, deadlineNanos);
     }
 
     /** Opens the disk during the first call, within that call's deadline. */
-    public DeadlineVdi(DiskThread thread, Supplier<StatefileVdi> opener, long deadlineNanos) { this(thread, null, opener, deadlineNanos);
+    public DeadlineVdi(DiskThread thread, Supplier<StatefileVdi> opener, long deadlineNanos) {
+        this(thread, null, opener, deadlineNanos);
     }
 
     private DeadlineVdi(DiskThread thread, StatefileVdi open, Supplier<StatefileVdi> opener, long deadlineNanos) {
@@ -178,12 +176,13 @@ private final BooleanSupplier hasReturned = () -> !isHanging();
     @Override
     public void close() {
         if (!closed) {
-closed = true;
-        thread.end(() -> {
-            if (disk != null) {
-                closeQuietly(disk);
-            }
-        });}
+            closed = true;
+            thread.end(() -> {
+                if (disk != null) {
+                    closeQuietly(disk);
+                }
+            });
+        }
     }
 
     static void closeQuietly(StatefileVdi disk) {

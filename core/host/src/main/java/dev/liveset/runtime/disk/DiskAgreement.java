@@ -1,11 +1,11 @@
 package dev.liveset.runtime.disk;
 
-import java.util.function.IntUnaryOperator;
-import java.util.Arrays;
+import dev.liveset.HostSet;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
-import dev.liveset.HostSet;
+import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Decides whether this host may use the disk that it has open (PROTOCOL.md §1, <i>Reopening</i>). With each new handle,

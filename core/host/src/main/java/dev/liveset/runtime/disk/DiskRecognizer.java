@@ -1,19 +1,19 @@
 package dev.liveset.runtime.disk;
 
+import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
-import java.util.Arrays;
-import java.util.function.LongSupplier;
-import java.io.IOException;
-import dev.liveset.statefile.StatefileVdi;
-import dev.liveset.statefile.PoolWord;
-import dev.liveset.statefile.HostSection;
-import dev.liveset.statefile.SectionStatus;
-import dev.liveset.statefile.StatefileSnapshot;
-import dev.liveset.codec.StatefileMove;
-import dev.liveset.codec.StatefileStore;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.PoolConfig;
+import dev.liveset.codec.StatefileMove;
+import dev.liveset.codec.StatefileStore;
+import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.PoolWord;
+import dev.liveset.statefile.SectionStatus;
+import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.statefile.StatefileVdi;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.function.LongSupplier;
 
 /**
  * Decides, by reading alone, whether a disk that was opened again is worth a {@link DiskTrial}: it holds this pool's
@@ -21,7 +21,7 @@ import dev.liveset.PoolConfig;
  */
 public final class DiskRecognizer {
     private static final String FOREIGN = "it is not the statefile of this pool";
-private static final int FAILED_WRITES = 256;
+    private static final int FAILED_WRITES = 256;
 
     /**
      * What a disk holds.
@@ -96,7 +96,8 @@ private static final int FAILED_WRITES = 256;
         }
         // A write that failed may have torn the section.
         SectionStatus status = found.status[self];
-        boolean isOlder = status == SectionStatus.VALID ? isFromOlderCopy(found.section[self]) : status != SectionStatus.CORRUPT;
+        boolean isOlder =
+                status == SectionStatus.VALID ? isFromOlderCopy(found.section[self]) : status != SectionStatus.CORRUPT;
         return last != 0 && isOlder ? "it is an older copy of the statefile" : null;
     }
 

@@ -1,12 +1,11 @@
 package dev.liveset.runtime.disk;
 
-import java.util.function.Predicate;
+import dev.liveset.IoReason;
 import dev.liveset.statefile.StatefileVdi;
+import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import dev.liveset.IoReason;
-import java.io.IOException;
 
 /**
  * Opens a disk's name again and again, and offers each handle that the {@link DiskRecognizer} accepts. One thread calls

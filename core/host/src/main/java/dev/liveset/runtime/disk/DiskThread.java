@@ -1,7 +1,7 @@
 package dev.liveset.runtime.disk;
 
-import java.util.function.BooleanSupplier;
 import java.io.InterruptedIOException;
+import java.util.function.BooleanSupplier;
 
 /** The thread on which a {@link DeadlineVdi} calls its disk. The simulator supplies one in virtual time. */
 public interface DiskThread {

@@ -1,24 +1,24 @@
 package dev.liveset.runtime.disk;
 
-import java.util.Optional;
-import dev.liveset.runtime.support.HostPorts;
-import dev.liveset.statefile.SectionStatus;
-import dev.liveset.agent.Event;
-import dev.liveset.Words;
 import dev.liveset.HostSet;
+import dev.liveset.IoReason;
+import dev.liveset.PoolConfig;
+import dev.liveset.Words;
+import dev.liveset.agent.Event;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.statefile.StatefileSnapshot;
-import dev.liveset.codec.StatefileStore;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.PoolConfig;
+import dev.liveset.codec.StatefileStore;
+import dev.liveset.runtime.support.HostPorts;
+import dev.liveset.statefile.SectionStatus;
+import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.statefile.StatefileVdi;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.List;
-import dev.liveset.statefile.StatefileVdi;
-import dev.liveset.IoReason;
-import java.io.IOException;
 
 /**
  * Does the I/O for the {@link DiskAgreement}, and keeps the agent off a disk until the members have agreed on it. To the
@@ -146,7 +146,8 @@ public final class DiskTrial {
     }
 
     private String whyNotYet() {
-        return suspicion().orElse("it was opened again, and the other hosts have yet to confirm that they use the same disk");
+        return suspicion()
+                .orElse("it was opened again, and the other hosts have yet to confirm that they use the same disk");
     }
 
     /** Returns why the trial takes so long, and what to do. Any thread may call this. */
@@ -156,10 +157,11 @@ public final class DiskTrial {
 
     private Optional<String> suspicion() {
         long awaited = agreement.state() == DiskAgreement.State.ON_TRIAL ? agreement.awaited(peers()) : HostSet.EMPTY;
-        if (awaited == HostSet.EMPTY || clock.getAsLong() - beganNanos < pool.timings().statefileTimeoutNanos() / 2) {
+        if (awaited == HostSet.EMPTY
+                || clock.getAsLong() - beganNanos < pool.timings().statefileTimeoutNanos() / 2) {
             return Optional.empty();
         }
-        return Optional.of("it was opened again, but may be a copy, because it shows no answer from " + Words.few(pool.names(awaited))
-                + ". Give every host the same disk");
+        return Optional.of("it was opened again, but may be a copy, because it shows no answer from "
+                + Words.few(pool.names(awaited)) + ". Give every host the same disk");
     }
 }

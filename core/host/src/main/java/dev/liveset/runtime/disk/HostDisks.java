@@ -1,7 +1,5 @@
 package dev.liveset.runtime.disk;
 
-import java.util.ArrayList;
-import java.util.List;
 import dev.liveset.Edition;
 import dev.liveset.HostSet;
 import dev.liveset.IoReason;
@@ -13,13 +11,14 @@ import dev.liveset.codec.PoolEditions;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
-import dev.liveset.runtime.support.DaemonThreads;
 import dev.liveset.runtime.support.Failures;
 import dev.liveset.runtime.support.HostPorts;
 import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -40,8 +39,8 @@ public final class HostDisks {
     private final boolean hasDeadlines;
 
     private final DiskMachine machine;
-private final DiskAgreement agreement;
-private final List<ReopeningVdi> handles = new ArrayList<>();
+    private final DiskAgreement agreement;
+    private final List<ReopeningVdi> handles = new ArrayList<>();
     private final DiskRecognizer recognizer;
 
     private StatefileVdi statefile;
@@ -53,7 +52,8 @@ private final List<ReopeningVdi> handles = new ArrayList<>();
      *
      * @param opensLater whether to open each disk on its first I/O instead, retrying until that succeeds
      */
-    public HostDisks(HostPorts ports, DiskMachine machine, boolean opensLater) { this.machine = machine;
+    public HostDisks(HostPorts ports, DiskMachine machine, boolean opensLater) {
+        this.machine = machine;
         pool = ports.pool();
         self = pool.indexOf(ports.self());
         keys = ports.keys();
@@ -65,7 +65,8 @@ private final List<ReopeningVdi> handles = new ArrayList<>();
         threadName = "liveset-disk-" + pool.host(self).name();
         Edition edition = pool.edition();
         boolean isGiven = port == null && edition.statefile().equals(StatefilePlace.GIVEN);
-        StatefileVdi read = isGiven ? reopening(ports.statefile(), StatefilePlace.GIVEN) : open(edition.statefile(), opensLater);
+        StatefileVdi read =
+                isGiven ? reopening(ports.statefile(), StatefilePlace.GIVEN) : open(edition.statefile(), opensLater);
         try {
             statefile = edition.mirror() == null
                     ? read
@@ -87,7 +88,8 @@ private final List<ReopeningVdi> handles = new ArrayList<>();
                 disk -> recognizer.examine(disk, isMirror),
                 machine,
                 pool.longestWatchdogNanos());
-        ReopeningVdi disk = new ReopeningVdi(first, search, agreement, task -> machine.repeat(threadName, DiskSearch.STEP_MILLIS, task));
+        ReopeningVdi disk = new ReopeningVdi(
+                first, search, agreement, task -> machine.repeat(threadName, DiskSearch.STEP_MILLIS, task));
         handles.add(disk);
         return disk;
     }
@@ -103,7 +105,7 @@ private final List<ReopeningVdi> handles = new ArrayList<>();
             return withDeadline(() -> isRead ? reopen(place) : open(place));
         }
         StatefileVdi disk = open(place);
-return hasDeadlines ? new DeadlineVdi(machine.diskThread(threadName), disk, pool.longestWatchdogNanos()) : disk;
+        return hasDeadlines ? new DeadlineVdi(machine.diskThread(threadName), disk, pool.longestWatchdogNanos()) : disk;
     }
 
     /** The name may now refer to a new disk, which a resuming agent must not mistake for the one that it lost. */
@@ -130,9 +132,7 @@ return hasDeadlines ? new DeadlineVdi(machine.diskThread(threadName), disk, pool
     /** Opens a disk that may replace the lost statefile, in place of any earlier one. */
     public StatefileVdi openReplacement(StatefilePlace place) {
         dropReplacement();
-        replacement = hasDeadlines
-                ? withDeadline(() -> open(place))
-                : open(place);
+        replacement = hasDeadlines ? withDeadline(() -> open(place)) : open(place);
         return replacement;
     }
 
@@ -154,7 +154,7 @@ return hasDeadlines ? new DeadlineVdi(machine.diskThread(threadName), disk, pool
     public void useReplacement() {
         DeadlineVdi.closeQuietly(statefile);
         handles.clear(); // Every member has written its vote to the replacement.
-statefile = replacement;
+        statefile = replacement;
         replacement = null;
     }
 

@@ -1,9 +1,9 @@
 package dev.liveset.runtime.disk;
 
 import dev.liveset.runtime.support.DaemonThreads;
+import java.io.InterruptedIOException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.io.InterruptedIOException;
 
 /** A real {@link DiskThread}. It and its caller park, because a notified thread would wake just to wait for a lock. */
 public final class ParkingThread implements DiskThread {
@@ -27,7 +27,9 @@ public final class ParkingThread implements DiskThread {
             throw new InterruptedIOException("the disk is closed");
         }
         long untilNanos = System.nanoTime() + deadlineNanos;
-        for (long left = deadlineNanos; left > 0 && !hasReturned.getAsBoolean(); left = untilNanos - System.nanoTime()) {
+        for (long left = deadlineNanos;
+                left > 0 && !hasReturned.getAsBoolean();
+                left = untilNanos - System.nanoTime()) {
             LockSupport.parkNanos(left);
             if (Thread.interrupted()) {
                 throw new InterruptedIOException("interrupted while waiting for the disk");

@@ -1,13 +1,13 @@
 package dev.liveset.runtime.disk;
 
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.ArrayList;
-import java.util.List;
-import java.nio.ByteBuffer;
 import dev.liveset.codec.InPlaceReads;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * A disk that is opened again by its name while it fails, because a handle does not survive a remount or a new login to

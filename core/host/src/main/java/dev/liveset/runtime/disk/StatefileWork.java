@@ -71,7 +71,7 @@ public final class StatefileWork implements Runnable, AutoCloseable {
     private volatile boolean ending;
     private final StatefileReports reports = new StatefileReports(this::report);
     private SavedRegions kept;
-private DiskTrial trial;
+    private DiskTrial trial;
     private BiConsumer<HostSection, Boolean> onWritten = (any, ok) -> {};
 
     /** The request in progress, its start time and its answer. A host's first request is always the reseal. */
@@ -271,7 +271,7 @@ private DiskTrial trial;
         isResealDue |= hasResealFailed && told instanceof Event.StatefileRead;
         if (request instanceof Effect.WriteSection) {
             figures.sectionWriteTook(clock.getAsLong() - beganNanos);
-onWritten.accept(section, written.ok);
+            onWritten.accept(section, written.ok);
         } else if (request instanceof Words last) {
             last.done().countDown();
         }
@@ -332,9 +332,13 @@ onWritten.accept(section, written.ok);
 
     private Event readStatefile() {
         try {
-            if (trial != null) { trial.beforeRead(); }
-store.readInPlace(snapshot, beganNanos);
-if (trial != null) { trial.afterRead(snapshot); }
+            if (trial != null) {
+                trial.beforeRead();
+            }
+            store.readInPlace(snapshot, beganNanos);
+            if (trial != null) {
+                trial.afterRead(snapshot);
+            }
             figures.statefileTook(clock.getAsLong() - beganNanos);
             figures.sectionsRead(snapshot).ifPresent(news);
             reports.onSuccess(Access.READ);

@@ -54,7 +54,8 @@ public final class FateAnswers {
     }
 
     public boolean wasResetByWatchdog(int host, long incarnation) {
-        return host < pool.hostCount() && fates.of(BootRecord.key(pool.idOf(host)), incarnation).reason() == Fates.Reason.WATCHDOG;
+        return host < pool.hostCount()
+                && fates.of(BootRecord.key(pool.idOf(host)), incarnation).reason() == Fates.Reason.WATCHDOG;
     }
 
     /** Returns the fate that the record describes, or null if its host has been removed and its place reused. */

@@ -56,8 +56,8 @@ public final class ResumeNotes {
     private static final int RULE_2 = 4;
     private static final int SWITCHING = 8;
     private static final int ENDS_EVERY_VM = 16;
-private static final int READ_FAILED = 32;
-private static final int LISTS_MEMBERS = 64;
+    private static final int READ_FAILED = 32;
+    private static final int LISTS_MEMBERS = 64;
 
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(SIZE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private final IntBuffer ages = bytes.slice(AGES_AT, SIZE_BYTES - AGES_AT)
@@ -147,7 +147,7 @@ private static final int LISTS_MEMBERS = 64;
             note.sectionSequence = former.sectionSequence;
             note.sectionLongSequence = former.sectionLongSequence;
             note.lockGrants = former.lockGrants;
-note.hasReadFailed = former.hasReadFailed;
+            note.hasReadFailed = former.hasReadFailed;
             note.regionSequence = former.regionSequence;
             formerRegion = former.regionSequence;
         }
@@ -220,7 +220,10 @@ note.hasReadFailed = former.hasReadFailed;
                 && written.ok()) {
             note.said.regionSequence = written.sequence();
             write();
-        } else if (files != null && (note.hasReadFailed ? event instanceof Event.StatefileRead : event instanceof Event.StatefileReadFailed)) {
+        } else if (files != null
+                && (note.hasReadFailed
+                        ? event instanceof Event.StatefileRead
+                        : event instanceof Event.StatefileReadFailed)) {
             note.hasReadFailed = !note.hasReadFailed;
             write();
         }
@@ -301,7 +304,9 @@ note.hasReadFailed = former.hasReadFailed;
                 | (note.networkLost ? NETWORK_LOST : 0)
                 | (said.sr2 ? RULE_2 : 0)
                 | (note.switching ? SWITCHING : 0)
-                | (note.endsEveryVm ? ENDS_EVERY_VM : 0) | (note.hasReadFailed ? READ_FAILED : 0) | (note.facts.listsMembers ? LISTS_MEMBERS : 0);
+                | (note.endsEveryVm ? ENDS_EVERY_VM : 0)
+                | (note.hasReadFailed ? READ_FAILED : 0)
+                | (note.facts.listsMembers ? LISTS_MEMBERS : 0);
         bytes.putInt(FLAGS_AT, flags).putInt(PHASE_AT, said.phase);
         bytes.putLong(SETS_AT, said.currentLiveset).putLong(SETS_AT + 8, said.proposedLiveset);
         bytes.putLong(SETS_AT + 16, said.hbdomain).putLong(SETS_AT + 24, said.sfdomain);
@@ -323,8 +328,8 @@ note.hasReadFailed = former.hasReadFailed;
         note.fenced = (flags & FENCED) != 0;
         note.networkLost = (flags & NETWORK_LOST) != 0;
         note.switching = (flags & SWITCHING) != 0;
-note.hasReadFailed = (flags & READ_FAILED) != 0;
-note.facts.listsMembers = (flags & LISTS_MEMBERS) != 0;
+        note.hasReadFailed = (flags & READ_FAILED) != 0;
+        note.facts.listsMembers = (flags & LISTS_MEMBERS) != 0;
         said.sr2 = (flags & RULE_2) != 0;
         said.phase = bytes.getInt(PHASE_AT);
         said.currentLiveset = bytes.getLong(SETS_AT);

@@ -1,8 +1,8 @@
 package dev.liveset.runtime.disk;
 
-import java.util.function.BooleanSupplier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** A machine without threads, whose time and background tasks a test advances. */
 public final class InlineMachine implements DiskMachine {

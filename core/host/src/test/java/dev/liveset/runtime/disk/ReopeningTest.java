@@ -1,35 +1,35 @@
 package dev.liveset.runtime.disk;
 
-import java.util.stream.Collectors;
-import dev.liveset.agent.Event;
-import dev.liveset.heartbeat.HeartbeatMessage;
-import dev.liveset.recovery.PoolTable;
-import dev.liveset.Phase;
-import dev.liveset.agent.PoolStatus;
-import dev.liveset.runtime.support.HostPorts;
-import dev.liveset.statefile.StatefileSnapshot;
-import dev.liveset.statefile.HostSection;
-import dev.liveset.codec.PoolCodec;
-import dev.liveset.codec.StatefileStore;
-import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.StatefileFormat;
-import dev.liveset.PoolState;
-import dev.liveset.TimingPresets;
-import dev.liveset.Generation;
-import dev.liveset.HostId;
-import dev.liveset.HostConfig;
-import dev.liveset.PoolConfig;
-import dev.liveset.statefile.StatefileVdi;
-import java.nio.ByteBuffer;
-import java.io.IOException;
-import java.util.stream.Stream;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.liveset.Generation;
+import dev.liveset.HostConfig;
+import dev.liveset.HostId;
+import dev.liveset.Phase;
+import dev.liveset.PoolConfig;
+import dev.liveset.PoolState;
+import dev.liveset.TimingPresets;
+import dev.liveset.agent.Event;
+import dev.liveset.agent.PoolStatus;
+import dev.liveset.codec.PoolCodec;
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileFormat;
+import dev.liveset.codec.StatefileStore;
+import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.runtime.support.HostPorts;
+import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.statefile.StatefileVdi;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** Three members whose handles go stale, and whose names for the statefile then lead to various disks. */
 public class ReopeningTest {
@@ -109,7 +109,8 @@ public class ReopeningTest {
     @Test
     void shouldNotWriteToAnotherPoolsDiskOrABlankOrUnusedOne() {
         pass(3);
-        for (byte[] other : List.of(format(pool("b"), PoolState.ACTIVE), new byte[original.length], format(POOL, PoolState.INIT))) {
+        for (byte[] other :
+                List.of(format(pool("b"), PoolState.ACTIVE), new byte[original.length], format(POOL, PoolState.INIT))) {
             assertRefused(other, "not the statefile of this pool");
         }
     }
@@ -232,7 +233,17 @@ public class ReopeningTest {
         }
 
         private void start(boolean resumes) {
-            HostPorts ports = new HostPorts(POOL, POOL.idOf(index), PoolKeys.none(), machine::nanoTime, null, name -> new Handle(mounted, this), null, null, next -> {}, null);
+            HostPorts ports = new HostPorts(
+                    POOL,
+                    POOL.idOf(index),
+                    PoolKeys.none(),
+                    machine::nanoTime,
+                    null,
+                    name -> new Handle(mounted, this),
+                    null,
+                    null,
+                    next -> {},
+                    null);
             disks = new HostDisks(ports, machine, resumes);
             store = new StatefileStore(new PoolCodec(POOL, index), 1, disks.statefile());
             store.ignoreStrangers();
@@ -333,14 +344,32 @@ public class ReopeningTest {
 
     private static PoolStatus amongAll(int self) {
         long all = POOL.allHosts();
-        return new PoolStatus(self, Phase.STARTED, PoolState.ACTIVE, all, all, all, 0, 0, false, true, 0, true, 0, 0, PoolTable.EMPTY, List.of(), true);
+        return new PoolStatus(
+                self,
+                Phase.STARTED,
+                PoolState.ACTIVE,
+                all,
+                all,
+                all,
+                0,
+                0,
+                false,
+                true,
+                0,
+                true,
+                0,
+                0,
+                PoolTable.EMPTY,
+                List.of(),
+                true);
     }
 
     private static PoolConfig pool(String generation) {
         List<HostConfig> hosts = Stream.of("1", "2", "3")
                 .map(digit -> new HostConfig(new HostId(digit.repeat(32)), "h" + digit, List.of()))
                 .toList();
-        return new PoolConfig("Lab", new Generation(generation.repeat(32)), hosts, TimingPresets.balanced(), PoolConfig.Mode.STRICT);
+        return new PoolConfig(
+                "Lab", new Generation(generation.repeat(32)), hosts, TimingPresets.balanced(), PoolConfig.Mode.STRICT);
     }
 
     private byte[] format(PoolConfig of, PoolState state) {

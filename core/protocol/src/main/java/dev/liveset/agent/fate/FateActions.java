@@ -15,8 +15,8 @@ public interface FateActions {
     /** Whether this host is leaving with its VMs running. */
     boolean suspends();
 
-/** Names the host's newest incarnation if its watchdog has reset it, or else 0. */
-void onReset(int host, long incarnation);
+    /** Names the host's newest incarnation if its watchdog has reset it, or else 0. */
+    void onReset(int host, long incarnation);
 
     /** Writes a manifest on behalf of a recovery that writes none. */
     void writeArming(Manifest manifest);

@@ -24,8 +24,8 @@ final class LastIncarnation {
     /** The region sequence number in its section. */
     private long announced;
 
-/** The newest incarnation that has announced a reset which stops every VM, or 0. */
-long resetting;
+    /** The newest incarnation that has announced a reset which stops every VM, or 0. */
+    long resetting;
 
     LastIncarnation(int host, long key, BootLedger ledger) {
         this.host = host;

@@ -88,8 +88,8 @@ public final class HeardByPeers {
      * Returns the latest time since which more than half of the hosts, including this one, have heard this host. Under
      * the majority policy, this lets a host keep running without the statefile. Only packets passed to {@link #onVouch}
      * count, and only those of the {@code peers}.
- */
- long byMajorityNanos(long hosts, long peers) {
+     */
+    long byMajorityNanos(long hosts, long peers) {
         int needed = HostSet.size(hosts) / 2; // Together with this host, that is more than half.
         long latest = Sightings.NEVER;
         for (long rest = hosts & peers; rest != 0; rest &= rest - 1) {

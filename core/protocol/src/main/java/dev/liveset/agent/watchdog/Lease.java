@@ -1,6 +1,5 @@
 package dev.liveset.agent.watchdog;
 
-import dev.liveset.statefile.SectionStatus;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
@@ -12,6 +11,7 @@ import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.Sightings;
 import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.util.List;
 import java.util.Objects;
@@ -76,8 +76,8 @@ public final class Lease {
         this.quorum = quorum;
         this.outages = outages;
         diskOnly = pool.edition().diskOnly();
-incarnation = config.incarnation();
-hasPredecessor = config.former() != 0 || config.goesOn() != null;
+        incarnation = config.incarnation();
+        hasPredecessor = config.former() != 0 || config.goesOn() != null;
     }
 
     public void beatSent(long nowNanos, long longSequence) {
@@ -124,7 +124,9 @@ hasPredecessor = config.former() != 0 || config.goesOn() != null;
 
     /** Whether these hosts are enough to renew each other's leases under the majority policy. */
     boolean isMajority(long hosts) {
-        return pool.policy() == PoolConfig.Policy.MAJORITY && !diskOnly && 2 * HostSet.size(hosts) > HostSet.size(pool.countedHosts());
+        return pool.policy() == PoolConfig.Policy.MAJORITY
+                && !diskOnly
+                && 2 * HostSet.size(hosts) > HostSet.size(pool.countedHosts());
     }
 
     public HeardByPeers heardByPeers() {
@@ -134,8 +136,8 @@ hasPredecessor = config.former() != 0 || config.goesOn() != null;
     /** Called when a write of this host's section starts. This does not extend the lease yet. */
     public void writeBegins(HostSection section) {
         readBack.writing(section);
-excludedEntries.onWrite(section.excludedHosts);
-memberEntries.onWrite(section.currentLiveset);
+        excludedEntries.onWrite(section.excludedHosts);
+        memberEntries.onWrite(section.currentLiveset);
     }
 
     /** Called when the disk reports that the write, which started at the given time, is durable. */
@@ -161,8 +163,8 @@ memberEntries.onWrite(section.currentLiveset);
     public void goOn(OutageFacts facts) {
         readBackNanos = facts.readBackNanos;
         shownExcluded = facts.listed;
-excludedEntries.resume(facts.listed);
-memberEntries.resume(facts.listsMembers ? quorum.currentLiveset() : HostSet.EMPTY);
+        excludedEntries.resume(facts.listed);
+        memberEntries.resume(facts.listsMembers ? quorum.currentLiveset() : HostSet.EMPTY);
         Timings others = Objects.requireNonNullElse(pool.edition().others(), pool.timings());
         long timeoutNanos = pool.timings().watchdogTimeoutNanos();
         long lateNanos = arming.timeoutMillis() * 1_000_000L - timeoutNanos;
@@ -177,7 +179,7 @@ memberEntries.resume(facts.listsMembers ? quorum.currentLiveset() : HostSet.EMPT
         facts.leftBehind = quorum.leftBehind() | unfilled;
         facts.excluded = quorum.listed() & facts.gone & pool.countedHosts();
         facts.listed = keptOut() & facts.gone;
-facts.listsMembers = HostSet.isSubset(quorum.currentLiveset(), memberEntries.settled());
+        facts.listsMembers = HostSet.isSubset(quorum.currentLiveset(), memberEntries.settled());
         facts.readBackNanos = readBackNanos;
     }
 
@@ -209,8 +211,8 @@ facts.listsMembers = HostSet.isSubset(quorum.currentLiveset(), memberEntries.set
             arming.onShown(readBackNanos);
             outages.onReadBack(nowNanos, readBackNanos);
             shownExcluded = own.excludedHosts;
-excludedEntries.onReadBack(own.excludedHosts, readBackNanos);
-memberEntries.onReadBack(own.currentLiveset, readBackNanos);
+            excludedEntries.onReadBack(own.excludedHosts, readBackNanos);
+            memberEntries.onReadBack(own.currentLiveset, readBackNanos);
         }
         return shown;
     }

@@ -1,14 +1,14 @@
 package dev.liveset.agent.watchdog;
 
-import dev.liveset.Words;
-import dev.liveset.quorum.NetworkSigns;
-import dev.liveset.statefile.StatefileSnapshot;
-import dev.liveset.Timings;
 import dev.liveset.HostSet;
-import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.FateLink;
+import dev.liveset.Timings;
+import dev.liveset.Words;
 import dev.liveset.agent.AgentConfig;
+import dev.liveset.agent.FateLink;
+import dev.liveset.quorum.NetworkSigns;
+import dev.liveset.quorum.roles.QuorumView;
+import dev.liveset.statefile.StatefileSnapshot;
 
 /**
  * Says beforehand which storage outage would reset the pool, and what to do. Only a host itself knows the limit of its

@@ -1,12 +1,11 @@
 package dev.liveset.agent.watchdog;
 
-import dev.liveset.agent.FateLink;
-import java.util.Objects;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
+import dev.liveset.agent.FateLink;
 import dev.liveset.agent.Output;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.quorum.Sightings;
@@ -14,6 +13,7 @@ import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.recovery.PoolNews;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Reports problems that fence no host. A pool-wide loss of the statefile or the network is reported when it begins and
@@ -27,7 +27,7 @@ public final class OutageReporter {
     private final Timings timings;
     private final int self;
     private final QuorumView quorum;
-private final FateLink link;
+    private final FateLink link;
     private boolean diskLost;
     private boolean networkLost;
     /** For each host: when a long gap in its packets was last recorded. This host's entry is for gaps in its writes. */
@@ -51,7 +51,7 @@ private final FateLink link;
         this.timings = pool.timings();
         this.self = config.self();
         this.quorum = quorum;
-link = config.fates();
+        link = config.fates();
         Arrays.fill(reportedNanos, Sightings.NEVER);
     }
 
@@ -115,8 +115,10 @@ link = config.fates();
     private void reportNearTimeout(long nowNanos, List<Output> effects) {
         if (HostSet.contains(near, self) && isNew(nowNanos, HostSet.of(self))) {
             boolean hasGrace = pool.mode() == PoolConfig.Mode.STRICT;
-            String sentence = "The statefile did not answer this host for more than " + seconds(timings.statefileTimeoutNanos() / 2)
-                    + ". A host that alone lacks it for " + seconds(hasGrace ? timings.storageGraceNanos() : timings.statefileTimeoutNanos())
+            String sentence = "The statefile did not answer this host for more than "
+                    + seconds(timings.statefileTimeoutNanos() / 2)
+                    + ". A host that alone lacks it for "
+                    + seconds(hasGrace ? timings.storageGraceNanos() : timings.statefileTimeoutNanos())
                     + " can be reset. Check the storage and the path to it.";
             add(effects, new PoolNews.LimitNear(self, true, sentence));
         }
@@ -152,8 +154,9 @@ link = config.fates();
     }
 
     private String diskLost() {
-        return "The whole pool has lost the statefile. " + Objects.requireNonNullElse(link.outageWarning(),
-                "VMs keep running, and nothing is started or moved until it is back.");
+        return "The whole pool has lost the statefile. "
+                + Objects.requireNonNullElse(
+                        link.outageWarning(), "VMs keep running, and nothing is started or moved until it is back.");
     }
 
     private static String seconds(long nanos) {

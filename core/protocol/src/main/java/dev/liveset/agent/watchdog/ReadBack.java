@@ -1,10 +1,7 @@
 package dev.liveset.agent.watchdog;
 
-import dev.liveset.HostSet;
-import dev.liveset.quorum.Sightings;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;
-import java.util.Arrays;
 
 /**
  * Checks whether a read shows this host's last write. A disk can lose a write that it reported as durable, or return
@@ -12,14 +9,12 @@ import java.util.Arrays;
  * (PROTOCOL.md §3, silence rule).
  */
 public final class ReadBack {
-    
 
     private final int self;
     private final long incarnation;
     private long fillingSequence;
     private boolean fillingExcluded;
     private boolean durableExcluded;
-    
 
     private long durableSequence;
     private long durableBeganNanos;
@@ -29,13 +24,10 @@ public final class ReadBack {
         this.incarnation = incarnation;
     }
 
-    
-
     /** Called when a write of this host's section starts. */
     public void writing(HostSection section) {
         fillingSequence = section.longSequence;
         fillingExcluded = section.excluded;
-        
     }
 
     /** Called when the write, which started at the given time, has completed. */
@@ -44,8 +36,6 @@ public final class ReadBack {
         durableExcluded = fillingExcluded;
         durableBeganNanos = beganNanos;
     }
-
-    
 
     /** Whether the read shows this host's latest completed write. True before the first write. */
     boolean isShownBy(StatefileSnapshot snapshot) {

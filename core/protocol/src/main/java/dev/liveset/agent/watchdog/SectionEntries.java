@@ -1,16 +1,15 @@
 package dev.liveset.agent.watchdog;
 
-import dev.liveset.Timings;
-import java.util.Arrays;
-import dev.liveset.quorum.Sightings;
 import dev.liveset.HostSet;
+import dev.liveset.Timings;
+import dev.liveset.quorum.Sightings;
+import java.util.Arrays;
 
 /**
  * Tracks which entries of one set of hosts in this host's section are <i>settled</i>: they are on the disk, and no late
  * write can take them away (PROTOCOL.md §3, <i>Late writes</i>). A lease without a limit rests only on those.
  */
 final class SectionEntries {
-    
 
     /** By host: until when a write without its entry may land. */
     private final long[] threatenedUntilNanos = new long[HostSet.MAX_HOSTS];

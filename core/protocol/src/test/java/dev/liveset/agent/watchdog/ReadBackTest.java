@@ -61,6 +61,4 @@ class ReadBackTest {
         assertTrue(readBack.isShownBy(disk));
         assertEquals(100, readBack.beganNanos());
     }
-
-    
 }

@@ -1,8 +1,9 @@
 package dev.liveset.agent.watchdog;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.liveset.Timings;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 public class SectionEntriesTest {
     private static final long WAIT = Timings.LATE_WRITE_NANOS;

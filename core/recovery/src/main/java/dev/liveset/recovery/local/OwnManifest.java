@@ -378,10 +378,10 @@ public final class OwnManifest {
     }
 
     public void rewrite() {
-version++;
-}
+        version++;
+    }
 
-/** Writes the manifest if it has changed. */
+    /** Writes the manifest if it has changed. */
     public void pump(long nowNanos, RecoveryActions actions) {
         if (armedMayLand && armStamp != 0 && watchdogTimeoutMillis == 0 && hasPoolVms() && !toldMayLand) {
             toldMayLand = true;

@@ -183,7 +183,7 @@ public final class RegionCache {
         }
         Manifest last = manifests[host].manifest();
         boolean wasReset = last.incarnation() != 0 && last.incarnation() == view.resetIncarnation[host];
-if (!last.armed() && wasReset && last.incarnation() == view.incarnation[host]) {
+        if (!last.armed() && wasReset && last.incarnation() == view.incarnation[host]) {
             return StopProof.FENCED; // It meant to disarm, but then announced its reset.
         }
         return StopProof.of(last, isArmedIncarnationGone(host, last.incarnation(), view));

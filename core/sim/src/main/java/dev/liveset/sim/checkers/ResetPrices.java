@@ -145,7 +145,13 @@ final class ResetPrices {
                 action.number() <= MOST_LOSS ? 0 : HostSet.of(action.host()) | HostSet.of(action.other());
             case LOSE_ON_CARD, LOSE_SENT, LOSE_RECEIVED -> card(action);
             case HANG_HANDLE -> HostSet.of(action.host());
-case STORAGE_LATENCY, RANDOM_LATENCY, UNMOUNT, MOUNT_REPLICA, MOUNT_FOLLOWER, MOUNT_SNAPSHOT, FAIL_REGIONS -> action.set() == config.allHosts() ? 0 : action.set();
+            case STORAGE_LATENCY,
+                    RANDOM_LATENCY,
+                    UNMOUNT,
+                    MOUNT_REPLICA,
+                    MOUNT_FOLLOWER,
+                    MOUNT_SNAPSHOT,
+                    FAIL_REGIONS -> action.set() == config.allHosts() ? 0 : action.set();
             case LOSE_PACKETS, CORRUPT_PACKETS -> action.number() <= MOST_LOSS ? 0 : config.allHosts();
             case LOSE_NETWORK, PULL_CABLE, CUT_LINK_ON, CUT_ONE_WAY_ON, SPLIT_ON ->
                 settings.networks() > 1 ? 0 : config.allHosts();

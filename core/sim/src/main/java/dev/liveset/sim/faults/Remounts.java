@@ -1,11 +1,11 @@
 package dev.liveset.sim.faults;
 
-import java.util.Comparator;
-import java.util.ArrayList;
-import java.util.List;
-import dev.liveset.Timings;
 import dev.liveset.HostSet;
+import dev.liveset.Timings;
 import dev.liveset.sim.parts.SimRandom;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 
 /**
  * Adds faults between a host and its disk: stale and hanging handles, names that lead to copies, regions that cannot be
@@ -70,7 +70,8 @@ public final class Remounts {
     /** Drops all but the set-up, and returns when the pool has settled. */
     private long startAfresh() {
         actions.clear();
-        actions.addAll(Schedule.random(drawn.pool(), drawn.settings(), drawn.seed()).actions());
+        actions.addAll(
+                Schedule.random(drawn.pool(), drawn.settings(), drawn.seed()).actions());
         actions.removeIf(action -> action.atNanos() >= SET_UP_NANOS);
         return SET_UP_NANOS + failoverNanos;
     }
@@ -94,7 +95,11 @@ public final class Remounts {
             }
         }
         if (random.chance(0.3)) {
-            addOn(at + random.between(0, nanos / 2), Verb.RESTART_AGENT, random.below(hosts), timings.pauseBudgetNanos() / 2);
+            addOn(
+                    at + random.between(0, nanos / 2),
+                    Verb.RESTART_AGENT,
+                    random.below(hosts),
+                    timings.pauseBudgetNanos() / 2);
         }
     }
 
@@ -104,9 +109,16 @@ public final class Remounts {
         long spreadNanos = Math.min(8 * timeoutNanos, 60 * SECOND);
         Verb verb = List.of(Verb.HANG_STORAGE, Verb.FAIL_STORAGE, Verb.UNMOUNT).get(random.below(3));
         for (int host = 0; host < hosts; host++) {
-            actions.add(SimAction.of(at, verb).on(host).among(HostSet.of(host)).lasting(leastNanos + random.between(0, spreadNanos)));
+            actions.add(SimAction.of(at, verb)
+                    .on(host)
+                    .among(HostSet.of(host))
+                    .lasting(leastNanos + random.between(0, spreadNanos)));
         }
-        addOn(at + random.between(2 * timeoutNanos, 3 * timeoutNanos), Verb.RESTART_AGENT, random.below(hosts), timings.pauseBudgetNanos() / 4);
+        addOn(
+                at + random.between(2 * timeoutNanos, 3 * timeoutNanos),
+                Verb.RESTART_AGENT,
+                random.below(hosts),
+                timings.pauseBudgetNanos() / 4);
         add(at + leastNanos + spreadNanos + failoverNanos, Verb.EXPECT_DIED, HostSet.EMPTY, 0);
     }
 

@@ -288,7 +288,9 @@ final class Accounts extends Checker {
         }
 
         private void checkCause(String where, Problem problem) {
-            boolean hasCause = LAYOUT.contains(problem.code()) || problem.code() == Problem.Code.OUTAGE_NOT_TOLERATED && !pool.hosts().stream().allMatch(SimHost::isOnline)
+            boolean hasCause = LAYOUT.contains(problem.code())
+                    || problem.code() == Problem.Code.OUTAGE_NOT_TOLERATED
+                            && !pool.hosts().stream().allMatch(SimHost::isOnline)
                     || problem.vm().filter(vm -> hostOf(vm).isEmpty()).isPresent()
                     || problem.code() == Problem.Code.VM_STATE_UNKNOWN
                             && isOnSuspendedHost(problem.vm().flatMap(Accounts.this::hostOf))

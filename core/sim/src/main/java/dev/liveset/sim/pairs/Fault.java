@@ -24,8 +24,8 @@ enum Fault implements Happening {
     /** The host's card loses nine packets in ten. */
     LOSSY_CARD(Target.EACH_HOST, Cost.HOST, 120),
     /** The host can write its section, but no region. */
-REGION_WRITES(Target.EACH_HOST, Cost.HOST, 120),
-/** The process is killed, and the service manager starts another. */
+    REGION_WRITES(Target.EACH_HOST, Cost.HOST, 120),
+    /** The process is killed, and the service manager starts another. */
     DAEMON_CRASH(Target.EACH_HOST, Cost.HOST, 0),
     DAEMON_HANG(Target.ONE_HOST, Cost.HOST, 0),
     /** The process pauses for nearly its pause budget. */
@@ -145,8 +145,11 @@ REGION_WRITES(Target.EACH_HOST, Cost.HOST, 120),
             case PACKET_LOSS -> lasting(change -> pool.network().loseMore(change * LOSS_PERCENT / 100.0));
             case STORAGE_STALL -> lasting(pool, host, Verb.HANG_ALL_STORAGE);
             case REGION_WRITES -> lasting(host.storage()::failRegions);
-            case REMOUNT -> lasting(change -> pool.hosts().forEach(each -> each.storage().mount().unmount(change)));
-            case SPREADING_OUTAGE -> spread(pool, Math.min(timings.storageGraceNanos() * 5 / 4, seconds * Pace.SECOND / 2));
+            case REMOUNT ->
+                lasting(change ->
+                        pool.hosts().forEach(each -> each.storage().mount().unmount(change)));
+            case SPREADING_OUTAGE ->
+                spread(pool, Math.min(timings.storageGraceNanos() * 5 / 4, seconds * Pace.SECOND / 2));
             case STORAGE_OUTAGE, EARLY_OUTAGE, LATE_OUTAGE -> lasting(pool, host, Verb.FAIL_ALL_STORAGE);
             case SWITCH_DOWN -> lasting(pool, host, Verb.CUT_ALL_LINKS);
             case SWITCH_HANG -> lasting(pool, host, Verb.MUTE_SWITCH);
@@ -163,7 +166,10 @@ REGION_WRITES(Target.EACH_HOST, Cost.HOST, 120),
 
     private static Runnable spread(SimPool pool, long nanos) {
         for (SimHost host : pool.hosts()) {
-            pool.queue().after(nanos * host.index() / (pool.hosts().size() - 1), () -> host.storage().hang(1));
+            pool.queue()
+                    .after(
+                            nanos * host.index() / (pool.hosts().size() - 1),
+                            () -> host.storage().hang(1));
         }
         return () -> pool.hosts().forEach(host -> host.storage().hang(-1));
     }

@@ -62,7 +62,7 @@ public final class PairRun {
     }
 
     private Outcome play() {
-        
+
         pool.showTo(Stream.concat(pool.checkers().stream(), Stream.of(judge, accounts))
                 .toList());
         try {
@@ -79,8 +79,6 @@ public final class PairRun {
         }
         return new Outcome(pair, judge.harms(), judge.resets(), isCarriedOut(), judge.longestDownNanos());
     }
-
-    
 
     /** If both halves need the same host in some state, the first has its way. Returns whether all went well. */
     private boolean enterStates() {

@@ -70,7 +70,9 @@ public final class Pairs {
         if (first.what().equals(State.IDLE)) {
             return isTypical(second);
         }
-        if (second.what().equals(Fault.SPREADING_OUTAGE) || first.what() instanceof Operation && List.of(Fault.EARLY_OUTAGE, Fault.REGION_WRITES).contains(second.what())) {
+        if (second.what().equals(Fault.SPREADING_OUTAGE)
+                || first.what() instanceof Operation
+                        && List.of(Fault.EARLY_OUTAGE, Fault.REGION_WRITES).contains(second.what())) {
             return false; // The sweep and the random schedules play these in more ways.
         }
         if (second.what().needs() != State.IDLE && second.host() == 0) {

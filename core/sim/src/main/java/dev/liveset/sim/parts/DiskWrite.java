@@ -26,12 +26,12 @@ public final class DiskWrite {
     }
 
     public long checksum() {
-CRC32C crc = new CRC32C();
-crc.update(bytes);
-return crc.getValue();
-}
+        CRC32C crc = new CRC32C();
+        crc.update(bytes);
+        return crc.getValue();
+    }
 
-public void land(SimDisk disk) {
+    public void land(SimDisk disk) {
         disk.land(offset, bytes, bytes.length);
     }
 

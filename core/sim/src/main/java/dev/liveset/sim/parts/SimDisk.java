@@ -21,7 +21,7 @@ public final class SimDisk {
     private final List<Long> dead = new ArrayList<>();
 
     private final List<String> lost = new ArrayList<>();
-private final List<SimDisk> followers = new ArrayList<>();
+    private final List<SimDisk> followers = new ArrayList<>();
 
     public SimDisk(long sizeBytes) {
         bytes = new byte[Math.toIntExact(sizeBytes)];

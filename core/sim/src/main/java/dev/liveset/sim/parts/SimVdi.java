@@ -1,13 +1,13 @@
 package dev.liveset.sim.parts;
 
 import dev.liveset.HostSet;
-import java.util.function.Predicate;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * One host's access to the shared disk. Reads see the current bytes. Writes are collected, and {@code SimStatefile}
@@ -22,7 +22,7 @@ public final class SimVdi implements StatefileVdi {
 
     private static final int MOST_SPARE = 4;
 
-private static final long END_OF_SECTIONS = BitRot.sectionOffset(HostSet.MAX_HOSTS);
+    private static final long END_OF_SECTIONS = BitRot.sectionOffset(HostSet.MAX_HOSTS);
 
     private final ArrayDeque<byte[]> spare = new ArrayDeque<>(MOST_SPARE);
     private final List<DiskWrite> collected = new ArrayList<>();
@@ -36,8 +36,8 @@ private static final long END_OF_SECTIONS = BitRot.sectionOffset(HostSet.MAX_HOS
     private boolean failed;
     private int accesses;
 
-/** The name by which this operation has written to a copy, or null. */
-private String copyWritten;
+    /** The name by which this operation has written to a copy, or null. */
+    private String copyWritten;
 
     /** Whether the name may still lead to a copy; null if this access never gets one. */
     private Predicate<SimMount.Copy> keepsCopy;
@@ -75,7 +75,7 @@ private String copyWritten;
         writesUntilGivenUp = -1;
         failed = false;
         accesses = 0;
-copyWritten = null;
+        copyWritten = null;
     }
 
     /** Returns the number of reads and writes in this operation. */
@@ -89,10 +89,10 @@ copyWritten = null;
     }
 
     public boolean hasWrittenToCopyOf(String name) {
-return name.equals(copyWritten);
-}
+        return name.equals(copyWritten);
+    }
 
-/** Whether the last write of this operation returned an error. */
+    /** Whether the last write of this operation returned an error. */
     public boolean hasFailed() {
         return failed;
     }
@@ -160,7 +160,7 @@ return name.equals(copyWritten);
                 byte[] bytes = new byte[from.remaining()];
                 from.get(bytes);
                 copy.land(begin + offset, bytes, bytes.length);
-copyWritten = name;
+                copyWritten = name;
                 failed = false;
             }
         }
@@ -177,7 +177,9 @@ copyWritten = name;
             } else if (generation != mount.generation() || !mount.isMounted() || copy != null && !mount.isNoticed()) {
                 throw new Fault("simulated stale handle");
             }
-            return copy != null && copy.name().equals(name) && copy.disk().holds(begin + offset, buffer.remaining()) ? copy.disk() : null;
+            return copy != null && copy.name().equals(name) && copy.disk().holds(begin + offset, buffer.remaining())
+                    ? copy.disk()
+                    : null;
         }
 
         @Override

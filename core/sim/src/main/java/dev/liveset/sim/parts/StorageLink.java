@@ -83,7 +83,15 @@ public final class StorageLink {
     }
 
     public boolean works() {
-        return hangs == 0 && failures == 0 && tears == 0 && delays == 0 && loses == 0 && stale == 0 && ends.isEmpty() && mount.isHealthy(); }
+        return hangs == 0
+                && failures == 0
+                && tears == 0
+                && delays == 0
+                && loses == 0
+                && stale == 0
+                && ends.isEmpty()
+                && mount.isHealthy();
+    }
 
     /** Whether writes land only partly and return errors. */
     public boolean tears() {

@@ -1,14 +1,14 @@
 package dev.liveset.sim.stories;
 
-import java.util.HashMap;
-import java.util.Map;
 import dev.liveset.HostSet;
-import dev.liveset.sim.faults.Verb;
 import dev.liveset.sim.faults.SimAction;
-import dev.liveset.sim.parts.SimMount;
+import dev.liveset.sim.faults.Verb;
 import dev.liveset.sim.parts.SimDisk;
+import dev.liveset.sim.parts.SimMount;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Starts and ends the faults in which the statefile's name leads some hosts to a copy. */
 final class MountedCopies {
@@ -28,8 +28,9 @@ final class MountedCopies {
         }
         active.computeIfAbsent(action, any -> pool.disk().replicate(action.verb() == Verb.MOUNT_FOLLOWER));
         if (action.verb() == Verb.MOUNT_SNAPSHOT) {
-            
-            pool.queue().after(SNAPSHOT_AGE_CYCLES * pool.config().timings().statefileIntervalNanos(), () -> mount(action));
+
+            pool.queue()
+                    .after(SNAPSHOT_AGE_CYCLES * pool.config().timings().statefileIntervalNanos(), () -> mount(action));
         } else {
             mount(action);
         }
@@ -39,7 +40,10 @@ final class MountedCopies {
         for (SimHost host : pool.hosts()) {
             if (active.containsKey(action) && HostSet.contains(action.set(), host.index()) && host.isOnline()) {
                 String name = host.config().edition().statefile().disk();
-                host.storage().mount().leadTo(new SimMount.Copy(active.get(action), name, action.set(), action.verb() == Verb.MOUNT_SNAPSHOT));
+                host.storage()
+                        .mount()
+                        .leadTo(new SimMount.Copy(
+                                active.get(action), name, action.set(), action.verb() == Verb.MOUNT_SNAPSHOT));
             }
         }
     }

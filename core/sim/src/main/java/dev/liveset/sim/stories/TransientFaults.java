@@ -25,12 +25,12 @@ public final class TransientFaults {
 
     private final SimPool pool;
     private final SimNetwork network;
-private final MountedCopies copies;
+    private final MountedCopies copies;
 
     public TransientFaults(SimPool pool) {
         this.pool = pool;
         this.network = pool.network();
-this.copies = new MountedCopies(pool);
+        this.copies = new MountedCopies(pool);
     }
 
     public void change(SimAction action, int change) {

@@ -73,8 +73,8 @@ final class AgentProcess implements HostProcess, VirtualHost.World {
     private HostAgent agent;
     private VirtualHost.Agent watched;
 
-/** The liveset that the agent resumes, until its first step. */
-private long resumedLiveset;
+    /** The liveset that the agent resumes, until its first step. */
+    private long resumedLiveset;
     /** The effects of the agent's last step. */
     private List<Effect> wanted = List.of();
 
@@ -117,7 +117,8 @@ private long resumedLiveset;
     }
 
     private long members() {
-        long liveset = agent == null ? HostSet.EMPTY : resumedLiveset | agent.status().liveset();
+        long liveset =
+                agent == null ? HostSet.EMPTY : resumedLiveset | agent.status().liveset();
         return HostSet.contains(liveset, host.index()) ? liveset : HostSet.EMPTY;
     }
 
@@ -478,7 +479,7 @@ private long resumedLiveset;
         watched = pool.births().onLooker().watch(agent, config, settings);
         if (config.goesOn() != null) {
             resumedLiveset = config.goesOn().said.currentLiveset;
-pool.tally().count("agents that went on");
+            pool.tally().count("agents that went on");
             pool.log().add(host.index(), () -> "goes on with the life of its former agent");
         }
         host.livesBy(config.pool());
@@ -492,8 +493,10 @@ pool.tally().count("agents that went on");
             host.heard(packet.message().hostIndex);
         } else if (event instanceof Event.CommandGiven given) {
             host.disarmState().onCommand(given);
-        } else if (event instanceof Event.StatefileReadFailed) { host.storage().mount().onReadFailed(); }
-resumedLiveset = HostSet.EMPTY;
+        } else if (event instanceof Event.StatefileReadFailed) {
+            host.storage().mount().onReadFailed();
+        }
+        resumedLiveset = HostSet.EMPTY;
         if (ofLastRelease) {
             LastRelease.forget(event);
         }

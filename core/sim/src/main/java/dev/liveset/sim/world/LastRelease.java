@@ -39,7 +39,7 @@ final class LastRelease {
         beat.machine = 0;
         beat.wantsMore = false;
         beat.goodbye = false;
-beat.endsEveryVm = false;
+        beat.endsEveryVm = false;
         beat.regionSequence = 0;
         beat.vmsListedMillis = 0;
         beat.livesAtMostMillis = 0;

@@ -1,12 +1,12 @@
 package dev.liveset.sim.world;
 
-import java.util.function.Consumer;
+import dev.liveset.sim.parts.DiskWrite;
+import dev.liveset.sim.parts.SimVdi;
+import dev.liveset.sim.parts.StorageLink;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
-import dev.liveset.sim.parts.DiskWrite;
-import dev.liveset.sim.parts.StorageLink;
-import dev.liveset.sim.parts.SimVdi;
 
 /** The threads on which one agent calls its disks, in virtual time. A call that hangs runs when the hang has ended. */
 final class SimDiskThreads {

@@ -538,7 +538,7 @@ public final class SimHost {
         disarmState.boot();
         boots.boot(random);
         files.boot();
-storage.mount().leadTo(null);
+        storage.mount().leadTo(null);
         pool.reports().hostBoots(index);
         persists = false;
         clock.boot();

@@ -1,24 +1,24 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.sim.parts.BitRot;
-import dev.liveset.sim.parts.SimMount;
-import java.util.ArrayDeque;
-import java.util.function.LongSupplier;
 import dev.liveset.StatefilePlace;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.runtime.VirtualHost;
+import dev.liveset.sim.parts.BitRot;
 import dev.liveset.sim.parts.Conditions;
 import dev.liveset.sim.parts.DiskWrite;
 import dev.liveset.sim.parts.EventQueue;
 import dev.liveset.sim.parts.SimDisk;
+import dev.liveset.sim.parts.SimMount;
 import dev.liveset.sim.parts.SimRandom;
 import dev.liveset.sim.parts.SimVdi;
 import dev.liveset.sim.parts.StorageLink;
 import dev.liveset.statefile.StatefileVdi;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * Simulates one agent's statefile I/O, one access at a time. A read or write takes effect at some moment between its
@@ -27,8 +27,8 @@ import java.util.List;
  */
 public final class SimStatefile {
     private static final long BUSY_NANOS = 100_000;
-private static final long PAUSED_LOOK_NANOS = 100_000_000;
-private static final int KEPT_SECTIONS = 32;
+    private static final long PAUSED_LOOK_NANOS = 100_000_000;
+    private static final int KEPT_SECTIONS = 32;
 
     /** The share of reads that are stale while a cache on the path holds old content. */
     private static final double STALE = 0.7;
@@ -55,7 +55,7 @@ private static final int KEPT_SECTIONS = 32;
     private Effect asked;
 
     /** @param liveset returns the liveset of the agent, which is empty unless it is a member */
-SimStatefile(SimHost host, LongSupplier liveset) {
+    SimStatefile(SimHost host, LongSupplier liveset) {
         this.host = host;
         this.queue = host.pool().queue();
         this.random = host.pool().random().split();
@@ -65,14 +65,17 @@ SimStatefile(SimHost host, LongSupplier liveset) {
         this.vdi = new SimVdi(disk, link);
         threads = new SimDiskThreads(host, vdi, this::landHeld);
         // A copy that all members could rightly take, while the original stays writable, is outside the fault model.
-        vdi.meetCopies(copy -> (liveset.getAsLong() & ~copy.hosts()) != 0 || liveset.getAsLong() != 0 && isOutdated(copy));
+        vdi.meetCopies(
+                copy -> (liveset.getAsLong() & ~copy.hosts()) != 0 || liveset.getAsLong() != 0 && isOutdated(copy));
     }
 
     private boolean isOutdated(SimMount.Copy copy) {
         if (!copy.equals(outdated) && copy.isSnapshot()) {
             long offset = StatefileSwap.begin(copy.name()) + BitRot.sectionOffset(host.index());
             boolean isThere = copy.disk().holds(offset, StatefileVdi.ALIGNMENT_BYTES);
-            long shown = isThere ? new DiskWrite(offset, copy.disk().image((int) offset, StatefileVdi.ALIGNMENT_BYTES)).checksum() : -1;
+            long shown = isThere
+                    ? new DiskWrite(offset, copy.disk().image((int) offset, StatefileVdi.ALIGNMENT_BYTES)).checksum()
+                    : -1;
             outdated = sections.contains(shown) && sections.getLast() != shown ? copy : null;
         }
         return copy.equals(outdated);
@@ -147,7 +150,9 @@ SimStatefile(SimHost host, LongSupplier liveset) {
         if (current != null && machineToo) {
             current.abandon();
         }
-if (overdue != null && machineToo) { overdue.abandon(); }
+        if (overdue != null && machineToo) {
+            overdue.abandon();
+        }
     }
 
     /** One access, as a series of timed steps. Each step waits while the link hangs or the process is paused. */
@@ -159,9 +164,8 @@ if (overdue != null && machineToo) { overdue.abandon(); }
         private int next;
         private boolean abandoned;
 
-/** Whether its calls fail at once, behind one that hangs. */
-private final boolean isRefused = threads.isStuck();
-
+        /** Whether its calls fail at once, behind one that hangs. */
+        private final boolean isRefused = threads.isStuck();
 
         /** The latency of the further I/Os that the last step turned out to need. */
         long furtherNanos;
@@ -180,8 +184,11 @@ private final boolean isRefused = threads.isStuck();
 
         /** Spreads the steps over the duration of the operation, which has at least this many I/Os. */
         final void go(int ios) {
-            if (isRefused) { queue.after(BUSY_NANOS, () -> proceed(0)); return; }
-long most = settings.diskLatency().toNanos() * (link.slow() ? StorageLink.SLOWDOWN : 1);
+            if (isRefused) {
+                queue.after(BUSY_NANOS, () -> proceed(0));
+                return;
+            }
+            long most = settings.diskLatency().toNanos() * (link.slow() ? StorageLink.SLOWDOWN : 1);
             long usual = link.slowest() ? most : random.between(most / 50, most);
             long share = (usual + link.latencyNanos(ios, random)) / steps.size();
             long stall = link.takeStall(writes());
@@ -260,12 +267,19 @@ long most = settings.diskLatency().toNanos() * (link.slow() ? StorageLink.SLOWDO
             vdi.showStale(link.staleImage() != null && random.chance(STALE));
             vdi.begin(fails ? link.fails() ? 0 : random.below(3) : -1);
             if (link.tears() || link.delays()) {
-                vdi.giveUpWrite(random.below(mostWrites())); } else if (isDelayedGoodbye()) { vdi.giveUpWrite(0); }
+                vdi.giveUpWrite(random.below(mostWrites()));
+            } else if (isDelayedGoodbye()) {
+                vdi.giveUpWrite(0);
+            }
             furtherNanos = threads.carryOut(access::carryOut);
         }
 
         final boolean isDelayedGoodbye() {
-            return link.delaysGoodbye() && effect instanceof Effect.WriteSection write && write.section.excluded && !write.section.starting && write.section.watchdogTimeoutMillis == 0;
+            return link.delaysGoodbye()
+                    && effect instanceof Effect.WriteSection write
+                    && write.section.excluded
+                    && !write.section.starting
+                    && write.section.watchdogTimeoutMillis == 0;
         }
 
         private int mostWrites() {
@@ -314,9 +328,14 @@ long most = settings.diskLatency().toNanos() * (link.slow() ? StorageLink.SLOWDO
             attempt();
             List<DiskWrite> writes = vdi.collected();
             ok = !vdi.hasFailed();
-if (effect != null && vdi.hasWrittenToCopyOf(host.config().edition().statefile().disk())) {
-host.pool().claims().violated("OneDisk", host.name() + " uses a copy that is outdated, or that another member lacks");
-}
+            if (effect != null
+                    && vdi.hasWrittenToCopyOf(
+                            host.config().edition().statefile().disk())) {
+                host.pool()
+                        .claims()
+                        .violated(
+                                "OneDisk", host.name() + " uses a copy that is outdated, or that another member lacks");
+            }
             noteRegion(writes);
             if (ok && link.loses() && !writes.isEmpty()) {
                 host.pool().tally().count("writes lost");
@@ -326,8 +345,8 @@ host.pool().claims().violated("OneDisk", host.name() + " uses a copy that is out
             }
             int landing = ok ? notLanded.size() : Math.max(0, notLanded.size() - 1);
             boolean isSection = ok && landing > 0 && effect instanceof Effect.WriteSection;
-long checksum = isSection ? notLanded.get(0).checksum() : 0;
-for (int i = 0; i < landing; i++) {
+            long checksum = isSection ? notLanded.get(0).checksum() : 0;
+            for (int i = 0; i < landing; i++) {
                 step(() -> {
                     DiskWrite write = notLanded.remove(0);
                     write.land(disk);
@@ -339,8 +358,10 @@ for (int i = 0; i < landing; i++) {
                 });
             }
             step(() -> {
-                if (isSection) { onSectionWritten(checksum); }
-landLate();
+                if (isSection) {
+                    onSectionWritten(checksum);
+                }
+                landLate();
                 done();
             });
             go(vdi.accesses());
@@ -405,7 +426,9 @@ landLate();
         /** An abandoned write may land now, later or never, whole or in part. Only one write was in flight. */
         private void landLate() {
             boolean meant = link.tears() || link.delays();
-            if (!notLanded.isEmpty() && isDelayedGoodbye()) { link.holdGoodbye(lateLanding(notLanded.get(0), false)); } else if (!notLanded.isEmpty() && (meant || random.chance(settings.lateWrite()))) {
+            if (!notLanded.isEmpty() && isDelayedGoodbye()) {
+                link.holdGoodbye(lateLanding(notLanded.get(0), false));
+            } else if (!notLanded.isEmpty() && (meant || random.chance(settings.lateWrite()))) {
                 DiskWrite write = notLanded.get(0);
                 boolean torn = meant ? !link.delays() : random.chance(0.3);
                 long delay = random.chance(0.5)
@@ -419,32 +442,33 @@ landLate();
         private Runnable lateLanding(DiskWrite write, boolean torn) {
             link.late(1);
             return () -> {
-                    link.late(-1);
-                    boolean alive = host.isServedBy(SimStatefile.this);
+                link.late(-1);
+                boolean alive = host.isServedBy(SimStatefile.this);
+                host.pool()
+                        .tally()
+                        .count((torn ? "writes torn" : "writes late") + (alive ? "" : " after their host's end"));
+                host.pool()
+                        .log()
+                        .add(
+                                host.index(),
+                                () -> "given up " + (alive ? "" : "by a former life ") + "and yet on the disk"
+                                        + (torn ? " in part: " : ": ") + words());
+                host.pool().checkers().forEach(checker -> checker.onLandedLate(host, effect));
+                if (effect instanceof Effect.WriteManifest written) {
                     host.pool()
-                            .tally()
-                            .count((torn ? "writes torn" : "writes late") + (alive ? "" : " after their host's end"));
-                    host.pool()
-                            .log()
-                            .add(
-                                    host.index(),
-                                    () -> "given up " + (alive ? "" : "by a former life ") + "and yet on the disk"
-                                            + (torn ? " in part: " : ": ") + words());
-                    host.pool().checkers().forEach(checker -> checker.onLandedLate(host, effect));
-                    if (effect instanceof Effect.WriteManifest written) {
-                        host.pool()
-                                .departures()
-                                .manifestLandedLate(
-                                        host,
-                                        written.manifest(),
-                                        host.pool().changes().table());
-                    }
-                    if (!torn) {
-                        write.land(disk);
-                        shown(write);
-                    } else if (write.tear(disk, random)) {
-                        shown(write); // The padding after the content does not count.
-} };
+                            .departures()
+                            .manifestLandedLate(
+                                    host,
+                                    written.manifest(),
+                                    host.pool().changes().table());
+                }
+                if (!torn) {
+                    write.land(disk);
+                    shown(write);
+                } else if (write.tear(disk, random)) {
+                    shown(write); // The padding after the content does not count.
+                }
+            };
         }
 
         private String words() {

@@ -69,11 +69,11 @@ public final class StatefileSwap {
 
     private static int begin(StatefilePlace place) {
         return begin(place.disk());
-}
+    }
 
-/** Returns the offset of the disk with this name. */
-static int begin(String name) {
-return name.isEmpty() ? 0 : Integer.parseInt(name);
+    /** Returns the offset of the disk with this name. */
+    static int begin(String name) {
+        return name.isEmpty() ? 0 : Integer.parseInt(name);
     }
 
     /** Formats the statefile for another generation of the pool. */

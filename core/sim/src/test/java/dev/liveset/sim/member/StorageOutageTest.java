@@ -1,25 +1,22 @@
 package dev.liveset.sim.member;
 
-import dev.liveset.member.JournalEvent;
-import dev.liveset.member.Problem;
-import dev.liveset.sim.TestPool;
-import dev.liveset.sim.SimSettings;
-import dev.liveset.sim.SimPools;
-import dev.liveset.Timings;
-import dev.liveset.TimingPresets;
-import dev.liveset.PoolConfig;
-import java.util.Map;
-import java.util.UUID;
-import java.util.List;
-import java.util.Optional;
-import java.time.Duration;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.PoolConfig;
+import dev.liveset.TimingPresets;
+import dev.liveset.Timings;
+import dev.liveset.member.Problem;
+import dev.liveset.sim.SimPools;
+import dev.liveset.sim.SimSettings;
+import dev.liveset.sim.TestPool;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What trouble with the storage costs a pool with the balanced timings, and what the pool says beforehand. */
 class StorageOutageTest {
@@ -40,10 +37,14 @@ class StorageOutageTest {
             pass(pool.play("lose-host h2"), 40);
             pass(then.isEmpty() ? pool : pool.play(then), 50);
             Optional<String> warning = problem(pool, Problem.Code.OUTAGE_NOT_TOLERATED);
-            assertEquals(!words.isEmpty(), warning.filter(text -> text.contains(words)).isPresent(), warning::toString);
+            assertEquals(
+                    !words.isEmpty(),
+                    warning.filter(text -> text.contains(words)).isPresent(),
+                    warning::toString);
 
             pass(pool.play("hang-all-storage for 100"), 30);
-            problem(pool, Problem.Code.POOL_LOST_STATEFILE).ifPresent(text -> assertEquals(words.isEmpty(), text.contains("VMs keep running"), text));
+            problem(pool, Problem.Code.POOL_LOST_STATEFILE)
+                    .ifPresent(text -> assertEquals(words.isEmpty(), text.contains("VMs keep running"), text));
             pass(pool, 65);
 
             assertEquals(words.isEmpty() ? 0 : hosts - 1, resets(pool));
@@ -84,7 +85,10 @@ class StorageOutageTest {
     void shouldSurviveTheStatedStallAndNotTheGracePeriod(String fault) {
         try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {
             for (int turn = 0; turn < 5; turn++) {
-                pass(pool.play(fault + " h3 for " + TIMINGS.proof().storageStall().nanos() / 1e9), 30);
+                pass(
+                        pool.play(fault + " h3 for "
+                                + TIMINGS.proof().storageStall().nanos() / 1e9),
+                        30);
             }
             assertEquals(0, resets(pool));
             assertTrue(pool.log().stream().anyMatch(line -> line.contains("lacks it for 24 s can be reset")));
@@ -120,7 +124,8 @@ class StorageOutageTest {
     }
 
     private static TestPool pool(int hosts, PoolConfig.Policy policy) {
-        TestPool pool = TestPool.of(SimPools.withTimings(hosts, TIMINGS).withPolicy(policy), SimSettings.calm()).allowExtraResets();
+        TestPool pool = TestPool.of(SimPools.withTimings(hosts, TIMINGS).withPolicy(policy), SimSettings.calm())
+                .allowExtraResets();
         pool.startVm("db", "h1");
         return pool;
     }
@@ -137,6 +142,8 @@ class StorageOutageTest {
     }
 
     private static long resets(TestPool pool) {
-        return pool.log().stream().filter(line -> line.matches(".* dead \\((fence|watchdog).*")).count();
+        return pool.log().stream()
+                .filter(line -> line.matches(".* dead \\((fence|watchdog).*"))
+                .count();
     }
 }

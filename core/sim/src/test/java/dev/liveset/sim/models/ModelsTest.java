@@ -37,7 +37,9 @@ class ModelsTest {
                 "editions",
                 "rebuild",
                 "departure",
-                "majority", "disks", "forming"
+                "majority",
+                "disks",
+                "forming"
             })
     void shouldExpectACounterExampleForEveryRule(String model) throws IOException {
         Matcher rules =

@@ -165,7 +165,10 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "Add slow storage, outages that go from host to host, and network cards that lose packets.")
     private boolean sickParts;
 
-    @Option(names = "--remounts", description = "Add stale handles, names that lead to a copy of the statefile, and writes that land minutes late.")
+    @Option(
+            names = "--remounts",
+            description =
+                    "Add stale handles, names that lead to a copy of the statefile, and writes that land minutes late.")
     private boolean remounts;
 
     @Option(
@@ -341,7 +344,7 @@ public final class SimulateCommand implements Callable<Integer> {
         Simulation faulty = guestFaults ? changed.withGuestFaults() : changed;
         Simulation sick = sickParts ? faulty.withSickParts() : faulty;
         Simulation remounted = remounts ? sick.withRemounts() : sick;
-Simulation operated = operations ? remounted.withOperations() : remounted;
+        Simulation operated = operations ? remounted.withOperations() : remounted;
         return outsideScheduler ? operated.withOutsideScheduler() : operated;
     }
 
