@@ -1,4 +1,4 @@
-# Prometheus alert rules for Liveset (core/docs/MONITORING.md). They work whether you scrape all hosts or only one.
+# Prometheus alert rules for Liveset (core/docs/operate/MONITORING.md). They work whether you scrape all hosts or only one.
 # To test them: promtool test rules alerts-test.yml
 groups:
   - name: liveset

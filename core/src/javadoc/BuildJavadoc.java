@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.commonmark.Extension;
 import org.commonmark.ext.gfm.tables.TablesExtension;
 import org.commonmark.node.Heading;
+import org.commonmark.node.Image;
 import org.commonmark.node.Link;
 import org.commonmark.node.Node;
 import org.commonmark.parser.Parser;
@@ -51,7 +52,7 @@ final class BuildJavadoc {
     private static final Pattern REQUIRED_JAR =
             Pattern.compile("(jspecify|slf4j-api|chronicle-bytes|chronicle-core|jna|jackson-core|micrometer-core)-\\d.*");
 
-    private static final Pattern PAGE_LINK = Pattern.compile("(\\w+)\\.md(#.*)?");
+    private static final Path DOCS = Path.of("core/docs");
     private static final List<Extension> TABLES = List.of(TablesExtension.create());
     private static final String PAGE = """
             <!DOCTYPE html>
@@ -78,7 +79,7 @@ final class BuildJavadoc {
     public static void main(String[] arguments) throws IOException {
         Path root = Path.of(arguments[0]);
         Path site = Path.of(arguments[1]);
-        writeManual(root.resolve("core/docs"), Files.createDirectories(site.resolve("manual")));
+        writeManual(root, Files.createDirectories(site.resolve("manual")));
         System.exit(runJavadoc(root, site));
     }
 
@@ -104,16 +105,18 @@ final class BuildJavadoc {
                 .run(System.out, System.err, options.toArray(String[]::new));
     }
 
-    private static void writeManual(Path docs, Path manual) throws IOException {
+    /** The site has no folders, so that a link to a page works in every release. */
+    private static void writeManual(Path root, Path manual) throws IOException {
         Parser parser = Parser.builder().extensions(TABLES).build();
-        HtmlRenderer renderer = HtmlRenderer.builder()
-                .extensions(TABLES)
-                .attributeProviderFactory(context -> BuildJavadoc::setAttributes)
-                .build();
-        try (Stream<Path> files = Files.list(docs)) {
-            for (Path file : files.toList()) {
+        try (Stream<Path> files = Files.walk(root.resolve(DOCS))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String name = file.getFileName().toString();
                 if (name.endsWith(".md")) {
+                    HtmlRenderer renderer = HtmlRenderer.builder()
+                            .extensions(TABLES)
+                            .attributeProviderFactory(context ->
+                                    (node, tag, attributes) -> setAttributes(root.relativize(file), node, attributes))
+                            .build();
                     String title = name.replace(".md", "");
                     String body = renderer.render(parser.parse(Files.readString(file)));
                     Files.writeString(manual.resolve(title + ".html"), PAGE.formatted(title, body));
@@ -125,18 +128,20 @@ final class BuildJavadoc {
     }
 
     /** Gives headings the anchors that GitHub gives them, and points links at the HTML pages. */
-    private static void setAttributes(Node node, String tag, Map<String, String> attributes) {
+    private static void setAttributes(Path page, Node node, Map<String, String> attributes) {
         if (node instanceof Heading) {
             String text = TextContentRenderer.builder().build().render(node).strip();
             attributes.put("id", text.toLowerCase(Locale.ROOT).replaceAll("[^\\w\\- ]", "").replace(' ', '-'));
-        } else if (node instanceof Link link) {
-            String target = link.getDestination();
-            if (PAGE_LINK.matcher(target).matches()) {
-                attributes.put("href", target.replace(".md", ".html"));
-            } else if (target.startsWith("../")) {
+        } else if (node instanceof Image image) {
+            attributes.put("src", Path.of(image.getDestination()).getFileName().toString());
+        } else if (node instanceof Link link && !link.getDestination().matches("#.*|https?:.*")) {
+            Path target = page.resolveSibling(link.getDestination()).normalize();
+            if (target.startsWith(DOCS)) {
+                attributes.put("href", target.getFileName().toString().replace(".md", ".html"));
+            } else {
                 // The rest of the source tree is not in the site.
                 attributes.remove("href");
-                attributes.put("title", Path.of("core/docs", target).normalize() + " in the source tree");
+                attributes.put("title", target + " in the source tree");
             }
         }
     }

@@ -213,7 +213,7 @@ class ManualTest {
     }
 
     private static List<Path> pages() throws IOException {
-        try (Stream<Path> pages = Files.list(MANUAL)) {
+        try (Stream<Path> pages = Files.walk(MANUAL)) {
             return pages.filter(page -> page.toString().endsWith(".md"))
                     .sorted()
                     .toList();

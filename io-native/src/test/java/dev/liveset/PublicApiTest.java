@@ -163,9 +163,10 @@ class PublicApiTest {
                     .forEach(page -> problems.add(file.getFileName() + " names " + page + " in public Javadoc."
                             + " Link to it: <a href=\"{@docRoot}/manual/PAGE.html\">PAGE</a>"));
         }
-        linked.stream()
-                .filter(page -> !Files.exists(ROOT.resolve("core/docs/" + page + ".md")))
-                .forEach(page -> problems.add("Javadoc links to the page " + page + ", which is not in core/docs."));
+        try (Stream<Path> pages = Files.walk(ROOT.resolve("core/docs"))) {
+            pages.forEach(page -> linked.remove(page.getFileName().toString().replace(".md", "")));
+        }
+        linked.forEach(page -> problems.add("Javadoc links to the page " + page + ", which is not in core/docs."));
         assertNone(problems);
     }
 

@@ -9,7 +9,6 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine;
@@ -34,11 +33,7 @@ public final class PackageFiles {
                         tool.getSubcommands().get("fence-agent").getCommandSpec()));
         Path documents = directory.resolve("share/doc/liveset");
         compress(documents.resolve("changelog.gz"), Files.readString(Path.of("../CHANGELOG.md")));
-        try (Stream<Path> manual = Files.list(Path.of("../core/docs"))) {
-            for (Path page : manual.toList()) {
-                Files.write(documents.resolve(page.getFileName()), Files.readAllBytes(page));
-            }
-        }
+        PackagedManual.copy(Path.of(".."), documents);
     }
 
     /** Debian's policy asks for gzip's best compression. */

@@ -85,7 +85,7 @@ class DocumentedCodeTest {
     Path directory;
 
     static List<Path> pages() throws IOException {
-        try (Stream<Path> manual = Files.list(Path.of("..", "core", "docs"))) {
+        try (Stream<Path> manual = Files.walk(Path.of("..", "core", "docs"))) {
             return manual.sorted()
                     .filter(page -> page.toString().endsWith(".md") && !page.endsWith("EMBEDDING.md"))
                     .filter(page -> BLOCK.matcher(read(page)).find())

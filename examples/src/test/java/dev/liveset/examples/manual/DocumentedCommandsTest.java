@@ -27,7 +27,7 @@ class DocumentedCommandsTest {
     private static final Pattern SHOWN_FILE = Pattern.compile("(?m)^ {4}\\$ cat (\\S+)\n([^$]*)\n");
 
     @ParameterizedTest
-    @ValueSource(strings = {"SIMULATING", "CAPACITY"})
+    @ValueSource(strings = {"embed/SIMULATING", "operate/CAPACITY"})
     void theCommandsSucceed(String name, @TempDir Path directory) throws IOException {
         String page = Files.readString(Path.of("../core/docs", name + ".md"));
         Files.writeString(directory.resolve("liveset.conf"), HostFile.EXAMPLE);
@@ -52,7 +52,7 @@ class DocumentedCommandsTest {
     @Test
     void theTwoStorageChecksSeeEachOther(@TempDir Path directory) throws IOException {
         List<CompletableFuture<Void>> checks = STORAGE_CHECK
-                .matcher(Files.readString(Path.of("../core/docs/STORAGE.md")))
+                .matcher(Files.readString(Path.of("../core/docs/operate/STORAGE.md")))
                 .results()
                 .map(command -> command.group(1).replace("PATH", directory + "/new") + " --seconds 5")
                 .map(words ->

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * compiled as it stands. The other blocks are the statements of one program, in the order of the page.
  */
 class EmbeddingGuideTest {
-    private static final Path GUIDE = Path.of("..", "core", "docs", "EMBEDDING.md");
+    private static final Path GUIDE = Path.of("..", "core", "docs", "embed", "EMBEDDING.md");
     private static final Pattern TYPE = Pattern.compile("(?m)^(?:[a-z]+ )*(?:class|interface|record) (\\w+)");
     private static final Pattern DEPENDENCY = Pattern.compile("(?s)<dependency>.*?</dependency>");
     private static final Pattern OUR_TYPE = Pattern.compile("\\b[A-Z]\\w+\\b");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(400)
 class OperatingIT {
-    private static final Path PAGE = Path.of("..", "core", "docs", "OPERATING.md");
+    private static final Path PAGE = Path.of("..", "core", "docs", "operate", "OPERATING.md");
     private static final String HEADING = "## Three hosts on one machine";
 
     /** These need another machine, or restart all agents for minutes; see {@code PoolChangesIT}. */

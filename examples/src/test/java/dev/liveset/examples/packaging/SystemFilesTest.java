@@ -9,6 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +56,16 @@ class SystemFilesTest {
         for (String name :
                 List.of("doc/liveset/changelog.gz", "man/man8/fence_liveset.8.gz", "doc/liveset/WATCHDOG.md")) {
             assertTrue(Files.size(root.resolve("share").resolve(name)) > 100, name);
+        }
+        Pattern link = Pattern.compile("]\\(([^):#]+)[#)]");
+        try (Stream<Path> files = Files.list(root.resolve("share/doc/liveset"))) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                Matcher links = link.matcher(Files.readString(page));
+                while (links.find()) {
+                    assertTrue(Files.exists(page.resolveSibling(links.group(1))), page + " links to " + links.group(1));
+                }
+            }
         }
     }
 }
