@@ -2,24 +2,33 @@
  *
  * Disk 1 is a copy of disk 0. The storage copies any section at any time, or never, so the copy stands for a snapshot,
  * a replica that has stopped and one that still follows. A name may lead to either disk.
+ *
+ *   -DSTILL=1   nothing is copied and no write is late, which allows more faults
  */
 #include "common.pml"
 
-mtype = { ECHO_OF_EVERY_MEMBER, MARK_IS_ECHOED, MARK_IS_NEW, OLD_HANDLE_IS_CLOSED, DOUBT_IS_INHERITED };
+#ifndef STILL
+#define STILL 0
+#endif
+
+mtype = { ECHO_OF_EVERY_MEMBER, MARK_IS_ECHOED, MARK_IS_NEW, OLD_HANDLE_IS_CLOSED, DOUBT_IS_INHERITED, ECHOES_OF_ONE_SUM };
 
 #define AT(d, h) ((d) * N + (h))
 #define MARKS(d) (mark[AT(d, 0)] + 5 * mark[AT(d, 1)] + (N > 2 -> 25 * mark[AT(d, N - 1)] : 0))
 
 byte mark[2 * N], echo[2 * N];       /* the sections of both disks */
+bool says[2 * N];                    /* whether the writer was using the disk */
 byte disk[N], before[N];             /* where each host's handle leads, and where its previous one did */
 bool uses[N] = true;
 byte ownMark[N], ownEcho[N];
 byte agreed[N];                      /* the hosts that have echoed this host's mark */
 byte lateAt = 2 * N, lateMark, lateEcho;
+bool lateSays;
 
 /* ---- The rule (DiskAgreement) ---- */
 
 #define ECHOES(h) (mark[AT(disk[me], me)] == ownMark[me] && (echo[AT(disk[me], h)] == MARKS(disk[me]) || OFF(MARK_IS_ECHOED)))
+#define VOUCHES(h) (h != me && ECHOES(h) && says[AT(disk[me], h)])
 #define IS_AGREED (OFF(ECHO_OF_EVERY_MEMBER) -> (agreed[me] & ~BIT(me)) != 0 : (agreed[me] | BIT(me)) == EVERYONE)
 
 inline reopen(d) {
@@ -37,11 +46,13 @@ inline reopen(d) {
 active [N] proctype host() {
     byte me = _pid;
 end:do
-    :: d_step { ownEcho[me] = MARKS(disk[me]);
+    :: d_step { agreed[me] = (ownEcho[me] == MARKS(disk[me]) || OFF(ECHOES_OF_ONE_SUM) -> agreed[me] : 0);
+                ownEcho[me] = MARKS(disk[me]);
                 for (i : 0 .. N - 1) { PUT(agreed[me], i, i != me && (IN(agreed[me], i) || ECHOES(i))) };
-                uses[me] = uses[me] || IS_AGREED;
+                uses[me] = uses[me] || IS_AGREED || ANY(VOUCHES);
                 agreed[me] = (uses[me] -> 0 : agreed[me]) }
-    :: d_step { mark[AT(disk[me], me)] = ownMark[me]; echo[AT(disk[me], me)] = ownEcho[me] }
+    :: d_step { mark[AT(disk[me], me)] = ownMark[me]; echo[AT(disk[me], me)] = ownEcho[me];
+                says[AT(disk[me], me)] = uses[me] }
     :: d_step { uses[me] -> assert(ALL(SHARES)) }
 
     /* A new agent whose predecessor had lost the statefile reopens it in the same way. */
@@ -50,8 +61,10 @@ end:do
     :: d_step { OFF(DOUBT_IS_INHERITED) && !uses[me] -> uses[me] = true }
     :: d_step { OFF(OLD_HANDLE_IS_CLOSED) && !uses[me] -> disk[me] = before[me]; uses[me] = true }
 
-    :: d_step { FAULT(lateAt == 2 * N); lateAt = AT(disk[me], me); lateMark = ownMark[me]; lateEcho = ownEcho[me] }
-    :: d_step { lateAt < 2 * N -> mark[lateAt] = lateMark; echo[lateAt] = lateEcho; lateAt = 2 * N; lateMark = 0; lateEcho = 0 }
-    :: d_step { mark[AT(1, me)] = mark[AT(0, me)]; echo[AT(1, me)] = echo[AT(0, me)] }
+    :: d_step { FAULT(!STILL && lateAt == 2 * N); lateAt = AT(disk[me], me); lateMark = ownMark[me]; lateEcho = ownEcho[me];
+                lateSays = uses[me] }
+    :: d_step { lateAt < 2 * N -> mark[lateAt] = lateMark; echo[lateAt] = lateEcho; says[lateAt] = lateSays;
+                lateAt = 2 * N; lateMark = 0; lateEcho = 0; lateSays = false }
+    :: d_step { !STILL -> mark[AT(1, me)] = mark[AT(0, me)]; echo[AT(1, me)] = echo[AT(0, me)]; says[AT(1, me)] = says[AT(0, me)] }
     od
 }

@@ -206,7 +206,7 @@ public final class TableRecovery implements VmRecovery {
     public void rewriteManifest() {
         if (start.isDone()) {
             touched = true;
-            own.rewrite();
+            own.touch();
         }
     }
 

@@ -19,11 +19,11 @@ class RemountsScheduleTest {
 
     /** Each has the first seed to try, and the checker that must see it. */
     enum Bug {
-        EACH_TAKES_ITS_OWN_DISK(1, "OneDisk", AGREEMENT, "return peers & ~agreed;", "return 0;"),
-        SEEING_OTHERS_WRITE_IS_ENOUGH(1, "OneDisk", AGREEMENT, "itsEcho == 0 ||", "true ||"),
+        EACH_TAKES_ITS_OWN_DISK(2, "OneDisk", AGREEMENT, "return peers & ~agreed;", "return 0;"),
+        SEEING_OTHERS_WRITE_IS_ENOUGH(21, "OneDisk", AGREEMENT, "itsEcho == 0 ||", "true ||"),
         NEW_AGENT_FORGETS_THE_TRIAL(21, "OneDisk", ASSEMBLY, "startOrResume.former().hadStatefile(self)", "true"),
         SNAPSHOT_GUARD_UNPLUGGED(
-                1, "OneDisk", ASSEMBLY, "statefile.onSectionWritten(disks.recognizer()::onWritten);", ""),
+                5, "OneDisk", ASSEMBLY, "statefile.onSectionWritten(disks.recognizer()::onWritten);", ""),
         NEW_AGENT_FORGETS_THE_OUTAGE(
                 22,
                 "Expectations",

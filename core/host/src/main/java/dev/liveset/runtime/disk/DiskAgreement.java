@@ -18,12 +18,18 @@ final class DiskAgreement {
     /** A peer's echo is on the disk after three of its cycles. One more allows for a heartbeat that was delayed. */
     private static final int CYCLES_TO_ECHO = 4;
 
+    /** The lowest bits of an echo say whether its writer has agreed on the disk. In a mark, they are 0. */
+    private static final int STATE_BITS = 3;
+
+    private static final int NOT_AGREED = 1;
+    private static final int HAS_AGREED = 2;
+
     enum State {
-        /** The host has joined through this handle, or every peer has echoed its mark. */
+        /** The host has joined through this handle, or its mark was echoed by every peer or by a member in this state. */
         AGREED,
         /** The previous agent had the statefile until it ended. The host uses the disk until a peer contradicts that. */
         PRESUMED,
-        /** The agent has no statefile until every peer has echoed the mark. */
+        /** The agent has no statefile until its mark is echoed. */
         ON_TRIAL
     }
 
@@ -32,9 +38,11 @@ final class DiskAgreement {
     private final long intervalNanos;
     private volatile State state = State.AGREED;
     private int mark;
-    private int echo = 1;
+    private int sum;
+    /** The marks that were last read through this handle. */
+    private final int[] marks;
 
-    /** The hosts that have echoed the mark. */
+    /** The hosts that have echoed the current sum. */
     private long agreed;
 
     /** The hosts whose sections were read through this handle, and the sequence numbers that they had then. */
@@ -55,7 +63,8 @@ final class DiskAgreement {
         this.hostCount = hostCount;
         this.self = self;
         this.intervalNanos = intervalNanos;
-        sequences = new int[hostCount];
+        marks = new int[hostCount];
+sequences = new int[hostCount];
         cycles = new int[hostCount];
         cycleNanos = new long[hostCount];
     }
@@ -70,13 +79,14 @@ final class DiskAgreement {
 
     /** Never 0, by which the section of an older release or of xhad is recognized. */
     synchronized int echo() {
-        return echo;
+        return sum | (state == State.AGREED ? HAS_AGREED : NOT_AGREED);
     }
 
     /** Begins with a new handle. The time makes its mark differ from all earlier ones. */
     synchronized void onOpened(long nowNanos, State next) {
         long mixed = (nowNanos + self + 64L * mark) * 0x9E37_79B9_7F4A_7C15L;
-        mark = (int) ((mixed ^ mixed >>> 29) * 0xBF58_476D_1CE4_E5B9L >>> 32) | 1;
+        mark = (int) ((mixed ^ mixed >>> 29) * 0xBF58_476D_1CE4_E5B9L >>> 32) & ~STATE_BITS;
+ Arrays.fill(marks, 0);
         state = next;
         agreed = HostSet.of(self);
         read = HostSet.EMPTY;
@@ -87,10 +97,10 @@ final class DiskAgreement {
         return peers & ~agreed;
     }
 
-    void onHeartbeat(long nowNanos, HeartbeatMessage beat) {
-        int ageMillis = beat.sinceStatefileMillis[beat.hostIndex];
-        if (state == State.PRESUMED && ageMillis >= 0) {
-            countCycle(beat.hostIndex, nowNanos - ageMillis * 1_000_000L);
+    /** Takes the time of a peer's last cycle, from one of its heartbeats. */
+    void onPeerCycle(int host, long atNanos) {
+        if (state == State.PRESUMED) {
+            countCycle(host, atNanos);
         }
     }
 
@@ -104,28 +114,33 @@ final class DiskAgreement {
     /**
      * Takes a read through the current handle.
      *
-     * @param marks returns the mark in a host's section, also if this host lacks the key to verify that section
+     * @param shown returns the mark in a host's section, also if this host lacks the key to verify that section
      * @param peers the hosts that must agree
      */
-    synchronized void onRead(StatefileSnapshot disk, IntUnaryOperator marks, IntUnaryOperator echoes, long peers) {
-        int before = echo;
-        int sum = 0;
+    synchronized void onRead(StatefileSnapshot disk, IntUnaryOperator shown, IntUnaryOperator echoes, long peers) {
+        int before = sum;
+        sum = 0;
         for (int host = 0; host < hostCount; host++) {
-            sum += disk.status[host] == SectionStatus.UNREADABLE ? 0 : marks.applyAsInt(host);
+            marks[host] = disk.status[host] == SectionStatus.UNREADABLE ? marks[host] : shown.applyAsInt(host);
+            sum += marks[host] & ~STATE_BITS;
         }
-        echo = sum == 0 ? 1 : sum;
         if (state == State.AGREED) {
             return;
         }
-        boolean isMarked = disk.status[self] == SectionStatus.VALID && marks.applyAsInt(self) == mark;
+        // Only echoes of one sum show that all had this disk open at the same time.
+        agreed = sum == before ? agreed : HostSet.of(self);
+        boolean isMarked = disk.status[self] == SectionStatus.VALID && marks[self] == mark;
+        boolean isInUse = false;
         for (int host = 0; isMarked && host < hostCount; host++) {
-            if (disk.status[host] == SectionStatus.VALID && agrees(disk, host, echoes.applyAsInt(host))) {
+            int itsEcho = echoes.applyAsInt(host);
+            if (disk.status[host] == SectionStatus.VALID && agrees(disk, host, itsEcho)) {
                 agreed = HostSet.with(agreed, host);
+                isInUse |= itsEcho == (sum | HAS_AGREED) && HostSet.contains(peers & disk.section[host].currentLiveset, host);
             }
         }
-        if (awaited(peers) == HostSet.EMPTY) {
+        if (isInUse || awaited(peers) == HostSet.EMPTY) {
             state = State.AGREED;
-        } else if (!isMarked || echo != before) {
+        } else if (!isMarked || sum != before) {
             Arrays.fill(cycles, 0);
         } else if (awaited(peers & due) != HostSet.EMPTY) {
             state = State.ON_TRIAL;
@@ -141,6 +156,6 @@ final class DiskAgreement {
         boolean hasWritten = HostSet.contains(read, host) && disk.section[host].sequence != sequences[host];
         read = HostSet.with(read, host);
         sequences[host] = disk.section[host].sequence;
-        return itsEcho == 0 || !disk.section[host].trailer ? hasWritten : itsEcho == echo;
+        return itsEcho == 0 || !disk.section[host].trailer ? hasWritten : (itsEcho & ~STATE_BITS) == sum;
     }
 }

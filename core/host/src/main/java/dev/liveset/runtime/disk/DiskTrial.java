@@ -1,5 +1,6 @@
 package dev.liveset.runtime.disk;
 
+import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.HostSet;
 import dev.liveset.IoReason;
 import dev.liveset.PoolConfig;
@@ -38,6 +39,8 @@ public final class DiskTrial {
 
     /** When the trial began. */
     private volatile long beganNanos;
+ /** When another host last completed a cycle, by its heartbeats. */
+ private volatile long peerCycleNanos;
 
     /**
      * @param store the agent's store
@@ -51,6 +54,7 @@ public final class DiskTrial {
         self = pool.indexOf(ports.self());
         keys = ports.keys();
         clock = ports.clock();
+ peerCycleNanos = clock.getAsLong();
         agreement = disks.agreement();
         marks = store::diskMark;
         echoes = store::diskEcho;
@@ -70,7 +74,15 @@ public final class DiskTrial {
     /** Called on the agent's thread, with every event. */
     public void note(long nowNanos, Event event) {
         if (event instanceof Event.PacketReceived packet) {
-            agreement.onHeartbeat(nowNanos, packet.message());
+            HeartbeatMessage beat = packet.message();
+            int ageMillis = beat.sinceStatefileMillis[beat.hostIndex];
+            if (ageMillis >= 0) {
+                long cycleNanos = nowNanos - ageMillis * 1_000_000L;
+                if (cycleNanos - peerCycleNanos > 0) {
+                    peerCycleNanos = cycleNanos;
+                }
+                agreement.onPeerCycle(beat.hostIndex, cycleNanos);
+            }
         }
     }
 
@@ -79,6 +91,9 @@ public final class DiskTrial {
         List<ReopeningVdi> handles = disks.handles();
         for (int i = 0; i < handles.size(); i++) {
             ReopeningVdi handle = handles.get(i);
+ if (keepsWaitingFor(handle)) {
+ continue;
+}
             if (handle.reopen() || handle.failsToOpen() && agreement.state() == DiskAgreement.State.PRESUMED) {
                 begin(DiskAgreement.State.ON_TRIAL);
             }
@@ -92,6 +107,19 @@ public final class DiskTrial {
                 refuse(IoReason.of(e));
             }
         }
+    }
+
+    /** A call that hangs may still return, whereas a trial needs every peer, or one that has the statefile. */
+    private boolean keepsWaitingFor(ReopeningVdi handle) {
+        return handle.hangsBesideAnother()
+                && agreement.state() != DiskAgreement.State.ON_TRIAL
+                && unheard() != HostSet.EMPTY
+                && clock.getAsLong() - peerCycleNanos > pool.timings().statefileTimeoutNanos();
+    }
+
+    private long unheard() {
+        PoolStatus now = status.get();
+        return now == null ? HostSet.EMPTY : HostSet.without(peers() & ~now.hbdomain(), self);
     }
 
     /** Reads through a store of its own, so that nothing on a copy reaches the agent. */
@@ -161,7 +189,11 @@ public final class DiskTrial {
                 || clock.getAsLong() - beganNanos < pool.timings().statefileTimeoutNanos() / 2) {
             return Optional.empty();
         }
+        long unheard = awaited & unheard();
+        String advice = unheard == HostSet.EMPTY
+                ? "Give every host the same disk"
+                : "Start " + Words.few(pool.names(unheard)) + ", or else reboot the other hosts";
         return Optional.of("it was opened again, but may be a copy, because it shows no answer from "
-                + Words.few(pool.names(awaited)) + ". Give every host the same disk");
+                + Words.few(pool.names(awaited)) + ". " + advice);
     }
 }

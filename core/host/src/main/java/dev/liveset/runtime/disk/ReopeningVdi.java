@@ -36,7 +36,7 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
     private String refusal;
 
     /** The handle that takes over unless the old one works in this cycle, or null. */
-    private DiskSearch.Offer next;
+    private volatile DiskSearch.Offer next;
 
     /** Whether a thread runs the search. */
     private boolean isSearching;
@@ -126,6 +126,11 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
             DeadlineVdi.closeQuietly(unwanted);
             return false;
         });
+    }
+
+    /** Whether the old handle has an overdue call, and a new one is ready to replace it. */
+    boolean hangsBesideAnother() {
+        return next != null && disk instanceof DeadlineVdi handle && handle.isHanging();
     }
 
     /** Whether a call has failed because the name could not be opened. */

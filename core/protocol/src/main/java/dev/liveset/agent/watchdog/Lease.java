@@ -115,11 +115,12 @@ public final class Lease {
         return readBackNanos + outageNanos;
     }
 
-    /** Whether echoes would keep this host running through a storage outage of any length, once any join is done. */
-    boolean outlastsAnyOutage() {
-        long outside = pool.countedHosts() & ~quorum.currentLiveset() & ~quorum.proposedLiveset();
+    /** Whether these members' echoes would carry this host through any storage outage, once any join is done. */
+    boolean outlastsAnyOutage(long members) {
+        long joining = quorum.proposedLiveset() & ~quorum.currentLiveset();
+        long outside = pool.countedHosts() & ~members & ~joining;
         return HostSet.isSubset(outside, quorum.listed() & excludedEntries.settled())
-                || isMajority(memberEntries.settled() & quorum.currentLiveset());
+                || isMajority(memberEntries.settled() & members);
     }
 
     /** Whether these hosts are enough to renew each other's leases under the majority policy. */

@@ -71,21 +71,24 @@ public final class OutageForecast {
 
     private void judge(long nowNanos) {
         boolean inOutage = quorum.sr2() || !HostSet.contains(quorum.sfdomain(), self);
-        boolean hasLimit = quorum.online() && arming.armed() && !lease.outlastsAnyOutage();
+        // A majority runs on beside a dead member, which it cannot remove without the statefile.
+        long heard = quorum.currentLiveset() & quorum.hbdomain();
+        long members = inOutage && lease.isMajority(heard) ? heard : quorum.currentLiveset();
+        boolean hasLimit = quorum.online() && arming.armed() && !lease.outlastsAnyOutage(members);
         unlimitedNanos = hasLimit ? unlimitedNanos : nowNanos;
         // The statefile needs a few cycles to record that a host is out.
         boolean lasts = inOutage || nowNanos - unlimitedNanos > pool.timings().statefileTimeoutNanos() / 2;
         limited = hasLimit && lasts ? HostSet.with(limited, self) : HostSet.without(limited, self);
 
-        long out = pool.countedHosts() & ~quorum.currentLiveset();
-        long hosts = out == HostSet.EMPTY || !quorum.online() ? HostSet.EMPTY : limited & quorum.currentLiveset();
+        long out = pool.countedHosts() & ~members;
+        long hosts = out == HostSet.EMPTY || !quorum.online() ? HostSet.EMPTY : limited & members;
         if (hosts == HostSet.EMPTY) {
             warnedOf = HostSet.EMPTY;
             warning = null;
             return;
         }
         Timings timings = pool.timings();
-        boolean isMajority = lease.isMajority(quorum.currentLiveset());
+        boolean isMajority = lease.isMajority(members);
         boolean wait = isMajority || HostSet.isSubset(out, quorum.leftBehind() | quorum.hbdomain());
         long limit = wait ? timings.diskOutageNanos() : timings.statefileWatchdogTimeoutNanos();
         long open = isMajority ? HostSet.EMPTY : out & ~quorum.listed();
@@ -95,7 +98,7 @@ public final class OutageForecast {
             unlisted = open;
             limitNanos = limit;
             isInOutage = inOutage;
-            warning = describe(lease.isMajority(quorum.currentLiveset() & ~hosts) ? names(hosts) : "every host");
+            warning = describe(lease.isMajority(members & ~hosts) ? names(hosts) : "every host");
         }
     }
 

@@ -377,9 +377,7 @@ public final class OwnManifest {
         return inMemory;
     }
 
-    public void rewrite() {
-        version++;
-    }
+    
 
     /** Writes the manifest if it has changed. */
     public void pump(long nowNanos, RecoveryActions actions) {

@@ -1,5 +1,6 @@
 package dev.liveset.sim.pairs;
 
+import java.util.Set;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.VmId;
@@ -30,6 +31,8 @@ final class Judge extends Checker {
     private final Map<VmId, Long> downNanos = new HashMap<>();
     private final Map<VmId, Integer> starts = new HashMap<>();
     private final List<Integer> resets = new ArrayList<>();
+    private final Circumstances circumstances;
+    private final Map<Harm, Set<Circumstance>> atHarm = new EnumMap<>(Harm.class);
 
     private Half fault = new Half(Fault.NOTHING, Half.POOL);
     private Fault.Cost cost = Fault.Cost.NOTHING;
@@ -43,12 +46,14 @@ final class Judge extends Checker {
         super(pool);
         this.wishes = wishes;
         this.limitNanos = limitNanos;
+        circumstances = new Circumstances(pool);
     }
 
     void onFault(Half begun, Fault.Cost mayCost) {
         fault = begun;
         cost = mayCost;
         faultLasts = true;
+        circumstances.onFault();
     }
 
     void onRepair() {
@@ -136,6 +141,7 @@ final class Judge extends Checker {
 
     /** Accounts for the time that has passed. A VM's time runs while a healthy machine is up and could start it. */
     void look(long passedNanos) {
+        circumstances.look(wishes);
         boolean canStart =
                 !mayDelayStarts() && pool.hosts().stream().anyMatch(host -> host.isUp() && isFitForVms(host));
         for (VmId vm : wishes.allVms()) {
@@ -197,12 +203,17 @@ final class Judge extends Checker {
 
     void report(Harm harm, String sentence) {
         if (harms.putIfAbsent(harm, sentence) == null) {
+            atHarm.put(harm, circumstances.around(fault));
             pool.log().add(-1, () -> "HARM " + harm.word() + ": " + sentence);
         }
     }
 
     Map<Harm, String> harms() {
         return harms;
+    }
+
+    Map<Harm, Set<Circumstance>> circumstances() {
+        return atHarm;
     }
 
     List<Integer> resets() {

@@ -1,5 +1,6 @@
 package dev.liveset.sim.pairs;
 
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -18,9 +19,10 @@ import java.util.stream.Collectors;
  * @param remedy what the operator can do
  * @param example the name of a pair that needs this row
  * @param mostHostsReset how many healthy hosts it may reset, each of them once
+ * @param onlyIf what must have been true when the harm was done
  */
 public record Limit(
-        String situation, String result, String remedy, String example, int mostHostsReset, List<Excuse> excuses) {
+        String situation, String result, String remedy, String example, int mostHostsReset, List<Circumstance> onlyIf, List<Excuse> excuses) {
     /** Allows these pairs one kind of harm. */
     public record Excuse(Harm harm, NamePattern pairs) {}
 
@@ -55,13 +57,14 @@ public record Limit(
                 fields.get("remedy"),
                 fields.get("example"),
                 hosts.equals("all") ? Integer.MAX_VALUE : Integer.parseInt(hosts),
+ Stream.ofNullable(fields.get("only-if")).flatMap(words -> Arrays.stream(words.split(" "))).map(Circumstance::named).toList(),
                 excuses);
     }
 
     public boolean excuses(Outcome outcome, Harm harm) {
         List<Integer> resets = outcome.resets();
         boolean isWithin = resets.size() <= mostHostsReset && Set.copyOf(resets).size() == resets.size();
-        return (harm != Harm.RESET || isWithin)
+        return (harm != Harm.RESET || isWithin) && outcome.circumstances().get(harm).containsAll(onlyIf)
                 && excuses.stream().anyMatch(excuse -> excuse.harm == harm && excuse.pairs.test(outcome.pair()));
     }
 }

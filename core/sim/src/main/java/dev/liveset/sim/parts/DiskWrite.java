@@ -1,7 +1,7 @@
 package dev.liveset.sim.parts;
 
 import java.util.Arrays;
-import java.util.zip.CRC32C;
+import java.util.zip.CRC32;
 
 /** A write that has not reached the disk yet. */
 public final class DiskWrite {
@@ -25,8 +25,9 @@ public final class DiskWrite {
         return bytes.length;
     }
 
+    /** Not CRC32C, which is the same for all blocks that contain their own. */
     public long checksum() {
-        CRC32C crc = new CRC32C();
+        CRC32 crc = new CRC32();
         crc.update(bytes);
         return crc.getValue();
     }

@@ -1,5 +1,6 @@
 package dev.liveset.sim.world;
 
+import dev.liveset.sim.parts.EventQueue;
 import dev.liveset.sim.parts.DiskWrite;
 import dev.liveset.sim.parts.SimVdi;
 import dev.liveset.sim.parts.StorageLink;
@@ -19,7 +20,7 @@ final class SimDiskThreads {
         OVERDUE
     }
 
-    private final SimHost host;
+    private final EventQueue queue;
     private final StorageLink link;
     private final SimVdi vdi;
     private final Consumer<DiskWrite> lateWrites;
@@ -34,11 +35,11 @@ final class SimDiskThreads {
     private long waitedNanos;
 
     /** @param lateWrites lands the write of a call that was held */
-    SimDiskThreads(SimHost host, SimVdi vdi, Consumer<DiskWrite> lateWrites) {
-        this.host = host;
+    SimDiskThreads(EventQueue queue, StorageLink link, SimVdi vdi, Consumer<DiskWrite> lateWrites) {
+        this.queue = queue;
         this.vdi = vdi;
         this.lateWrites = lateWrites;
-        link = host.storage();
+        this.link = link;
     }
 
     ObjLongConsumer<Runnable> newThread() {
@@ -106,7 +107,7 @@ final class SimDiskThreads {
             } else if (caller != Caller.TIMED && link.hangs()) {
                 link.park(this::release);
             } else if (caller != Caller.TIMED && link.leastLatencyNanos() >= limitNanos) {
-                host.pool().queue().after(link.leastLatencyNanos(), this::release);
+                queue.after(link.leastLatencyNanos(), this::release);
             } else {
                 return false;
             }

@@ -63,7 +63,7 @@ public final class SimStatefile {
         this.link = host.storage();
         this.disk = host.pool().disk();
         this.vdi = new SimVdi(disk, link);
-        threads = new SimDiskThreads(host, vdi, this::landHeld);
+        threads = new SimDiskThreads(queue, link, vdi, this::landHeld);
         // A copy that all members could rightly take, while the original stays writable, is outside the fault model.
         vdi.meetCopies(
                 copy -> (liveset.getAsLong() & ~copy.hosts()) != 0 || liveset.getAsLong() != 0 && isOutdated(copy));

@@ -68,6 +68,35 @@ class StorageOutageTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "5, XENSERVER, hang-all-storage for 40; unmount 01110 for 40, unmount 00001 for 600",
+        "3, XENSERVER, hang-all-storage for 40; unmount 010 for 40, hang-storage h3 for 600",
+        "3, MAJORITY, hang-all-storage for 30; hang-handle h1 for 35; hang-handle h2 for 35, lose-host h3",
+        "3, MAJORITY, hang-all-storage for 30; hang-handle h1 for 35; hang-handle h2 for 600, lose-host h3",
+    })
+    void shouldLoseOnlyTheHostThatDoesNotReturnToTheDisk(int hosts, PoolConfig.Policy policy, String outage, String loss) {
+        try (TestPool pool = pool(hosts, policy)) {
+            UUID vm = pool.startVm("web", "h" + hosts);
+
+            pass(pool.play(outage.split("; ", -1)).play(loss), 220);
+
+            assertTrue(pool.hostOf(vm).isPresent());
+            pool.play("expect-died " + "0".repeat(hosts - 1) + "1");
+        }
+    }
+
+    @Test
+    void shouldWarnAMajorityThatLosesAMemberDuringAnOutageSoonAfterABoot() {
+        try (TestPool pool = pool(3, PoolConfig.Policy.MAJORITY)) {
+            pass(pool.play("reboot h1"), 60);
+
+            pass(pool.play("lose-host h3", "hang-all-storage for 100"), 40);
+
+            assertTrue(problem(pool, Problem.Code.OUTAGE_NOT_TOLERATED).orElseThrow().contains("at once"));
+        }
+    }
+
     @Test
     void shouldNameTheHostThatHasAnotherDisk() {
         try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {

@@ -33,10 +33,10 @@ class PathFailoverTest {
         write("block/dm-0/dm/uuid", "mpath-3600");
         write("host2/session7/block/sdb/device/timeout", "30");
         Files.createSymbolicLink(classes.resolve("block/sdb"), classes.resolve("host2/session7/block/sdb"));
-        write("iscsi_session/session7/recovery_tmo", "5");
+        write("iscsi_session/session7/recovery_tmo", "15");
         write("iscsi_connection/connection7:0/recv_tmo", "5");
         write("iscsi_connection/connection7:0/ping_tmo", "5");
-        assertEquals(Optional.of("path failover takes up to 15 s, but 10 s are tolerated"), againstBalanced("dm-1"));
+        assertEquals(Optional.of("path failover takes up to 25 s, but 21 s are tolerated"), againstBalanced("dm-1"));
         assertTrue(PathFailover.of(classes, BlockLayer.stack(classes, "sdb"))
                 .orElseThrow()
                 .description()
@@ -48,7 +48,7 @@ class PathFailoverTest {
 
         write("iscsi_connection/connection7:0/recv_tmo", "0");
         assertEquals(
-                35,
+                45,
                 PathFailover.of(classes, BlockLayer.stack(classes, "dm-1"))
                         .orElseThrow()
                         .seconds());

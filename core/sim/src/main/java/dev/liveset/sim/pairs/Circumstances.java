@@ -1,0 +1,54 @@
+package dev.liveset.sim.pairs;
+
+import dev.liveset.sim.world.SimHost;
+import dev.liveset.sim.world.SimPool;
+import dev.liveset.HostSet;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** Watches the hosts, to tell which {@link Circumstance}s hold. */
+final class Circumstances {
+    private final SimPool pool;
+    private long members;
+    private long agents;
+    private long changedNanos;
+    private long faultNanos = Long.MAX_VALUE;
+    private boolean wasSuspended;
+
+    Circumstances(SimPool pool) {
+        this.pool = pool;
+    }
+
+    void onFault() {
+        faultNanos = pool.queue().now();
+    }
+
+    void look(Wishes wishes) {
+        long online = HostSet.EMPTY;
+        long running = HostSet.EMPTY;
+        for (SimHost host : pool.hosts()) {
+            online |= host.isOnline() ? HostSet.of(host.index()) : HostSet.EMPTY;
+            running |= host.process() != null ? HostSet.of(host.index()) : HostSet.EMPTY;
+            wasSuspended |= host.isUp() && wishes.is(host, Wishes.Absence.SUSPENDED);
+        }
+        changedNanos = online == members && running == agents ? changedNanos : pool.queue().now();
+        members = online;
+        agents = running;
+    }
+
+    /** Returns what held at the last look. */
+    Set<Circumstance> around(Half fault) {
+        Set<Circumstance> holding = EnumSet.allOf(Circumstance.class);
+        holding.removeIf(each -> !holds(each, fault));
+        return holding;
+    }
+
+    private boolean holds(Circumstance circumstance, Half fault) {
+        return switch (circumstance) {
+            case TWO_MEMBERS -> HostSet.size(members) == 2;
+            case FAULTY_MEMBER -> fault.host() == Half.POOL || HostSet.contains(members, fault.host());
+            case SUSPENDED -> wasSuspended;
+            case COMING_OR_GOING -> faultNanos - changedNanos < pool.config().timings().statefileTimeoutNanos() / 2;
+        };
+    }
+}
