@@ -149,7 +149,7 @@ public record MeasuredTimes(Map<Kind, TimeHistogram> histograms) {
                 reasons,
                 "the longest I/O of the statefile",
                 storage.longestNanos(),
-                "the tolerated hang",
+                "the hang that goes unnoticed",
                 proof.storageMargin().nanos());
         check(
                 reasons,
