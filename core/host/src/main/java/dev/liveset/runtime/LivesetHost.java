@@ -925,7 +925,10 @@ public final class LivesetHost implements AutoCloseable {
             return this;
         }
 
-        /** Sets the maximum number of concurrent calls to the hypervisor. The default is 16. */
+        /**
+         * Sets the maximum number of concurrent calls to the hypervisor. The default is 16. Shutdowns and migrations
+         * leave a quarter of them free for starts.
+         */
         public Builder hypervisorCalls(int atOnce) {
             hypervisorCalls = (int) atLeast(1, atOnce, "the number of calls to the hypervisor");
             return this;

@@ -1,5 +1,6 @@
 package dev.liveset.recovery;
 
+import dev.liveset.recovery.settings.Spellings;
 import dev.liveset.HostSet;
 import dev.liveset.Internal;
 import dev.liveset.LivesetException;
@@ -45,6 +46,16 @@ public record Attributes(String text) {
     public static final String UNMIRRORED = "unmirrored";
 
     /**
+     * The key of a pool setting that is no {@link Attribute}, because programs may switch over that enum.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final String MOVES_AT_ONCE = "moves-at-once";
+
+    private static final String USUAL_MOVES = "2";
+
+    /**
      * Validates and sorts the pairs.
      *
      * @throws IllegalArgumentException if the text is too long or malformed, or a known attribute has an invalid value
@@ -72,6 +83,10 @@ public record Attributes(String text) {
         Attributes parsed = NONE;
         for (String pair : pairs) {
             String[] parts = pair.split("=", 2);
+            if (scope == Attribute.Scope.POOL && parts[0].equals(MOVES_AT_ONCE) && parts.length == 2) {
+                parsed = parsed.with(MOVES_AT_ONCE, parseMoves(parts[1].strip()));
+                continue;
+            }
             Optional<Attribute> attribute =
                     Attribute.named(parts[0]).filter(known -> known.scope() == scope && known.isSetting());
             if (attribute.isEmpty() || parts.length < 2) {
@@ -87,6 +102,27 @@ public record Attributes(String text) {
         return parsed;
     }
 
+    private static String parseMoves(String written) {
+        if (written.isEmpty() || Spellings.isNone(written) || written.equals(USUAL_MOVES)) {
+            return "";
+        } else if (!written.matches("[1-8]")) {
+            throw new LivesetException(LivesetException.Code.INVALID_CONFIG,
+                    "'" + MOVES_AT_ONCE + "=" + written + "' is invalid; write a number from 1 to 8.");
+        }
+        return written;
+    }
+
+    /**
+     * Returns how many VMs a pool with these attributes moves off one host at a time.
+     *
+     * @hidden
+     */
+    @Internal
+    public int movesAtOnce() {
+        String value = get(MOVES_AT_ONCE);
+        return Integer.parseInt(value.matches("[1-9][0-9]?") ? value : USUAL_MOVES);
+    }
+
     /**
      * Returns the change that sets {@link VmRecord#unmirroredHost}.
      *
@@ -99,10 +135,10 @@ public record Attributes(String text) {
 
     /** Returns the attributes that this release knows, as the pairs that {@link #parse} reads. */
     public List<String> format(IntFunction<String> hostNames) {
-        return Stream.of(Attribute.values())
+        Stream<String> known = Stream.of(Attribute.values())
                 .filter(attribute -> attribute.isSetting() && isSet(attribute))
-                .map(attribute -> attribute.key() + "=" + attribute.format(get(attribute), hostNames))
-                .toList();
+                .map(attribute -> attribute.key() + "=" + attribute.format(get(attribute), hostNames));
+        return get(MOVES_AT_ONCE).isEmpty() ? known.toList() : Stream.concat(known, Stream.of(MOVES_AT_ONCE + "=" + movesAtOnce())).toList();
     }
 
     public boolean isEmpty() {
@@ -160,8 +196,12 @@ public record Attributes(String text) {
         if (!attribute.accepts(value)) {
             throw new IllegalArgumentException("invalid attribute " + attribute.key() + "=" + value);
         }
+        return with(attribute.key(), value);
+    }
+
+    private Attributes with(String key, String value) {
         Map<String, String> pairs = split(text);
-        pairs.put(attribute.key(), value);
+        pairs.put(key, value);
         return new Attributes(join(pairs));
     }
 

@@ -32,11 +32,12 @@ import java.util.function.Consumer;
 
 /**
  * Calls the embedder's {@link dev.liveset.recovery.Hypervisor} on worker threads. Each VM has one call at a time, the
- * total is limited, and each call has a deadline. Calls are never interrupted. Listing the VMs, which the agent does
+ * total is limited, and each call has a deadline that begins when the call does.
+ * Calls are never interrupted. Listing the VMs, which the agent does
  * once a second, allocates nothing on the agent's thread.
  *
  * <p>A call that is still running at its deadline is answered with TIMED_OUT, and with RETURNED_LATE when it finally
- * returns. A call that has not started by its deadline is dropped and answered with FAILED.
+ * returns. A call that has waited that long behind calls that hang is dropped and answered with FAILED.
  *
  * <p>Only a {@link VmNotStartedException} proves that a start failed. After any other exception, the VM may still come
  * up until the start's deadline, and for at least {@link #LINGER_NANOS}. During that time the VM may be started here
@@ -57,7 +58,8 @@ public final class EmbedderCalls {
     private final Duration readyLimit;
     private final List<HostConfig> hosts;
     private final Consumer<Event> answers;
-    private final ExecutorService threads;
+    private final CallSlots<VmCall> slots;
+private final ExecutorService threads;
     private final ExecutorService listThread;
     private final BiConsumer<Collection<VmSight>, Throwable> listed = this::listed;
     private final Runnable question;
@@ -76,7 +78,8 @@ public final class EmbedderCalls {
 
     /**
      * @param readyLimit the extra time allowed for a start, which completes only when the VM is ready
-     * @param threads run the calls; must be able to queue {@link #MAX_PENDING} tasks
+     * @param atOnce how many calls may be in progress
+     * @param threads run that many calls; must be able to queue {@link #MAX_PENDING} tasks
      * @param listThread lists the VMs; must queue one task, because the next request may come before the thread is idle
      * @param overdue whether the watchdog should already have reset this host; if so, no VM is started
      */
@@ -85,8 +88,7 @@ public final class EmbedderCalls {
             CallDeadlines deadlines,
             Duration readyLimit,
             List<HostConfig> hosts,
-            ExecutorService threads,
-            ExecutorService listThread,
+            int atOnce, ExecutorService threads, ExecutorService listThread,
             Consumer<Event> answers,
             BooleanSupplier overdue) {
         this.overdue = overdue;
@@ -95,7 +97,8 @@ public final class EmbedderCalls {
         this.readyLimit = readyLimit;
         this.hosts = hosts;
         this.answers = answers;
-        this.threads = threads;
+        slots = new CallSlots<>(atOnce, call -> call.kind == Kind.SHUTDOWN || call.kind == Kind.MOVE);
+this.threads = threads;
         this.listThread = listThread;
         question = () -> hypervisor.look(listed);
     }
@@ -104,7 +107,7 @@ public final class EmbedderCalls {
         AtomicBoolean locked = new AtomicBoolean();
         VmCall call = new VmCall(
                 vm.vm(),
-                nowNanos + deadlines.start().plus(readyLimit).toNanos(),
+                deadlines.start().plus(readyLimit).toNanos(),
                 Kind.START,
                 end -> startInTime(vm, permit, trouble -> {
                     locked.set(trouble instanceof VmNotStartedException refusal && refusal.isDiskLocked());
@@ -122,8 +125,14 @@ public final class EmbedderCalls {
         } else if (vm.unmirroredHost() >= 0 && vm.unmirroredHost() != permit.host()) {
             end.accept(new VmNotStartedException("its latest disks were not mirrored, so it could lose writes here"));
         } else {
-            hypervisor.start(vm, permit, end);
+            hypervisor.start(vm, permit, () -> onRunning(vm.vm()), end);
         }
+    }
+
+    /** A VM that is only getting ready occupies no thread. */
+    private synchronized void onRunning(VmId vm) {
+        slots.remove(byVm.get(vm).element());
+        admit();
     }
 
     /** Stops or live-migrates a VM that has the given settings. */
@@ -140,7 +149,7 @@ public final class EmbedderCalls {
                 : end -> hypervisor.move(new VmMove(order.moved(), order.permit(), next, within), end);
         VmCall call = new VmCall(
                 order.vm(),
-                nowNanos + within.toNanos(),
+                within.toNanos(),
                 order.moved() == null ? Kind.STOP : Kind.MOVE,
                 body,
                 (outcome, why) -> new Event.VmStopped(order.vm(), order.callId(), outcome, why));
@@ -161,8 +170,7 @@ public final class EmbedderCalls {
                 nowNanos,
                 new VmCall(
                         order.vm(),
-                        nowNanos + stop.within().toNanos(),
-                        Kind.STOP,
+                        stop.within().toNanos(), Kind.SHUTDOWN,
                         end -> hypervisor.shutDown(stop, timeout, () -> isCut.set(true), end),
                         (outcome, why) -> new Event.VmStopped(
                                 order.vm(),
@@ -212,15 +220,17 @@ public final class EmbedderCalls {
             if (nowNanos - call.deadlineNanos < 0 || call.timedOut) {
                 continue;
             }
-            call.timedOut = true;
             if (call.begun) {
+                call.timedOut = true;
                 answers.accept(call.answer.of(CallOutcome.TIMED_OUT, "the call did not return in time"));
-            } else {
+            } else if (!byVm.get(call.vm).element().equals(call) || !slots.waitsForAny(call, holder -> !holder.timedOut)) {
+                call.timedOut = true;
                 pending.remove(i--);
-                forget(call);
                 answers.accept(call.answer.of(CallOutcome.FAILED, "earlier calls to the hypervisor hang"));
+ next(call);
             }
         }
+        
     }
 
     /** Whether no VM is being started, stopped or moved. */
@@ -259,23 +269,32 @@ public final class EmbedderCalls {
             answers.accept(call.answer.of(CallOutcome.FAILED, MAY_COME_UP + "; try again in a minute"));
             return;
         }
-        // A call that expired before it started is no longer pending, but may still be in its VM's queue.
-        boolean full = byVm.size() >= MAX_PENDING && !byVm.containsKey(call.vm);
-        if (full || pending.size() >= MAX_PENDING) {
+        if (pending.size() >= MAX_PENDING) {
             answers.accept(call.answer.of(CallOutcome.FAILED, "too many calls to the hypervisor are waiting"));
             return;
         }
-        pending.add(call);
+        call.deadlineNanos = nowNanos + call.limitNanos;
+pending.add(call);
         ArrayDeque<VmCall> calls = byVm.computeIfAbsent(call.vm, vm -> new ArrayDeque<>());
         calls.addLast(call);
         if (calls.size() == 1) {
+            slots.add(call);
+            admit();
+        }
+    }
+
+    private void admit() {
+        while (!threads.isShutdown()) {
+            VmCall call = slots.admit();
+            if (call == null) {
+                return;
+            }
             threads.execute(() -> run(call));
         }
     }
 
     private void run(VmCall call) {
         if (!begin(call)) {
-            next(call);
             return;
         }
         try {
@@ -298,7 +317,7 @@ public final class EmbedderCalls {
     private void returned(VmCall call, Throwable trouble) {
         String why = trouble == null ? "" : words(trouble);
         if (trouble == null) {
-            if (call.kind == Kind.STOP && call.begunInDoubt) {
+            if ((call.kind == Kind.STOP || call.kind == Kind.SHUTDOWN) && call.begunInDoubt) {
                 linger(call, MAY_COME_UP + ", so it is stopped once more when that time is over");
             } else {
                 end(call, CallOutcome.DONE, why);
@@ -331,20 +350,23 @@ public final class EmbedderCalls {
         next(call);
     }
 
-    /**
-     * Removes an expired call from its VM's queue. The head of the queue stays, because it has already been submitted
-     * to the thread pool; {@link #run} skips it.
-     */
-    private void forget(VmCall expired) {
-        ArrayDeque<VmCall> calls = byVm.get(expired.vm);
-        if (calls.peekFirst() != expired) {
-            calls.remove(expired);
+    /** Takes a call out of all queues. If it was its VM's first, the next one may wait for a slot. */
+    private void forget(VmCall call) {
+        slots.remove(call);
+        ArrayDeque<VmCall> calls = byVm.get(call.vm);
+        boolean wasFirst = calls.element().equals(call);
+        calls.remove(call);
+        if (calls.isEmpty()) {
+            byVm.remove(call.vm);
+        } else if (wasFirst) {
+            slots.add(calls.element());
         }
     }
 
     private synchronized boolean begin(VmCall call) {
         call.begun = !call.timedOut;
         call.begunNanos = latestNanos;
+ call.deadlineNanos = latestNanos + call.limitNanos;
         call.begunInDoubt = inDoubt.containsKey(call.vm);
         return call.begun;
     }
@@ -364,14 +386,8 @@ public final class EmbedderCalls {
     }
 
     private synchronized void next(VmCall finished) {
-        ArrayDeque<VmCall> calls = byVm.get(finished.vm);
-        calls.remove(finished);
-        if (calls.isEmpty()) {
-            byVm.remove(finished.vm);
-        } else if (!threads.isShutdown()) {
-            VmCall following = calls.peekFirst();
-            threads.execute(() -> run(following));
-        }
+        forget(finished);
+ admit();
     }
 
     /** If the hypervisor throws, the VMs are reported as unknown. The operator is warned if that persists. */
@@ -424,17 +440,19 @@ public final class EmbedderCalls {
 
     private enum Kind {
         START,
-        STOP,
-        MOVE
-    }
+        /** A stop that removes a second copy, or what a failed call has left. */
+STOP, SHUTDOWN, MOVE }
 
     private static final class VmCall {
         final VmId vm;
-        final long deadlineNanos;
+        final long limitNanos;
         final Body body;
         final Answer answer;
         final Kind kind;
-        boolean begun;
+        /** Counts from the order until the call begins. */
+long deadlineNanos;
+
+boolean begun;
         long begunNanos;
         boolean begunInDoubt;
         boolean timedOut;
@@ -442,10 +460,10 @@ public final class EmbedderCalls {
         long sinceNanos;
         String words = "";
 
-        VmCall(VmId vm, long deadlineNanos, Kind kind, Body body, Answer answer) {
+        VmCall(VmId vm, long limitNanos, Kind kind, Body body, Answer answer) {
             this.kind = kind;
             this.vm = vm;
-            this.deadlineNanos = deadlineNanos;
+            this.limitNanos = limitNanos;
             this.body = body;
             this.answer = answer;
         }

@@ -17,6 +17,11 @@ import java.util.function.Consumer;
 public interface HypervisorPort {
     void start(VmRecord vm, Permit permit, Consumer<Throwable> end);
 
+    /** Like the other {@code start}. Runs {@code runs} first if {@code end} waits for more than the hypervisor. */
+    default void start(VmRecord vm, Permit permit, Runnable runs, Consumer<Throwable> end) {
+        start(vm, permit, end);
+    }
+
     void stop(VmStop order, Consumer<Throwable> end);
 
     /** Like {@link #stop}. Runs {@code powerCut} before {@code end} if the guest did not shut down by itself. */

@@ -83,8 +83,14 @@ public final class ReadinessGate implements HypervisorPort {
 
     @Override
     public void start(VmRecord vm, Permit permit, Consumer<Throwable> end) {
+        start(vm, permit, () -> {}, end);
+    }
+
+    @Override
+    public void start(VmRecord vm, Permit permit, Runnable runs, Consumer<Throwable> end) {
         behind.start(vm, permit, trouble -> {
             if (trouble == null) {
+                runs.run();
                 await(new Waiting(vm, end, clock.getAsLong() + patienceNanos));
             } else {
                 end.accept(trouble);

@@ -93,7 +93,7 @@ class EmbedderCallsTest {
             deadlines(VmDeadlines.ofAll(Duration.ofNanos(DEADLINE))),
             Duration.ZERO,
             List.of(),
-            DaemonThreads.pool("lab1", 2, EmbedderCalls.MAX_PENDING),
+            2, DaemonThreads.pool("lab1", 2, EmbedderCalls.MAX_PENDING),
             DaemonThreads.pool("lab1", 1, 1),
             answers::add,
             () -> overdue);
@@ -260,7 +260,7 @@ class EmbedderCallsTest {
                 deadlines(VmDeadlines.USUAL),
                 Duration.ofMinutes(5),
                 List.of(new HostConfig(new HostId("1".repeat(32)), "lab2", List.of())),
-                new DirectExecutor(),
+                1, new DirectExecutor(),
                 new DirectExecutor(),
                 answers::add,
                 () -> false);

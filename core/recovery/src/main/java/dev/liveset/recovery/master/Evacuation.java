@@ -1,5 +1,6 @@
 package dev.liveset.recovery.master;
 
+import java.util.Comparator;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.Words;
@@ -67,7 +68,9 @@ final class Evacuation {
         boolean cold;
 
         long retryNanos;
-    }
+ /** How many moves were ordered. A VM that keeps failing must not take every turn. */
+ int orders;
+ }
 
     private final RecoverySettings settings;
     private final Planning planning;
@@ -76,6 +79,7 @@ final class Evacuation {
     private final FailureRecords failures;
     private final PoolModel model;
     private final WakeTime wake;
+ private final MovePacer pacer;
     private final Map<VmId, Attempt> attempts = new HashMap<>();
     /** During a pass: the table positions of the VMs that need a destination. */
     private final BitSet due = new BitSet();
@@ -101,6 +105,7 @@ final class Evacuation {
         this.assignmentFacts = assignmentFacts;
         this.model = model;
         this.wake = wake;
+ pacer = new MovePacer(table, assignmentFacts);
     }
 
     void clear() {
@@ -126,7 +131,8 @@ final class Evacuation {
     void advance(RecoveryView view, RecoveryActions actions) {
         long hosts = table.intent().draining() & view.liveset | degraded(view);
         noteReboots(view);
-        boolean isBusy = false;
+ pacer.count(hosts, view);
+ boolean isBusy = false;
         for (int place = next(0, hosts); place >= 0; place = next(place + 1, hosts)) {
             VmRecord record = table.at(place);
             // A failed attempt to leave a degraded host would delay the VM's rescue.
@@ -157,7 +163,7 @@ final class Evacuation {
             if (plan != null && allowsLastResorts(plan)) {
                 wake.at(view.nowNanos);
             } else if (plan != null) {
-                due.stream().forEach(place -> move(table.at(place), plan.hostOf(place), view));
+                due.stream().boxed().sorted(Comparator.comparingInt(place -> attempts.get(table.at(place).vm()).orders)).forEach(place -> move(table.at(place), plan.hostOf(place), view));
             }
             due.clear();
         }
@@ -255,6 +261,10 @@ final class Evacuation {
             failures.open(record.vm()).onFailedMove(attempt.to, view.nowNanos);
         }
         attempt.to = NOWHERE;
+        if (awaitsTurn(record, attempt, view)) {
+            attempt.sinceNanos = view.nowNanos;
+            return false;
+        }
         if (!assignmentFacts.isMovable(record, view)) {
             if (view.nowNanos - attempt.sinceNanos >= SETTLE_NANOS) {
                 stays(record);
@@ -271,6 +281,13 @@ final class Evacuation {
             failures.of(record.vm()).renew(true, view.nowNanos, wake);
         }
         return true;
+    }
+
+    /** A rescue cannot wait. Neither can a shutdown before a reboot, which needs no link. */
+    private boolean awaitsTurn(VmRecord record, Attempt attempt, RecoveryView view) {
+        int source = record.assignment().host();
+        boolean isCold = attempt.cold || !settings.movesRunningVms();
+        return !pacer.hasTurn(source) && !needsRescue(record, view) && !(isCold && table.intent().isRebooting(source));
     }
 
     private void move(VmRecord record, int to, RecoveryView view) {
@@ -291,7 +308,13 @@ final class Evacuation {
         } else if (table.intent().isRebooting(record.assignment().host()) && view.nowNanos - gatheredNanos < 0) {
             attempt.retryNanos = gatheredNanos;
             wake.at(gatheredNanos);
+        } else if (awaitsTurn(record, attempt, view)) {
+            if (record.hold() == Hold.CANNOT_MOVE) {
+                table.put(record.withHold(Hold.NONE));
+            }
         } else {
+            pacer.takeTurn(record.assignment().host());
+            attempt.orders++;
             attempt.to = to;
             Hold hold = needsRescue(record, view) ? Hold.RESCUE : attempt.cold ? Hold.COLD_MOVE : Hold.NONE;
             table.put(record.withHold(hold).withMove(table.permit(to, view.incarnation[to])));

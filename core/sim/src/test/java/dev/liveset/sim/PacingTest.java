@@ -1,0 +1,154 @@
+package dev.liveset.sim;
+
+import dev.liveset.recovery.VmState;
+import dev.liveset.VmId;
+import dev.liveset.sim.world.SimPool;
+import dev.liveset.LivesetException;
+import dev.liveset.member.PoolOperations;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.TimingPresets;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.util.concurrent.CompletableFuture;
+import java.util.UUID;
+import java.util.ArrayList;
+import java.util.List;
+import java.time.Duration;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
+
+/** The pool orders a few moves at a time, and no restart waits behind planned work. */
+class PacingTest {
+    private final List<UUID> vms = new ArrayList<>();
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 4})
+    void shouldLeaveTheVmsThatHaveNotBegunWhenAMaintenanceIsCancelled(int atOnce) {
+        try (TestPool pool = pool(6, 20)) {
+            assertDone(pool, operations(pool).setPool("moves-at-once", Integer.toString(atOnce)));
+            var unused = operations(pool).beginMaintenance(pool.host("h2").id());
+            pass(pool, 10);
+
+            assertDone(pool, operations(pool).endMaintenance(pool.host("h2").id()));
+            pass(pool, 60);
+
+            assertEquals(6 - atOnce, pool.host("h2").runningVms().size());
+        }
+    }
+
+    @Test
+    void shouldGoOnWithALongMaintenanceWhileVmsLeave() {
+        try (TestPool pool = pool(18, 110)) {
+            CompletableFuture<CommandResult> drained = operations(pool).beginMaintenance(pool.host("h2").id());
+
+            pool.runUntil(drained::isDone, Duration.ofSeconds(9 * 115));
+
+            assertDone(pool, drained);
+            assertEquals(18, count(pool, "moves VM"));
+        }
+    }
+
+    @Test
+    void shouldKeepThePaceUnderANewMaster() {
+        try (TestPool pool = pool(6, 80)) {
+            var unused = operations(pool).beginMaintenance(pool.host("h2").id());
+            pass(pool, 5);
+
+            pass(pool.play("lose-host h1"), 60);
+            assertEquals(2, count(pool, "moves VM"));
+
+            pool.runUntil(() -> pool.host("h3").runningVms().size() == 6);
+        }
+    }
+
+    @Test
+    void shouldRestartAVmThatCrashesWhileItWaitsForItsTurn() {
+        try (TestPool pool = pool(4, 100)) {
+            var unused = operations(pool).beginMaintenance(pool.host("h2").id());
+            pass(pool, 20);
+
+            assertTrue(pool.world().host(1).hypervisor().end(VmId.of(vms.get(3)), VmState.FAILED));
+
+            pool.runUntil(() -> pool.hostOf(vms.get(3)).isPresent(), Duration.ofSeconds(20));
+        }
+    }
+
+    @Test
+    void shouldRestartADeadHostsVmBeforeAnySlowShutdownHasEnded() {
+        try (TestPool pool = pool(20, 0)) {
+            UUID lost = pool.startVm("db", "h1");
+            assertDone(pool, operations(pool).cordon(pool.host("h3").id()));
+            pool.play("slow-calls h2 for 15");
+            vms.forEach(operations(pool)::stop);
+            pass(pool, 15);
+
+            pass(pool.play("lose-host h1"), 35);
+
+            assertEquals("h2", pool.hostOf(lost).orElseThrow().name());
+            assertEquals(21, pool.host("h2").runningVms().size());
+        }
+    }
+
+    @Test
+    void shouldNotCountTheTimeInTheQueueAgainstACall() {
+        try (TestPool pool = pool(30, 0)) {
+            pool.play("slow-calls h2 for 400");
+
+            vms.forEach(operations(pool)::stop);
+            pass(pool, 380);
+
+            assertEquals(0, pool.host("h2").runningVms().size());
+            assertEquals(0, count(pool, "could not be stopped"));
+        }
+    }
+
+    @Test
+    void shouldRestoreTheSettingFromAnExportAndRefuseOtherNumbers() {
+        try (TestPool pool = pool(1, 0)) {
+            assertDone(pool, operations(pool).setPool("moves-at-once", "5"));
+            String export = pool.await(operations(pool).export());
+            assertDone(pool, operations(pool).setPool("moves-at-once", "none"));
+            assertTrue(pool.await(operations(pool).export()).contains("pool moves-at-once=2"));
+
+            assertDone(pool, operations(pool).restore(export.lines().toList()));
+
+            assertTrue(pool.await(operations(pool).export()).contains("pool moves-at-once=5"));
+            String refusal = pool.await(operations(pool).setPool("moves-at-once", "0")).sentence();
+            assertTrue(refusal.contains("from 1 to 8"), refusal);
+        }
+    }
+
+    /** Returns a pool whose master is h1, with this many VMs on h2. Each call has two minutes. */
+    private TestPool pool(int count, int migrationSeconds) {
+        TestPool pool = TestPool.of(
+                SimPools.withTimings(3, TimingPresets.balanced()),
+                SimSettings.builder().calls(Duration.ofMillis(200), Duration.ofMinutes(2)).build());
+        SimPool world = pool.world();
+        pool.eachHost((host, member) -> member.vms(
+                world.births().hypervisorOf(world.host(pool.hosts().indexOf(host))), TestPool.HOST_MEMORY_MIB));
+        for (int vm = 1; vm <= count; vm++) {
+            vms.add(pool.startVm("vm" + vm, "h2"));
+        }
+        world.host(1).hypervisor().slowDownMigrations(Duration.ofSeconds(migrationSeconds).toNanos());
+        return pool;
+    }
+
+    private static PoolOperations operations(TestPool pool) {
+        return pool.member("h3").operations();
+    }
+
+    private static void assertDone(TestPool pool, CompletableFuture<CommandResult> command) {
+        CommandResult result = pool.await(command);
+        assertEquals(CommandResult.Status.DONE, result.status(), result::sentence);
+    }
+
+    private static void pass(TestPool pool, int seconds) {
+        pool.run(Duration.ofSeconds(seconds));
+    }
+
+    private static long count(TestPool pool, String words) {
+        return pool.log().stream().filter(line -> line.contains(words)).count();
+    }
+}
