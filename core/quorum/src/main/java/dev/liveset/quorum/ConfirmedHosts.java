@@ -45,7 +45,7 @@ final class ConfirmedHosts {
             confirmed |= seen.readExcluded[HostSet.lowest(rest)] & knowing & state.gone() & ~seen.excluded;
         }
         // A smaller group must not keep out those who could form the pool after it. A majority's lease needs no list.
-        if (!state.majority && 2 * HostSet.size(state.current) > HostSet.size(state.counted)) {
+        if (!state.majority && 2 * HostSet.size(state.current & state.proposed) > HostSet.size(state.counted)) {
             confirmed |= state.leftBehind() & knowing & ~seen.excluded;
         }
         // An older release assumes that a damaged section lists only hosts that have the excluded flag.

@@ -37,7 +37,7 @@ public final class DiskTrial {
     private final Supplier<PoolStatus> status;
     private final HostDisks disks;
 
-    /** When the trial began. */
+    /** When the trial began, or its disk last failed. */
     private volatile long beganNanos;
  /** When another host last completed a cycle, by its heartbeats. */
  private volatile long peerCycleNanos;
@@ -104,7 +104,8 @@ public final class DiskTrial {
                 exchangeMarks(disks.statefile());
                 settle();
             } catch (IOException e) {
-                refuse(IoReason.of(e));
+                beganNanos = clock.getAsLong();
+refuse(IoReason.of(e));
             }
         }
     }

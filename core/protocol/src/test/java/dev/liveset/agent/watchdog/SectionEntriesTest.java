@@ -36,6 +36,13 @@ public class SectionEntriesTest {
     }
 
     @Test
+    void shouldWaitForARepetitionOfThePredecessorsSectionThatHangs() {
+        entries.onPredecessor(0);
+        entries.onAbandoned();
+        assertEquals(0, cycle(0b110, 2 * WAIT));
+    }
+
+    @Test
     void shouldDropAnEntryAsSoonAsAWriteWithoutItBegins() {
         cycle(0b110, 0);
         entries.onWrite(0b010);

@@ -98,6 +98,15 @@ class StorageOutageTest {
     }
 
     @Test
+    void shouldNotKeepOutEitherOfTwoHostsThatWereHalfOfThePool() {
+        try (TestPool pool = pool(4, PoolConfig.Policy.XENSERVER)) {
+            pass(pool.play("lose-host h3", "lose-host h4"), 80);
+
+            assertTrue(problem(pool, Problem.Code.OUTAGE_NOT_TOLERATED).orElseThrow().contains("h3, h4 are down"));
+        }
+    }
+
+    @Test
     void shouldNameTheHostThatHasAnotherDisk() {
         try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {
             pass(pool.play("unmount all for 16", "mount-replica h2 for 70"), 60);
