@@ -39,8 +39,7 @@ final class DiskAgreement {
     private volatile State state = State.AGREED;
     private int mark;
     private int sum;
-    /** The marks that were last read through this handle. */
-    private final int[] marks;
+    
 
     /** The hosts that have echoed the current sum. */
     private long agreed;
@@ -63,7 +62,7 @@ final class DiskAgreement {
         this.hostCount = hostCount;
         this.self = self;
         this.intervalNanos = intervalNanos;
-        marks = new int[hostCount];
+        
 sequences = new int[hostCount];
         cycles = new int[hostCount];
         cycleNanos = new long[hostCount];
@@ -86,7 +85,7 @@ sequences = new int[hostCount];
     synchronized void onOpened(long nowNanos, State next) {
         long mixed = (nowNanos + self + 64L * mark) * 0x9E37_79B9_7F4A_7C15L;
         mark = (int) ((mixed ^ mixed >>> 29) * 0xBF58_476D_1CE4_E5B9L >>> 32) & ~STATE_BITS;
- Arrays.fill(marks, 0);
+ 
         state = next;
         agreed = HostSet.of(self);
         read = HostSet.EMPTY;
@@ -114,22 +113,21 @@ sequences = new int[hostCount];
     /**
      * Takes a read through the current handle.
      *
-     * @param shown returns the mark in a host's section, also if this host lacks the key to verify that section
+     * @param marks returns the mark in a host's section, also if this host lacks the key to verify that section
      * @param peers the hosts that must agree
      */
-    synchronized void onRead(StatefileSnapshot disk, IntUnaryOperator shown, IntUnaryOperator echoes, long peers) {
+    synchronized void onRead(StatefileSnapshot disk, IntUnaryOperator marks, IntUnaryOperator echoes, long peers) {
         int before = sum;
         sum = 0;
         for (int host = 0; host < hostCount; host++) {
-            marks[host] = disk.status[host] == SectionStatus.UNREADABLE ? marks[host] : shown.applyAsInt(host);
-            sum += marks[host] & ~STATE_BITS;
+            sum += disk.status[host] == SectionStatus.UNREADABLE ? 0 : marks.applyAsInt(host) & ~STATE_BITS;
         }
         if (state == State.AGREED) {
             return;
         }
         // Only echoes of one sum show that all had this disk open at the same time.
         agreed = sum == before ? agreed : HostSet.of(self);
-        boolean isMarked = disk.status[self] == SectionStatus.VALID && marks[self] == mark;
+        boolean isMarked = disk.status[self] == SectionStatus.VALID && marks.applyAsInt(self) == mark;
         boolean isInUse = false;
         for (int host = 0; isMarked && host < hostCount; host++) {
             int itsEcho = echoes.applyAsInt(host);

@@ -41,6 +41,8 @@ public final class DiskTrial {
     private volatile long beganNanos;
  /** When another host last completed a cycle, by its heartbeats. */
  private volatile long peerCycleNanos;
+ /** The unheard members for which a trial is put off. */
+ private volatile long missedForTrial;
 
     /**
      * @param store the agent's store
@@ -88,17 +90,20 @@ public final class DiskTrial {
 
     /** Called before the read of each cycle, which fails while the trial lasts. */
     void beforeRead() {
+ long waitsFor = HostSet.EMPTY;
         List<ReopeningVdi> handles = disks.handles();
         for (int i = 0; i < handles.size(); i++) {
             ReopeningVdi handle = handles.get(i);
  if (keepsWaitingFor(handle)) {
+ waitsFor = unheard();
  continue;
 }
             if (handle.reopen() || handle.failsToOpen() && agreement.state() == DiskAgreement.State.PRESUMED) {
                 begin(DiskAgreement.State.ON_TRIAL);
             }
         }
-        if (agreement.state() == DiskAgreement.State.ON_TRIAL && !handles.isEmpty()) {
+        missedForTrial = waitsFor;
+if (agreement.state() == DiskAgreement.State.ON_TRIAL && !handles.isEmpty()) {
             refuse(null);
             try {
                 exchangeMarks(disks.statefile());
@@ -185,7 +190,7 @@ refuse(IoReason.of(e));
     }
 
     private Optional<String> suspicion() {
-        long awaited = agreement.state() == DiskAgreement.State.ON_TRIAL ? agreement.awaited(peers()) : HostSet.EMPTY;
+        long awaited = agreement.state() == DiskAgreement.State.ON_TRIAL ? agreement.awaited(peers()) : missedForTrial;
         if (awaited == HostSet.EMPTY
                 || clock.getAsLong() - beganNanos < pool.timings().statefileTimeoutNanos() / 2) {
             return Optional.empty();

@@ -36,7 +36,7 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
     private String refusal;
 
     /** The handle that takes over unless the old one works in this cycle, or null. */
-    private volatile DiskSearch.Offer next;
+    private DiskSearch.Offer next;
 
     /** Whether a thread runs the search. */
     private boolean isSearching;
