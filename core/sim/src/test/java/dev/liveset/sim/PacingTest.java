@@ -41,7 +41,7 @@ class PacingTest {
     @Test
     void shouldGoOnWithALongMaintenanceWhileVmsLeave() {
         try (TestPool pool = pool(18, 110)) {
-            CompletableFuture<CommandResult> drained = operations(pool).beginMaintenance(pool.host("h2").id());
+            CompletableFuture<CommandResult> drained = pool.member("h3").enterMaintenance(pool.host("h2").id());
 
             pool.runUntil(drained::isDone, Duration.ofSeconds(9 * 115));
 
@@ -53,6 +53,7 @@ class PacingTest {
     @Test
     void shouldKeepThePaceUnderANewMaster() {
         try (TestPool pool = pool(6, 80)) {
+ assertDone(pool, operations(pool).cordon(pool.host("h1").id()));
             var unused = operations(pool).beginMaintenance(pool.host("h2").id());
             pass(pool, 5);
 
@@ -115,7 +116,7 @@ class PacingTest {
             assertDone(pool, operations(pool).restore(export.lines().toList()));
 
             assertTrue(pool.await(operations(pool).export()).contains("pool moves-at-once=5"));
-            String refusal = pool.await(operations(pool).setPool("moves-at-once", "0")).sentence();
+            String refusal = assertThrows(LivesetException.class, () -> operations(pool).setPool("moves-at-once", "0")).getMessage();
             assertTrue(refusal.contains("from 1 to 8"), refusal);
         }
     }

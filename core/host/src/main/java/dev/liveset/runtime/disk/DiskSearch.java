@@ -60,7 +60,11 @@ final class DiskSearch {
         return offer.getAndSet(null);
     }
 
-    /** Records a successful write, which a disk that was examined before may lack. */
+    boolean hasOffer() {
+ return offer.get() != null;
+ }
+
+ /** Records a successful write, which a disk that was examined before may lack. */
     void outdate() {
         writes.incrementAndGet();
     }

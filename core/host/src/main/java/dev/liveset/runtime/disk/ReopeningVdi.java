@@ -130,7 +130,7 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
 
     /** Whether the old handle has an overdue call, and a new one is ready to replace it. */
     boolean hangsBesideAnother() {
-        return next != null && disk instanceof DeadlineVdi handle && handle.isHanging();
+        return next == null && search.hasOffer() && disk instanceof DeadlineVdi handle && handle.isHanging();
     }
 
     /** Whether a call has failed because the name could not be opened. */

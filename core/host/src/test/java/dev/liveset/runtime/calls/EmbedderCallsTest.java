@@ -314,13 +314,18 @@ class EmbedderCallsTest {
         int given = 2 * EmbedderCalls.MAX_PENDING;
         for (int call = 3; call < given; call++) {
             calls.start(call, vm(new VmId(0, call)), PERMIT, call);
-            calls.expire(call + DEADLINE); // None of them is pending for long, but each stands in line.
+            
         }
         long refused = answers.stream()
                 .filter(event -> event instanceof Event.VmStarted started
                         && started.why().startsWith("too many"))
                 .count();
         assertEquals(given - 1 - EmbedderCalls.MAX_PENDING, refused);
+
+        calls.expire(given + DEADLINE);
+        calls.start(given + DEADLINE, vm(new VmId(0, given)), PERMIT, given);
+        hypervisor.letGo.countDown();
+        assertEquals("start " + given, hypervisor.next(), "the calls that expired have left the line");
     }
 
     @Test
