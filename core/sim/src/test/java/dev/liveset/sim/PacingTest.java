@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import java.util.Set;
 import dev.liveset.recovery.VmState;
 import dev.liveset.VmId;
 import dev.liveset.sim.world.SimPool;
@@ -41,11 +42,11 @@ class PacingTest {
     @Test
     void shouldGoOnWithALongMaintenanceWhileVmsLeave() {
         try (TestPool pool = pool(18, 110)) {
-            CompletableFuture<CommandResult> drained = pool.member("h3").enterMaintenance(pool.host("h2").id());
+            CompletableFuture<Set<VmId>> drained = pool.member("h3").enterMaintenance(pool.host("h2").id());
 
             pool.runUntil(drained::isDone, Duration.ofSeconds(9 * 115));
 
-            assertDone(pool, drained);
+            assertEquals(Set.of(), pool.await(drained));
             assertEquals(18, count(pool, "moves VM"));
         }
     }
