@@ -645,8 +645,8 @@ class VirshTableIT {
                 pair.machines.definition(other),
                 Files.readString(Path.of(xml("", disk)))
                         .replaceFirst("<name>.*</uuid>", "<name>lent-" + other + "</name><uuid>" + other + "</uuid>"));
-        pair.pool.add(other);
         pair.host(there).start(VmRecord.agile(other, "other", 16, VmRecord.Protection.RESTART), PERMIT);
+        pair.pool.add(other); // The hook's list may get a new VM only after its start.
         pair.host(there).stop(other, PERMIT);
     }
 

@@ -105,6 +105,8 @@ guard_disks() {
 
 if ! grep -qsxF -e "$uuid" "$list"; then
     [ -d "$guarded" ] || exit 0
+    # The pool may start a new VM before it has listed it, and has then compared the disks itself.
+    [ ! -e "$permits/$uuid.starting" ] || exit 0
     case $operation in
         prepare) rm -f "$permits/$uuid.allowed" ;;
         start) use_up "$permits/$uuid.allowed" 600 && exit 0 ;;
