@@ -137,6 +137,7 @@ class LibvirtDisksIT {
                 directory.resolve("backup"),
                 "<domainbackup mode='pull'><server transport='unix' socket='" + path("nbd") + "'/></domainbackup>");
         machines.virsh("h1", "backup-begin", vm.name(), backup.toString());
+        await(() -> Files.readString(file.resolveSibling(vm.vm() + ".run")).contains("<job file='" + path("busy")));
         Files.writeString(file, Files.readString(file).replace(">16<", ">24<"));
         for (String description : List.of("one poll", "another poll")) {
             machines.virsh("h1", "desc", vm.name(), "--config", description);

@@ -24,7 +24,7 @@ final class LibvirtLog {
 
     /** A call can meet a domain or a client that is just changing. Only a faulty poll does so again and again. */
     private static final Pattern OF_A_RACE = Pattern.compile(
-            "must not be NULL|only on the source host|domain is not running|no longer running|backup job|^qemuMonitorIO|^virNetSocket(Read|Write)Wire");
+            "must not be NULL|only on the source host|domain is not running|no longer running|^qemuMonitorIO|^virNetSocket(Read|Write)Wire");
 
     private static final int MOST_RACES = 15;
 

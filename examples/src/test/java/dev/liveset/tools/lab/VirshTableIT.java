@@ -585,6 +585,20 @@ class VirshTableIT {
     }
 
     @Test
+    void aRefusedDryRunIsRepeatedEverMoreRarely() throws Exception {
+        String xml = Files.readString(Path.of(xml("", ""))).replace("'pc'", "'pc-q35-99.0'");
+        for (int check = 0; check < 20; check++) {
+            assertHas(obstacle(xml), "q35-99.0");
+        }
+
+        assertTrue(Files.readAllLines(directory.resolve("h1/libvirtd.log")).stream()
+                        .filter(line -> line.contains("q35-99.0"))
+                        .count()
+                < 15);
+        assertEquals("", obstacle(xml.replace("pc-q35-99.0", "pc")));
+    }
+
+    @Test
     void theStartCheckRunsNoScriptAndKeepsTheHostOfARunningDefinition() throws Exception {
         Path script = Path.of(file("ifup", "#!/bin/sh\ntouch @called\n"));
         assertTrue(script.toFile().setExecutable(true));

@@ -125,6 +125,11 @@ case $operation in
             echo "Liveset refuses this migration: if it failed, libvirt before 11.3 would delete the TPM state of $name." >&2
             exit 1
         fi
+        if [ -e "$permits/$uuid.barred" ] && ! use_up "$override" 600; then
+            printf '%s\n' "Liveset refuses this migration: the destination does not see the disks that $name writes to. Mount the shared storage there." \
+                "If the migration copies the disks, allow it there with: touch $(quoted "$override")" >&2
+            exit 1
+        fi
         note once
         exit 0
         ;;

@@ -1,6 +1,5 @@
 package dev.liveset.io.libvirt.checks;
 
-import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.LibvirtException;
 import dev.liveset.io.libvirt.binding.Volumes;
@@ -111,16 +110,5 @@ public final class DiskChains {
                 .filter(image -> Files.isRegularFile(image) && host.firmware.isLeftBehind(image))
                 .map(Path::toString)
                 .toList();
-    }
-
-    /** Throws for a local disk, unless the VM is known to have its data there. */
-    void requireNoLeftover(VmId vm) throws IOException {
-        for (String image : local()) {
-            if (!host.copies.ownDisks(vm).contains(image)) {
-                throw new IOException(
-                        "the disk " + image
-                                + " is a local file here, and may be an old copy; mount the shared storage. If it is the real disk, protect the VM again on this host");
-            }
-        }
     }
 }

@@ -3,7 +3,6 @@ package dev.liveset.io.libvirt.checks;
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Domains;
-import dev.liveset.io.libvirt.binding.Volumes;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.io.libvirt.files.HomeRecord;
 import dev.liveset.io.libvirt.files.RunRecord;
@@ -47,9 +46,11 @@ public final class DiskGuard {
 
     /** Throws if the start would harm a disk. In any case, call {@link #endStart} afterwards. */
     public void beginStart(VmId vm, Xml definition) throws IOException, InterruptedException {
-        Volumes.startPools(host.libvirtd, definition);
+        StoragePools.start(host.libvirtd, definition);
         DiskChains own = DiskChains.of(host, definition);
-        own.requireNoLeftover(vm);
+        OwnDisks ownDisks = new OwnDisks(host, vm);
+        ownDisks.requireNoLeftover(own);
+        ownDisks.accept(own.local());
         // A share that takes no data will not take the record of this run either.
         boolean isMarked = marks.beginStart(vm);
         Set<VmId> all = host.files.ids();

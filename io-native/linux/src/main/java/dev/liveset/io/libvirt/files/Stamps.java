@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
  * Shows that a path means the same storage as on the VM's last host, which the type of a file system cannot. The host that
@@ -25,14 +26,17 @@ public final class Stamps {
     record Place(String what, Path path, Path stampFile) {}
 
     private final List<Place> places;
+    private final List<Path> images;
 
     public Stamps(FirmwareState firmware, Xml domain) {
         places = new ArrayList<>(firmware.places(domain));
         String vm = domain.child("uuid").content().toLowerCase(Locale.ROOT);
-        // One stamp for a directory, because every snapshot brings a new file. Two paths may lead to one directory.
-        Disk.of(domain).stream()
+        images = Disk.of(domain).stream()
                 .filter(Disk::keepsWrites)
                 .flatMap(disk -> StaleDisks.path(disk.xml().child("source").attribute("file")).stream())
+                .toList();
+        // One stamp for a directory, because every snapshot brings a new file. Two paths may lead to one directory.
+        images.stream()
                 .map(Path::getParent)
                 .filter(directory -> !StaleDisks.isOfDevices(directory))
                 .distinct()
@@ -83,6 +87,21 @@ public final class Stamps {
         }
         stamps.values().removeIf(String::isEmpty);
         return stamps;
+    }
+
+    /** Puts a deleted stamp back next to images that the VM has open. libvirt lists it as a volume, which invites that. */
+    public void restore(RunRecord record, Predicate<Path> isOpen) throws IOException {
+        for (Place place : places) {
+            String stamp = record.stamps().get(place.path.toString());
+            if (stamp != null
+                    && place.what.equals(DISKS)
+                    && Files.notExists(place.stampFile)
+                    && images.stream()
+                            .filter(image -> image.getParent().equals(place.path))
+                            .allMatch(isOpen)) {
+                DurableFile.replace(place.stampFile, stamp + "\n");
+            }
+        }
     }
 
     /** A stamp that cannot be deleted does no harm. */

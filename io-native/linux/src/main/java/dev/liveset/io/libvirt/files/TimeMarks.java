@@ -72,6 +72,10 @@ public final class TimeMarks {
         path(vm, LOOKING).toFile().renameTo(path(vm, MIRRORED).toFile()); // An older mark only vouches for less.
     }
 
+    public boolean hasLook(VmId vm) {
+        return Files.exists(path(vm, MIRRORED));
+    }
+
     /** Whether the VM's disks were mirrored after the last write to this file, whose server may have another clock. */
     boolean isMirroredSince(VmId vm, Overlays.Overlay overlay) {
         DomainFile.refresh(directory);

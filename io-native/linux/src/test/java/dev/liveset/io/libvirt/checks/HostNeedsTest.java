@@ -1,6 +1,7 @@
 package dev.liveset.io.libvirt.checks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.io.libvirt.binding.Xml;
@@ -88,6 +89,25 @@ class HostNeedsTest {
                     new HostResources(Path.of("/"), false).missing(domain));
             assertEquals(List.of(), new HostResources(Path.of("/"), true).missing(domain));
         }
+    }
+
+    @Test
+    void shouldStartThePoolOfADiskNamedByItsPathOnceItsServerAnswers() throws IOException {
+        Xml pool;
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            pool = Xml.parse("the test's pool", """
+            <pool type='netfs'><name>nas</name><target><path>/mnt/nas</path></target>
+              <source><host name='127.0.0.1' port='%d'/><format type='auto'/></source></pool>
+            """.formatted(server.getLocalPort()));
+            assertFalse(StoragePools.isServerDown(pool));
+        }
+        assertTrue(StoragePools.isServerDown(pool));
+
+        Xml source = Xml.named("source");
+        assertTrue(StoragePools.wouldProvide(pool, source.with("pool", "nas")));
+        assertTrue(StoragePools.wouldProvide(pool, source.with("file", "/mnt/nas/db")));
+        assertFalse(StoragePools.wouldProvide(pool, source.with("file", "/mnt/nas2/db")));
+        assertFalse(StoragePools.wouldProvide(pool.with("type", "dir"), source.with("file", "/mnt/nas/db")));
     }
 
     @Test
