@@ -1,5 +1,10 @@
 package dev.liveset.sim;
 
+import org.junit.jupiter.api.Tag;
+import java.io.IOException;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.Hypervisor;
 import java.util.Set;
 import dev.liveset.recovery.VmState;
 import dev.liveset.VmId;
@@ -21,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.api.Test;
 
 /** The pool orders a few moves at a time, and no restart waits behind planned work. */
+@Tag("slow")
 class PacingTest {
     private final List<UUID> vms = new ArrayList<>();
 
@@ -48,6 +54,53 @@ class PacingTest {
 
             assertEquals(Set.of(), pool.await(drained));
             assertEquals(18, count(pool, "moves VM"));
+        }
+    }
+
+    @Test
+    void shouldShutDownTheVmsThatARebootHasNoTimeToMigrate() {
+        try (TestPool pool = pool(18, 110)) {
+            CompletableFuture<?> left = pool.member("h2").leaveForReboot();
+
+            pool.runUntil(left::isDone, Duration.ofMinutes(12));
+
+            assertEquals(12, count(pool, "moves VM"));
+            assertEquals(Set.of(), pool.host("h2").runningVms());
+            pool.runUntil(() -> vms.stream().allMatch(vm -> pool.hostOf(vm).isPresent()));
+        }
+    }
+
+    @Test
+    void shouldMoveTheOtherVmsIfTwoCannotBeStopped() {
+        try (TestPool pool = TestPool.of(2)) {
+            pool.eachHost((host, member) -> member.vms(new Stubborn(host.hypervisor(), vms), TestPool.HOST_MEMORY_MIB));
+            vms.addAll(List.of(pool.startVm("a", "h2"), pool.startVm("b", "h2")));
+            UUID sound = pool.startVm("c", "h2");
+
+            assertDone(pool, pool.member("h1").operations().beginMaintenance(pool.host("h2").id()));
+            pass(pool, 130);
+
+            assertEquals(Set.of(sound), pool.host("h1").runningVms());
+        }
+    }
+
+    private record Stubborn(Hypervisor behind, List<UUID> unstoppable) implements Hypervisor {
+        @Override
+        public Set<VmId> running() throws Exception {
+            return behind.running();
+        }
+
+        @Override
+        public void start(VmRecord vm, Permit permit) throws Exception {
+            behind.start(vm, permit);
+        }
+
+        @Override
+        public void stop(VmId vm, Permit permit) throws Exception {
+            if (unstoppable.stream().map(VmId::of).anyMatch(vm::equals)) {
+                throw new IOException("the domain is busy");
+            }
+            behind.stop(vm, permit);
         }
     }
 

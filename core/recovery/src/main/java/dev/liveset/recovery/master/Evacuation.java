@@ -48,6 +48,9 @@ final class Evacuation {
     /** A UPS tells its hosts to shut down within about five seconds of each other. */
     private static final long GATHER_NANOS = 6_000_000_000L;
 
+    /** A machine that is shutting down waits for 15 minutes, and its last VMs need some of them to stop. */
+    private static final long REBOOT_MOVES_NANOS = 600_000_000_000L;
+
     private static final int NOWHERE = PlannerVm.NO_HOST;
 
     private record Question(HostDrain drain, HostDrain accepted, Optional<Targets> targets)
@@ -85,7 +88,8 @@ final class Evacuation {
     private final BitSet due = new BitSet();
 
     private final long[] degradedNanos = new long[HostSet.MAX_HOSTS];
-    private long wereDegraded;
+    private final long[] rebootNanos = new long[HostSet.MAX_HOSTS];
+private long wereDegraded;
     private long wereRebooting;
     /** Until then, no VM leaves a rebooting host, because its destination may be about to shut down too. */
     private long gatheredNanos;
@@ -105,7 +109,7 @@ final class Evacuation {
         this.assignmentFacts = assignmentFacts;
         this.model = model;
         this.wake = wake;
- pacer = new MovePacer(table, assignmentFacts);
+ pacer = new MovePacer(table, assignmentFacts, wake);
     }
 
     void clear() {
@@ -175,6 +179,9 @@ final class Evacuation {
         if (!HostSet.isSubset(rebooting, wereRebooting)) {
             gatheredNanos = view.nowNanos + GATHER_NANOS;
             attempts.values().forEach(attempt -> attempt.retryNanos = view.nowNanos);
+        }
+        for (long rest = rebooting & ~wereRebooting; rest != 0; rest &= rest - 1) {
+            rebootNanos[HostSet.lowest(rest)] = view.nowNanos;
         }
         wereRebooting = rebooting;
     }
@@ -263,7 +270,8 @@ final class Evacuation {
         attempt.to = NOWHERE;
         if (awaitsTurn(record, attempt, view)) {
             attempt.sinceNanos = view.nowNanos;
-            return false;
+ limitWaitForReboot(record, view);
+ return false;
         }
         if (!assignmentFacts.isMovable(record, view)) {
             if (view.nowNanos - attempt.sinceNanos >= SETTLE_NANOS) {
@@ -281,6 +289,18 @@ final class Evacuation {
             failures.of(record.vm()).renew(true, view.nowNanos, wake);
         }
         return true;
+    }
+
+    private void limitWaitForReboot(VmRecord record, RecoveryView view) {
+        int source = record.assignment().host();
+        if (!table.intent().isRebooting(source)) {
+            return;
+        }
+        if (view.nowNanos - rebootNanos[source] >= REBOOT_MOVES_NANOS) {
+            stays(record);
+        } else {
+            wake.at(rebootNanos[source] + REBOOT_MOVES_NANOS);
+        }
     }
 
     /** A rescue cannot wait. Neither can a shutdown before a reboot, which needs no link. */
@@ -309,7 +329,7 @@ final class Evacuation {
             attempt.retryNanos = gatheredNanos;
             wake.at(gatheredNanos);
         } else if (awaitsTurn(record, attempt, view)) {
-            if (record.hold() == Hold.CANNOT_MOVE) {
+ if (record.hold() == Hold.CANNOT_MOVE && attempt.orders == 0) {
                 table.put(record.withHold(Hold.NONE));
             }
         } else {
