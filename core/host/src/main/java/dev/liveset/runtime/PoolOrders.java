@@ -66,6 +66,12 @@ public final class PoolOrders {
                 VmId vm, BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
             return await(wait, limit);
         }
+
+        /** Like {@link #await(VmId, BiFunction, Duration)}, but does not give up while the pool keeps trying. */
+        default CompletableFuture<CommandResult> awaitInFull(
+                VmId vm, BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+            return await(wait, limit);
+        }
     }
 
     private final Route route;
@@ -125,7 +131,7 @@ public final class PoolOrders {
                 .thenCompose(removed -> removed.status() != CommandResult.Status.REFUSED
                         ? CompletableFuture.completedFuture(removed)
                         : order(unmanaged(vm, true), new VmGoal(vm, VmGoal.Kind.RELEASED, ANY))
-                                .done(LivesetHost.COMMAND_PATIENCE)
+                                .doneOrStuck(LivesetHost.COMMAND_PATIENCE)
                                 .thenCompose(released -> released.status() == CommandResult.Status.DONE
                                         ? remove(vm).thenApply(PoolOrders::afterRelease)
                                         : submit(unmanaged(vm, false)).thenApply(undone -> released)));
@@ -265,15 +271,15 @@ public final class PoolOrders {
         PoolStatus before = route.host().status();
         long known = before == null ? 0 : before.table().sequence();
         CompletableFuture<CommandResult> written = commands.get();
-        return new VmOrder(written.thenApply(route::show), limit -> {
+        BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait = (host, left) -> {
             long unchanged = Unchanged.sequenceIn(written.join().sentence());
             long newerThan = unchanged > 0 ? unchanged - 1 : known;
-            return route.await(
-                            goal.vm(),
-                            (host, left) -> host.parts().requests().await(goal, newerThan, left.toNanos()),
-                            limit)
-                    .thenApply(route::show);
-        });
+            return host.parts().requests().await(goal, newerThan, left.toNanos());
+        };
+        return VmOrder.of(
+                written.thenApply(route::show),
+                limit -> route.awaitInFull(goal.vm(), wait, limit).thenApply(route::show),
+                limit -> route.await(goal.vm(), wait, limit).thenApply(route::show));
     }
 
     private CompletableFuture<CommandResult> submit(PoolCommand command) {

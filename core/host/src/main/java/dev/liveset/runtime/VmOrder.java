@@ -17,10 +17,15 @@ public final class VmOrder {
 
     private final CompletableFuture<CommandResult> written;
     private final Function<Duration, CompletableFuture<CommandResult>> end;
+    private final Function<Duration, CompletableFuture<CommandResult>> earlyEnd;
 
-    VmOrder(CompletableFuture<CommandResult> written, Function<Duration, CompletableFuture<CommandResult>> end) {
+    private VmOrder(
+            CompletableFuture<CommandResult> written,
+            Function<Duration, CompletableFuture<CommandResult>> end,
+            Function<Duration, CompletableFuture<CommandResult>> earlyEnd) {
         this.written = written;
         this.end = end;
+        this.earlyEnd = earlyEnd;
     }
 
     /**
@@ -31,7 +36,21 @@ public final class VmOrder {
     @Internal
     public static VmOrder of(
             CompletableFuture<CommandResult> written, Function<Duration, CompletableFuture<CommandResult>> end) {
-        return new VmOrder(written, end);
+        return of(written, end, end);
+    }
+
+    /**
+     * Creates an order whose wait can end early.
+     *
+     * @param earlyEnd like {@code end}, but answers as soon as something lasting keeps the VM down
+     * @hidden
+     */
+    @Internal
+    public static VmOrder of(
+            CompletableFuture<CommandResult> written,
+            Function<Duration, CompletableFuture<CommandResult>> end,
+            Function<Duration, CompletableFuture<CommandResult>> earlyEnd) {
+        return new VmOrder(written, end, earlyEnd);
     }
 
     /**
@@ -45,9 +64,12 @@ public final class VmOrder {
     /**
      * Like {@link #done(Duration)} with a limit of three minutes. That is enough for a start or a stop, but not for
      * every migration, or for a longer shutdown timeout.
+     *
+     * <p>An order of {@code Pool.operations()} answers sooner if something lasting keeps the VM down, such as a lack of
+     * room. The result is then {@code UNKNOWN} if the pool keeps trying.
      */
     public CompletableFuture<CommandResult> done() {
-        return done(USUAL);
+        return doneOrStuck(USUAL);
     }
 
     /**
@@ -55,13 +77,27 @@ public final class VmOrder {
      * result is {@code REFUSED} if the VM is no longer going to reach that state, and {@code UNKNOWN} if the VM has not
      * reached it within the limit. Both results include the reason. Neither result cancels the command.
      *
-     * <p>An order of {@code Member.operations()} answers sooner if something lasting keeps the VM down, such as a lack of
-     * room. The result is then {@code UNKNOWN} if the pool keeps trying. Its {@code DONE} has a sentence if a stop had to
-     * cut the power, or the command has broken a target of the pool.
+     * <p>For an order of {@code Pool.operations()}, {@code DONE} has a sentence if a stop had to cut the power, or the
+     * command has broken a target of the pool.
      */
     public CompletableFuture<CommandResult> done(Duration limit) {
+        return await(end, limit);
+    }
+
+    /**
+     * Like {@link #done()}, with another limit.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<CommandResult> doneOrStuck(Duration limit) {
+        return await(earlyEnd, limit);
+    }
+
+    private CompletableFuture<CommandResult> await(
+            Function<Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
         return written.thenCompose(result -> result.status() == CommandResult.Status.DONE
-                ? end.apply(limit).thenApply(ended -> ended.equals(CommandResult.OK) ? result : ended)
+                ? wait.apply(limit).thenApply(ended -> ended.equals(CommandResult.OK) ? result : ended)
                 : CompletableFuture.completedFuture(result));
     }
 }

@@ -9,8 +9,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
-/** Ends the wait for a VM's order as soon as two views in turn give the same reason why the VM is not running. */
+/** Follows a VM's order, and has a verdict once two views in turn give the same reason why the VM is not running. */
 final class OrderWatch {
     private static final long FIRST_LOOK_NANOS = 1_000_000_000L;
 
@@ -29,10 +30,16 @@ final class OrderWatch {
         this.world = world;
     }
 
-    /** @param wait waits for the order for at most the given time */
+    /**
+     * @param wait waits for the order for at most the given time
+     * @param endsWait which verdicts end the wait; any other is the answer only at the limit
+     */
     CompletableFuture<CommandResult> follow(
-            VmId vm, Function<Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
-        Order order = new Order(vm, wait, world.nanoTime() + limit.toNanos());
+            VmId vm,
+            Function<Duration, CompletableFuture<CommandResult>> wait,
+            Duration limit,
+            Predicate<CommandResult> endsWait) {
+        Order order = new Order(vm, wait, world.nanoTime() + limit.toNanos(), endsWait);
         order.await(FIRST_LOOK_NANOS);
         return new Tasks(world).publish(order.result);
     }
@@ -43,12 +50,18 @@ final class OrderWatch {
         private final Function<Duration, CompletableFuture<CommandResult>> wait;
         private final long deadlineNanos;
         private final long orderedNanos = world.nanoTime();
-        private String lastReason = "";
+        private final Predicate<CommandResult> endsWait;
+        private Optional<CommandResult> lastVerdict = Optional.empty();
 
-        Order(VmId vm, Function<Duration, CompletableFuture<CommandResult>> wait, long deadlineNanos) {
+        Order(
+                VmId vm,
+                Function<Duration, CompletableFuture<CommandResult>> wait,
+                long deadlineNanos,
+                Predicate<CommandResult> endsWait) {
             this.vm = vm;
             this.wait = wait;
             this.deadlineNanos = deadlineNanos;
+            this.endsWait = endsWait;
         }
 
         void await(long nanos) {
@@ -62,7 +75,7 @@ final class OrderWatch {
                                 && world.nanoTime() - deadlineNanos < 0;
                         return goesOn
                                 ? sharedView().thenApply(now -> now.isOnline() ? verdict(now) : Optional.of(sofar))
-                                : CompletableFuture.completedFuture(Optional.of(sofar));
+                                : CompletableFuture.completedFuture(Optional.of(explained(sofar)));
                     })
                     .thenAccept(verdict -> verdict.ifPresentOrElse(result::complete, this::awaitAgain))
                     .exceptionally(failure -> {
@@ -76,7 +89,7 @@ final class OrderWatch {
          * so the waits grow until one outlasts the cycles of a slow statefile.
          */
         private void awaitAgain() {
-            long soFarNanos = lastReason.isEmpty() ? world.nanoTime() - orderedNanos : 0;
+            long soFarNanos = lastVerdict.isEmpty() ? world.nanoTime() - orderedNanos : 0;
             world.schedule(0, () -> await(Math.max(NEXT_LOOK_NANOS, soFarNanos)));
         }
 
@@ -85,9 +98,17 @@ final class OrderWatch {
                     .filter(any -> !now.isStale())
                     .flatMap(shown ->
                             shown.whyNotRunning().map(why -> answer(why, now)).or(() -> waitsForSuspended(shown, now)));
-            String before = lastReason;
-            lastReason = verdict.map(CommandResult::sentence).orElse("");
-            return verdict.filter(any -> lastReason.equals(before));
+            boolean isRepeated = verdict.equals(lastVerdict);
+            lastVerdict = verdict;
+            return verdict.filter(any -> isRepeated).filter(endsWait);
+        }
+
+        /** The view knows more about a VM that is still down at the limit. */
+        private CommandResult explained(CommandResult last) {
+            boolean isAtLimit = world.nanoTime() - deadlineNanos >= 0;
+            return lastVerdict
+                    .filter(verdict -> isAtLimit && verdict.status() == last.status())
+                    .orElse(last);
         }
     }
 

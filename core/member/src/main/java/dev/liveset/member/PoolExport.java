@@ -7,6 +7,9 @@ import dev.liveset.recovery.settings.HostWords;
 
 /** Writes every setting of a pool as text (FORMATS.md, "Attributes"). Unset values are written too, so they are restored. */
 final class PoolExport {
+    /** Release 0.3.0 wrote {@code ha=no} for every pool with its own scheduler, so that line alone says nothing. */
+    static final String HA_IS_OFF = "# HA is off.";
+
     private PoolExport() {}
 
     static String write(PoolTable table, PoolConfig pool) {
@@ -20,6 +23,9 @@ final class PoolExport {
         }
         table.vms().forEach(vm -> text.append(ExportLines.write(vm, pool)).append('\n'));
         SettingValues.ofPool(table, pool).forEach((key, value) -> text.append("pool " + key + "=" + value + "\n"));
+        if (table.epoch() == 0 && !table.haEnabled()) {
+            text.append(HA_IS_OFF).append('\n');
+        }
         return text.toString();
     }
 }

@@ -159,7 +159,7 @@ public final class PoolOperations {
         return operations.tolerate(hostFailures);
     }
 
-    /** Sets whether the pool refuses a command that would break its targets, or start a VM for which it has no room. */
+    /** Sets whether the pool refuses, while HA is on, to break its targets or to start a VM that it lacks memory for. */
     public CompletableFuture<CommandResult> admissionControl(boolean enabled) {
         return operations.admissionControl(enabled);
     }

@@ -103,7 +103,17 @@ final class RecordedCommands {
             @Override
             public CompletableFuture<CommandResult> await(
                     VmId vm, BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
-                return watch.follow(vm, part -> await(wait, part), limit);
+                return watch.follow(vm, part -> await(wait, part), limit, verdict -> true);
+            }
+
+            @Override
+            public CompletableFuture<CommandResult> awaitInFull(
+                    VmId vm, BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+                return watch.follow(
+                        vm,
+                        part -> await(wait, part),
+                        limit,
+                        verdict -> verdict.status() == CommandResult.Status.REFUSED);
             }
         };
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  * migrations have ended.
  *
  * @param pending the starts that the pool has already accepted
- * @param needsPlaces whether a change also counts as a breach if it leaves a VM without a place now
+ * @param needsPlaces whether a change also counts as a breach if it leaves a VM without enough memory now
  */
 public record VmChanges(
         Placing placing, Targets targets, List<Change> pending, List<Change> proposed, boolean needsPlaces) {
@@ -62,15 +63,30 @@ public record VmChanges(
                 && homeless.size() > homeless(0, after(0, planner)).size()) {
             return Optional.of(noPlace(proposed.get(count - 1), after(count - 1, planner), planner));
         }
-        return targets.brokenBy(() -> after(0, planner), after, planner);
+        boolean hasTarget = targets.hostFailures() > 0 || targets.rack();
+        return hasTarget ? targets.brokenBy(() -> after(0, planner), after, planner) : Optional.empty();
     }
 
     private List<Change> homeless(int count, PlannerPool pool) {
         Map<Integer, Change> homeless = new TreeMap<>();
         Stream.concat(pending.stream(), proposed.stream().limit(count))
                 .filter(change -> pool.vm(change.index).host() == PlannerVm.NO_HOST)
+                .filter(change -> lacksMemory(change.vm, pool))
                 .forEach(change -> homeless.put(change.index, change));
         return List.copyOf(homeless.values());
+    }
+
+    /** A VM that none of the present hosts may take only waits for another one. */
+    private static boolean lacksMemory(PlannerVm vm, PlannerPool pool) {
+        BitSet allowed = vm.allowedHosts();
+        return IntStream.range(0, pool.hostCount())
+                        .filter(host ->
+                                pool.host(host).alive() && pool.host(host).enabled())
+                        .filter(host -> allowed == null || allowed.get(host))
+                        .mapToLong(pool::freeMib)
+                        .max()
+                        .orElse(Long.MAX_VALUE)
+                < vm.memoryMib();
     }
 
     /** Explains what the VM lacks beside those that have a host. */

@@ -102,7 +102,9 @@ final class AdmissionControl {
 
     /** Hosts that are still arming their watchdogs will take VMs in a moment. */
     private boolean needsPlaces(RecoveryView view) {
-        return table.poolAttributes().isSet(Attribute.ADMISSION_CONTROL) && !rearming.isUnderWay(view);
+        return table.isHaEnabled()
+                && table.poolAttributes().isSet(Attribute.ADMISSION_CONTROL)
+                && !rearming.isUnderWay(view);
     }
 
     /** Returns the new VM that the operation adds and starts, or null. */

@@ -291,4 +291,61 @@ class CommandAnswersTest extends SmallPool {
 
         assertEquals("h3", hostOf(DB));
     }
+
+    @Test
+    void shouldWaitOutItsLimitForAStartThatThePoolKeepsTrying() {
+        done(operations().add(DB, "db", 64, Map.of()));
+        startsFail = true;
+        var start = operations().start(DB).done(Duration.ofMinutes(5));
+        pass(20);
+        startsFail = false;
+
+        assertEquals(CommandResult.OK, pool.await(start));
+    }
+
+    @Test
+    void shouldGiveTheReasonAtTheLimitAndAFinalRefusalAtOnce() {
+        fill();
+        var start = operations().start(WEB).done(Duration.ofSeconds(20));
+        pass(19);
+        assertFalse(start.isDone());
+        assertEquals(Reason.NO_ROOM, within(3, start).reason());
+
+        UUID once = new UUID(9, 9);
+        done(operations().add(once, "once", 64, Map.of("protection", "none")));
+        startsFail = true;
+        assertEquals(
+                Status.REFUSED,
+                within(60, operations().start(once).done(Duration.ofHours(1))).status());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"absent", "cordoned", "kept apart"})
+    void shouldAdmitAStartThatOnlyWaitsForAHost(String obstacle) {
+        done(operations().admissionControl(true));
+        Map<String, String> pinned = Map.of("hosts", "h3", "group", "1", "apart", "always");
+        done(operations().add(DB, "db", 64, pinned));
+        done(operations().add(WEB, "web", 64, pinned));
+        switch (obstacle) {
+            case "absent" -> pool.play("power-off h3 for 25").run(Duration.ofSeconds(20));
+            case "cordoned" -> done(operations().cordon(id("h3")));
+            default -> done(operations().start(WEB).done());
+        }
+
+        done(operations().start(DB).written());
+
+        done(operations().uncordon(id("h3")));
+        done(operations().stop(WEB).done());
+        pool.runUntil(() -> hostOf(DB).equals("h3"));
+    }
+
+    @Test
+    void shouldAdmitEveryStartWhileHaIsOff() {
+        fill();
+        done(operations().admissionControl(true));
+        done(operations().enableHa(false));
+        pass(10);
+
+        assertEquals(CommandResult.OK, pool.await(operations().start(WEB).written()));
+    }
 }

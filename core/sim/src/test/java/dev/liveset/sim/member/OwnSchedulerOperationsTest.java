@@ -190,4 +190,21 @@ class OwnSchedulerOperationsTest {
         pool.await(pool.member("h1").operations().confirmOff(h3));
         pool.runUntil(() -> pool.member("h2").fate(h3, startedIn).isFenced());
     }
+
+    @Test
+    void shouldTurnHaOffOnlyForAnExportThatMeansIt() {
+        var operations = pool.member("h1").operations();
+        assertTrue(pool.await(operations.export()).contains("pool ha=yes"));
+        CommandResult older = pool.await(operations.restore(List.of("pool ha=no", "pool tolerate=0")));
+        pass(10);
+        assertHa(true);
+        assertTrue(older.orThrow().sentence().contains("HA stays on"), older::sentence);
+
+        enableHa(false);
+        List<String> off = pool.await(operations.export()).lines().toList();
+        enableHa(true);
+        pool.await(operations.restore(off)).orThrow();
+        pass(10);
+        assertHa(false);
+    }
 }

@@ -260,12 +260,22 @@ public final class VmVerbs {
             return order.written();
         }
         Duration shutdown = Amounts.time(vm.settings().getOrDefault(Attribute.SHUTDOWN_TIMEOUT.key(), "0s"));
-        return order.done(limit.plus(shutdown)).thenApply(VmVerbs::refusedIfWithoutPlace);
+        return await(order, limit.plus(shutdown));
     }
 
-    /** Scripts know a VM that fits on no host by the exit code of a refusal, although the command stays in effect. */
-    private static CommandResult refusedIfWithoutPlace(CommandResult result) {
-        return result.reason() == Reason.NO_ROOM ? CommandResult.refused(result.sentence()) : result;
+    /** Scripts know a VM that fits on no host by a prompt refusal, although the command stays in effect. */
+    static CompletableFuture<CommandResult> await(VmOrder order, Duration limit) {
+        long begunNanos = System.nanoTime();
+        return order.done()
+                .thenCompose(early -> {
+                    Duration left = limit.minusNanos(System.nanoTime() - begunNanos);
+                    boolean goesOn = early.status() == CommandResult.Status.UNKNOWN
+                            && early.reason() != Reason.NO_ROOM
+                            && !left.isNegative();
+                    return goesOn ? order.done(left) : CompletableFuture.completedFuture(early);
+                })
+                .thenApply(result ->
+                        result.reason() == Reason.NO_ROOM ? CommandResult.refused(result.sentence()) : result);
     }
 
     static Reply show(Call call) {

@@ -1,0 +1,25 @@
+package dev.liveset.daemon.commands;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.liveset.answers.Refusal;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.runtime.VmOrder;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class VmVerbsTest {
+    private static CommandResult.Status waitAfter(String earlyAnswer) {
+        CompletableFuture<CommandResult> done = CompletableFuture.completedFuture(CommandResult.OK);
+        CommandResult early = new CommandResult(CommandResult.Status.UNKNOWN, earlyAnswer);
+        VmOrder order = VmOrder.of(done, limit -> done, limit -> CompletableFuture.completedFuture(early));
+        return VmVerbs.await(order, Duration.ofMinutes(3)).join().status();
+    }
+
+    @Test
+    void shouldWaitThroughFailingStartsButNotForAPlace() {
+        assertEquals(CommandResult.Status.DONE, waitAfter("Its volume is not attached yet."));
+        assertEquals(CommandResult.Status.REFUSED, waitAfter(Refusal.WAITS_FOR_PLACE.of("No room.")));
+    }
+}
