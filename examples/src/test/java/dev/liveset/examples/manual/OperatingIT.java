@@ -307,6 +307,9 @@ class OperatingIT {
         order(pool, "alpha", "vm add big 900 GiB");
         CommandRun tooLarge = new CommandRun();
         String alpha = pool.resolve("alpha").toString();
+        CommandRun unwaited = new CommandRun();
+        assertEquals(0, unwaited.run("vm", "start", "big", "--state-dir", alpha));
+        assertTrue(unwaited.out.toString().contains("no host has room for it"), unwaited.out::toString);
         assertEquals(1, tooLarge.run("vm", "start", "big", "--wait", "--state-dir", alpha));
         assertTrue(
                 tooLarge.err.toString().contains("no host has room for it; the best candidate needs"),

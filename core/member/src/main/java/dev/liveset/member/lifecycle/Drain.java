@@ -3,10 +3,13 @@ package dev.liveset.member.lifecycle;
 import dev.liveset.VmId;
 import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.Capabilities;
+import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
+import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolCommand;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Takes a host out of the pool, for maintenance or a reboot. The master moves the VMs, and the host then leaves. This
@@ -42,7 +45,15 @@ public final class Drain implements Procedure {
     /** The master that was asked last. */
     private int master = -1;
 
-    public Drain(long nowNanos, int target, boolean forReboot) {
+    /** This host's index while it is out of the pool, and otherwise -1. */
+    private int absentSelf;
+
+    /** The pool's VMs that this host may have while it is out. */
+    private Set<VmId> inherited = Set.of();
+
+    /** @param absentSelf this host's index if it is out of the pool and knows its index, and otherwise -1 */
+    public Drain(long nowNanos, int target, boolean forReboot, int absentSelf) {
+        this.absentSelf = absentSelf;
         begunNanos = nowNanos;
         this.target = target;
         this.forReboot = forReboot;
@@ -58,18 +69,24 @@ public final class Drain implements Procedure {
         if (target != SELF) {
             return target;
         }
-        return progress == Progress.ORDERED ? -1 : master;
+        return switch (progress) {
+            case OUTSIDE -> absentSelf;
+            case ASKING, IN_DOUBT -> master;
+            case ORDERED -> -1;
+        };
     }
 
     /** Returns the host's VMs that were not running elsewhere when it left. */
     public Set<VmId> stranded() {
-        return watch == null ? Set.of() : watch.stranded();
+        return watch == null ? inherited : watch.stranded();
     }
 
     @Override
     public Step next(Situation now, Step last, CommandResult answer) {
         long spentNanos = now.nowNanos() - begunNanos;
         Situation.Stage stage = now.stage();
+        boolean knewItself = absentSelf >= 0;
+        absentSelf = stage.isInPool() ? -1 : now.self();
         if (last instanceof Step.StayOut) {
             return new Step.Finish(answer);
         } else if (last instanceof Step.Order && answer.status() == Status.DONE) {
@@ -86,6 +103,14 @@ public final class Drain implements Procedure {
             return fail("The host has not left the pool in time. Check the pool's problems.");
         } else if (stage == Situation.Stage.SWITCHING || stage.isBlind() && spentNanos < BLIND_NANOS) {
             return Step.Plain.WAIT;
+        } else if (absentSelf >= 0
+                && target == SELF
+                && progress == Progress.OUTSIDE
+                && (!knewItself || mustRejoinFirst(now))) {
+            return spentNanos < PATIENCE_NANOS
+                    ? Step.Plain.WAIT
+                    : fail("VMs may be running on this host, which has not rejoined the pool yet."
+                            + " Try again when it is online.");
         } else if (!stage.isInPool()) {
             return outsideThePool(now);
         }
@@ -98,6 +123,20 @@ public final class Drain implements Procedure {
         }
         boolean leavesItself = target == SELF && !now.managesVms();
         return progress == Progress.ORDERED && !leavesItself ? await(now) : ask(now, last, answer);
+    }
+
+    /** Only a host in the pool can move or stop the VMs that an earlier member has left running. */
+    private boolean mustRejoinFirst(Situation now) {
+        Manifest own = now.manifest();
+        if (own == null || own.armed() || now.stage() == Situation.Stage.PARKED) {
+            return false;
+        }
+        inherited = own.claims().stream()
+                .filter(claim -> claim.permit().epoch() > 0)
+                .map(Claim::vm)
+                .collect(Collectors.toSet());
+        // A machine that shuts down cannot wait, so its call names these VMs instead.
+        return now.managesVms() ? !forReboot && !inherited.isEmpty() : own.isSuspended() && now.schedulerHasVms();
     }
 
     private Step outsideThePool(Situation now) {

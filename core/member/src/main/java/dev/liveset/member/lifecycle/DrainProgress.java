@@ -8,7 +8,9 @@ import dev.liveset.agent.PoolStatus;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.VmRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +44,9 @@ final class DrainProgress {
     private Long orderedNanos;
     private long busyNanos;
     private boolean wasMarked;
+
+    /** When the host was first seen out of the liveset; null while it is in. */
+    private Long outNanos;
 
     DrainProgress(Situation now, int host, boolean forReboot) {
         this.host = host;
@@ -81,8 +86,9 @@ final class DrainProgress {
         boolean isMarked = table.intent().isDraining(host);
         wasMarked |= isMarked;
         boolean isOut = host != now.self() && !HostSet.contains(status.liveset() & ~status.excluded(), host);
+        outNanos = isOut ? outNanos : null;
         if (isOut && (wasMarked || forReboot)) {
-            return Step.done();
+            return judgeAbsent(now);
         } else if (wasMarked && !isMarked) {
             return Step.unknown("Another command has brought " + name + " back in the meantime.");
         }
@@ -108,6 +114,38 @@ final class DrainProgress {
                         ? name + " has no VMs left, but is still in the pool. The command remains in effect."
                         : "These VMs should be stopped, but are running on " + name + ": " + names(guests)
                                 + ". The host leaves once you have stopped them.");
+    }
+
+    /** A host that is out may still run VMs, unless it has left without any, was reset, or is confirmed off. */
+    private Step judgeAbsent(Situation now) {
+        Manifest last = now.manifest();
+        boolean isEmpty = last != null
+                && !last.armed()
+                && (now.managesVms()
+                        ? isEmpty()
+                        : last.incarnation() == 0
+                                || !last.isSuspended()
+                                        && HostSet.contains(now.status().excluded(), host));
+        if (isEmpty
+                || now.isFenced()
+                || StopProof.isConfirmed(table.confirmedDead(), host, last == null ? 0 : last.incarnation())) {
+            return Step.done();
+        } else if (outNanos == null) {
+            outNanos = now.nowNanos();
+            return Step.Plain.WAIT; // This manifest may have been read before the host left.
+        } else if (last == null) {
+            return now.nowNanos() - outNanos <= IDLE_NANOS
+                    ? Step.Plain.WAIT
+                    : mayHaveVms("is out, but its record on the statefile cannot be read");
+        }
+        return last.armed()
+                ? Step.done()
+                : mayHaveVms(last.isSuspended() ? "is suspended" : "is out, but had no armed watchdog");
+    }
+
+    private Step mayHaveVms(String why) {
+        return Step.unknown(name + " " + why + ", so VMs may be running there" + (isEmpty() ? "" : ": " + names(guests))
+                + ". Start Liveset there, or confirm that the host is off. Then repeat this command.");
     }
 
     private String whyStuck() {

@@ -37,6 +37,11 @@ public final class LeaveProcedure implements Procedure {
     }
 
     @Override
+    public boolean isMetBy(Ending ending) {
+        return mayHandOver || ending == Ending.LEFT;
+    }
+
+    @Override
     public Step next(Situation now, Step last, CommandResult answer) {
         Situation.Stage stage = now.stage();
         long spentNanos = now.nowNanos() - begunNanos;

@@ -48,6 +48,7 @@ public final class MemberLifecycle {
 
     private Presence presence = Presence.UNTRIED;
     private Absence absence = Absence.NONE;
+    private Procedure.Ending ending = Procedure.Ending.LEFT;
     /** Whether a recall in the table may be older than the absence. */
     private boolean isRecallStale;
 
@@ -105,6 +106,12 @@ public final class MemberLifecycle {
             }
         }
         Step step = call.next(now, calls.get(call), answer);
+        if (hasEnded()
+                && step instanceof Step.Finish finish
+                && finish.result().status() == CommandResult.Status.DONE
+                && !call.isMetBy(ending)) {
+            step = Step.refused(ending.sentence + " Start a new member first.");
+        }
         calls.put(call, step);
         return step;
     }
@@ -158,6 +165,8 @@ public final class MemberLifecycle {
         boolean wasOut = last != null && !last.online();
         parkedNanos = wasOut && last.table().intent().isInMaintenance(last.host()) ? nowNanos : null;
         if (isClean && pursues(Procedure.Goal.END)) {
+            boolean suspends = calls.values().stream().anyMatch(Step.Suspend.class::isInstance);
+            ending = suspends ? Procedure.Ending.SUSPENDED : ending;
             return Sequel.END;
         } else if (isClean && (pursues(Procedure.Goal.STAY_OUT) || pursues(Procedure.Goal.COME_BACK))) {
             return Sequel.STAY;
@@ -210,8 +219,17 @@ public final class MemberLifecycle {
         return hasEnded();
     }
 
+    /** Ends a member that has fenced its host, or cannot run an agent any more. */
+    public synchronized void fail() {
+        ending = isActive() ? Procedure.Ending.FAILED : ending;
+        end(false);
+    }
+
     public synchronized void end(boolean isHandedOver) {
         if (!hasEnded()) {
+            if (isHandedOver) {
+                ending = Procedure.Ending.HANDED_OVER;
+            }
             presence = isHandedOver ? Presence.HANDED_OVER : Presence.ENDED;
         }
     }

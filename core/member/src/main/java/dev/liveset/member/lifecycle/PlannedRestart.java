@@ -46,6 +46,11 @@ public final class PlannedRestart implements Procedure {
     }
 
     @Override
+    public boolean isMetBy(Ending ending) {
+        return ending != Ending.FAILED;
+    }
+
+    @Override
     public Step next(Situation now, Step last, CommandResult answer) {
         Situation.Stage stage = now.stage();
         boolean isDone = answer.status() == Status.DONE;

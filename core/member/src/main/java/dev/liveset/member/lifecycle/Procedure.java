@@ -24,7 +24,26 @@ public interface Procedure {
         }
     }
 
+    /** What a member that has ended leaves behind. */
+    enum Ending {
+        LEFT("The member has ended."),
+        SUSPENDED("The member has suspended this host, whose VMs may still be running."),
+        HANDED_OVER("The member has handed over, so this host's VMs and its watchdog keep running."),
+        FAILED("The member has failed, and its watchdog may reset this host.");
+
+        final String sentence;
+
+        Ending(String sentence) {
+            this.sentence = sentence;
+        }
+    }
+
     Goal goal();
+
+    /** Whether the call may succeed once the member has ended in this way. */
+    default boolean isMetBy(Ending ending) {
+        return true;
+    }
 
     /** Returns the next step, given the answer to the last one. The first call gets a {@code WAIT} that was done. */
     Step next(Situation now, Step last, CommandResult answer);

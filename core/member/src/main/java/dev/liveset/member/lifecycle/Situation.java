@@ -14,6 +14,7 @@ import dev.liveset.recovery.PoolIntent;
  * @param schedulerHasVms whether the application's own scheduler may have VMs on this host
  * @param stored the intent on the statefile; null unless it was wanted and could be read
  * @param manifest the manifest that was wanted, or null
+ * @param isFenced whether the fate of that manifest's host proves that none of its VMs is running
  */
 public record Situation(
         long nowNanos,
@@ -24,7 +25,8 @@ public record Situation(
         boolean managesVms,
         boolean schedulerHasVms,
         PoolIntent stored,
-        Manifest manifest) {
+        Manifest manifest,
+        boolean isFenced) {
 
     /** What the member's agent is doing. */
     public enum Stage {

@@ -39,6 +39,11 @@ public final class Suspension implements Procedure {
     }
 
     @Override
+    public boolean isMetBy(Ending ending) {
+        return leavesIfEmpty || ending == Ending.LEFT || ending == Ending.SUSPENDED;
+    }
+
+    @Override
     public Step next(Situation now, Step last, CommandResult answer) {
         Situation.Stage stage = now.stage();
         long spentNanos = now.nowNanos() - begunNanos;

@@ -93,7 +93,8 @@ public final class ProcedureRunner {
                                 agent != null && agent.host().managesVms(),
                                 hasVms,
                                 stored.join(),
-                                manifest.join());
+                                manifest.join(),
+                                isFenced(procedure.wantedManifest(), agent));
                         return take(lifecycle.next(procedure, now, answer), agent);
                     });
         }
@@ -139,6 +140,13 @@ public final class ProcedureRunner {
                             new LivesetException(LivesetException.Code.INVALID_LOCALHOST_STATE, outcome.sentence()));
             }
         }
+    }
+
+    private static boolean isFenced(int host, RunningAgent agent) {
+        return host >= 0
+                && agent != null
+                && host < agent.pool().hostCount()
+                && agent.host().fate(agent.pool().idOf(host).uuid()).isFenced();
     }
 
     private CompletableFuture<CommandResult> carryOut(Step step, LivesetHost host) {

@@ -275,6 +275,7 @@ public final class Supervisor {
         next = null;
         PoolStatus last = agent.host().status();
         if (end instanceof HostEnd.Fenced) {
+            lifecycle.fail();
             finish(end);
         } else if (lifecycle.handsOver()) {
             boolean isParked = agent.stage() == Situation.Stage.PARKED;
@@ -295,6 +296,7 @@ public final class Supervisor {
             }
             onStopped(null, end, last);
         } else if (changed != null && changed.equals(agent.pool()) && failsAgainAndAgain(end)) {
+            lifecycle.fail();
             finish(end);
         } else if (changed != null) {
             switchTo(changed);
@@ -383,7 +385,7 @@ public final class Supervisor {
         if (!(thrown instanceof LivesetException)) {
             report("The host cannot start", thrown);
         }
-        lifecycle.end(false);
+        lifecycle.fail();
         joined.completeExceptionally(thrown);
         if (ended.completeExceptionally(thrown)) {
             world.close();

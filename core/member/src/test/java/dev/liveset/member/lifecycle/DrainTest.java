@@ -56,8 +56,8 @@ class DrainTest {
         List<Claim> claims = List.of(new Claim(VM, new Permit(65, 1, 0, 1), ClaimState.RUNNING));
         PoolStatus status = new PoolStatus(
                 0, Phase.STARTED, PoolState.ACTIVE, 3, 3, 3, 3, 0, true, false, 1, true, 0, 0, table, claims, true);
-        Situation now = new Situation(0, Situation.Stage.ONLINE, POOL, 0, status, true, false, null, master);
-        Drain drain = new Drain(0, Drain.SELF, true);
+        Situation now = new Situation(0, Situation.Stage.ONLINE, POOL, 0, status, true, false, null, master, false);
+        Drain drain = new Drain(0, Drain.SELF, true, -1);
         return drain.next(now, drain.next(now, Step.Plain.WAIT, CommandResult.OK), NOT_TAKEN);
     }
 

@@ -17,6 +17,7 @@ import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.member.HostView;
 import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
 import dev.liveset.member.Setting;
 import dev.liveset.member.VmView;
 import dev.liveset.recovery.Attribute;
@@ -25,9 +26,11 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.VmOrder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -45,6 +48,9 @@ public final class VmVerbs {
 
     /** The master's queue must hold all commands that are under way. */
     private static final int BATCH = 32;
+
+    private static final Set<Problem.Code> NO_PLACE =
+            EnumSet.range(Problem.Code.VM_NO_ROOM, Problem.Code.VM_NEEDS_ABSENT_HOST);
 
     private final PoolFile given;
     private final Function<String, VmId> ids;
@@ -172,7 +178,13 @@ public final class VmVerbs {
                             .map(present -> "already assigned to " + present.name()
                                     + ". If it is running there, migrate it: " + command("migrate", vm, call.last()))
                             .orElse("starting. To see where: liveset vm list");
-                    return call.worded(result, running(call, vm, begun), "");
+                    String state = vm.whyNotRunning()
+                            .filter(why ->
+                                    vm.shouldRun() && !call.request.has(Flag.WAIT) && NO_PLACE.contains(why.code()))
+                            .map(why -> vm.name() + " is set to run. " + why.message() + " "
+                                    + ProblemText.toDo(why, call.view()))
+                            .orElse(running(call, vm, begun));
+                    return call.worded(result, state, "");
                 });
     }
 
