@@ -416,7 +416,10 @@ public final class Supervisor {
     }
 
     public CompletableFuture<List<Manifest>> readManifests(PoolConfig config) {
-        return reader.manifests(config, indexIn(config));
+        RunningAgent now = agent;
+        PoolStatus status = now == null ? null : now.online();
+        return reader.manifests(
+                config, indexIn(config), status, status == null ? 0 : now.host().usualWriteNanos());
     }
 
     /** Reports an exception from the application's code. */

@@ -1,6 +1,7 @@
 package dev.liveset.member.support;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.agent.PoolStatus;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.RegionContent;
 import dev.liveset.codec.StatefileStore;
@@ -17,11 +18,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Reads the statefile without an agent. Callers share a read that is under way, so a hanging disk blocks few threads. */
 public final class RegionReader {
     private static final long LEAST_LIMIT_NANOS = 2_000_000_000L;
     private static final int IOS_PER_LIMIT = 10;
+
+    /** The most that one manifest takes, with the area's header. */
+    private static final int IOS_PER_STEP = 5;
+
+    /** How long a read of all manifests may take while the disk keeps answering. It goes on for the next caller. */
+    private static final long LONGEST_LIMIT_NANOS = 15_000_000_000L;
+
     private static final int TABLES = -1;
     private static final int MANIFESTS = -2;
     private static final int ROOM = -3;
@@ -35,6 +44,9 @@ public final class RegionReader {
     private final Tasks tasks;
     /** By the index of the manifest's host, or one of the negative constants. */
     private final Map<Integer, CompletableFuture<Object>> underWay = new HashMap<>();
+
+    private final ManifestCache cache = new ManifestCache();
+    private final AtomicLong manifestProgress = new AtomicLong();
 
     public RegionReader(MemberSettings settings, MemberWorld world) {
         this.settings = settings;
@@ -77,27 +89,47 @@ public final class RegionReader {
                 .thenApply(Manifest.class::cast);
     }
 
-    /** Completes with the manifests by host index, or with none if the disk does not answer in time. */
-    public CompletableFuture<List<Manifest>> manifests(PoolConfig pool, int self) {
-        return read(pool, self, MANIFESTS, store -> {
-                    Manifest[] all = new Manifest[pool.hostCount()];
-                    for (int host = 0; host < all.length; host++) {
-                        all[host] = (Manifest) content(store.readRegion(host, RegionKind.MANIFEST));
-                    }
-                    return all;
-                })
+    /**
+     * Completes with the manifests by host index, or with none if the disk does not answer in time.
+     *
+     * @param status null while this host is out of the pool
+     * @param usualNanos how long an I/O has lately taken
+     */
+    public CompletableFuture<List<Manifest>> manifests(PoolConfig pool, int self, PoolStatus status, long usualNanos) {
+        if (self < 0) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        CompletableFuture<Object> read = begin(
+                pool, self, MANIFESTS, store -> cache.read(store, pool, status, manifestProgress::incrementAndGet));
+        long stepNanos = Math.max(limitNanos(pool), Math.min(LONGEST_LIMIT_NANOS, IOS_PER_STEP * usualNanos));
+        return whileProgressing(read, stepNanos, LONGEST_LIMIT_NANOS)
                 .thenApply(all ->
                         all == null ? List.of() : Arrays.asList(Arrays.copyOf((Manifest[]) all, pool.hostCount())));
+    }
+
+    private CompletableFuture<Object> whileProgressing(CompletableFuture<Object> read, long stepNanos, long leftNanos) {
+        long before = manifestProgress.get();
+        return tasks.within(read, stepNanos, null)
+                .thenCompose(result -> read.isDone() || manifestProgress.get() == before || leftNanos < 2 * stepNanos
+                        ? CompletableFuture.completedFuture(read.getNow(null))
+                        : whileProgressing(read, stepNanos, leftNanos - stepNanos));
     }
 
     private static Object content(RegionContent region) {
         return region.status().isValid() ? region.content() : null;
     }
 
-    private synchronized CompletableFuture<Object> read(PoolConfig pool, int self, int key, Read read) {
-        if (self < 0) {
-            return CompletableFuture.completedFuture(null);
-        }
+    private CompletableFuture<Object> read(PoolConfig pool, int self, int key, Read read) {
+        return self < 0
+                ? CompletableFuture.completedFuture(null)
+                : tasks.within(begin(pool, self, key, read), limitNanos(pool), null);
+    }
+
+    private static long limitNanos(PoolConfig pool) {
+        return Math.max(LEAST_LIMIT_NANOS, IOS_PER_LIMIT * pool.timings().ioBoundNanos());
+    }
+
+    private synchronized CompletableFuture<Object> begin(PoolConfig pool, int self, int key, Read read) {
         if (!underWay.containsKey(key) || underWay.get(key).isDone()) {
             underWay.put(
                     key,
@@ -110,9 +142,7 @@ public final class RegionReader {
                         }
                     })));
         }
-        long limitNanos =
-                Math.max(LEAST_LIMIT_NANOS, IOS_PER_LIMIT * pool.timings().ioBoundNanos());
         // The agent reports a statefile that cannot be read.
-        return tasks.within(underWay.get(key).exceptionally(failure -> null), limitNanos, null);
+        return underWay.get(key).exceptionally(failure -> null);
     }
 }
