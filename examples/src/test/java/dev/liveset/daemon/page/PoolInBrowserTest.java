@@ -76,6 +76,7 @@ class PoolInBrowserTest {
                     browser.read(STATE));
             assertEquals("None.", browser.read(ALERTS));
             assertTrue(row("hosts", 0).startsWith("h1 ●online, master"), row("hosts", 0));
+            assertEquals("events", browser.read("document.getElementById('vm-section').nextElementSibling.id"));
             // A busy machine may hold up one look at the page, not all of them.
             double soonest = Double.MAX_VALUE;
             for (int turn = 0; turn < 5 && soonest >= 1; turn++) {
@@ -297,7 +298,7 @@ class PoolInBrowserTest {
             assertEquals(
                     "critical,notice",
                     browser.read("[...new Set([...document.querySelectorAll('#alerts li')].map(li=>li.className))]"));
-            assertEquals("true", browser.read("document.getElementById('news').offsetTop<innerHeight"));
+            assertEquals("true", browser.read("document.getElementById('vms').offsetTop<innerHeight"));
             assertTrue(browser.read("document.body.innerText").contains("/srv/nfs/liveset/statefile (accessible)"));
             assertTrue(row("hosts", 0).startsWith("h1 ●online, master a1"), row("hosts", 0));
             assertEquals("", browser.faintTexts());

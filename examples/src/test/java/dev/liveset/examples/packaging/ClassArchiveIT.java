@@ -1,6 +1,7 @@
 package dev.liveset.examples.packaging;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
@@ -55,6 +56,7 @@ class ClassArchiveIT {
         assertEquals("libjnidispatch.so\n", run("ls var/cache/liveset/jna-*"));
         run("_JAVA_OPTIONS=-Xlog:class+load:file=loaded " + LIVESET + " status --state-dir none || true");
         assertTrue(Files.readString(root.resolve("loaded")).contains("cli.VerbCommand source: shared objects file"));
+        assertFalse(Files.readString(root.resolve("loaded")).contains("logback.classic.LoggerContext "));
 
         Files.setLastModifiedTime(root.resolve("usr/local/lib/liveset/liveset.jar"), FileTime.fromMillis(1_000_000));
         assertEquals(help, run(LIVESET + " --help"));
