@@ -1,8 +1,12 @@
 package dev.liveset.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.LivesetException;
 import dev.liveset.member.support.RealWorld;
+import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmSpec;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -12,12 +16,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests are text, so the compiler cannot tell that the server lacks a case, or calls the wrong method in one. */
 class PoolServerTest {
@@ -68,5 +79,78 @@ class PoolServerTest {
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    /** Returns a server whose commands end when the test completes them. */
+    private static PoolServer serverOf(BlockingQueue<CompletableFuture<CommandResult>> commands) {
+        PoolOperations waiting = new PoolOperations(proxy(Operations.class, (self, method, arguments) -> {
+            CompletableFuture<CommandResult> command = new CompletableFuture<>();
+            commands.add(command);
+            return command;
+        }));
+        return new PoolServer(
+                proxy(Pool.class, (self, method, arguments) -> method.getName().equals("as") ? self : waiting),
+                new RealWorld());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Timeout(60)
+    void shouldWaitForAllOpenCommandsWithOneRequest(boolean isOlderHost) throws Exception {
+        BlockingQueue<CompletableFuture<CommandResult>> commands = new LinkedBlockingQueue<>();
+        PoolServer server = serverOf(commands);
+        AtomicInteger requests = new AtomicInteger();
+        try (PoolClient client = PoolClient.over(request -> {
+            requests.incrementAndGet();
+            return server.answer(isOlderHost ? request.replace("finished", "unknown") : request)
+                    .get();
+        })) {
+            List<CompletableFuture<CommandResult>> results =
+                    Stream.generate(client.operations()::poolOff).limit(30).toList();
+            assertThrows(TimeoutException.class, () -> results.get(0).get(1, TimeUnit.SECONDS));
+            assertTrue(isOlderHost || requests.get() <= 3 * results.size() + 5, requests::toString);
+
+            for (int at = 0; at < results.size(); at++) {
+                commands.take().complete(CommandResult.refused("No. " + at));
+            }
+            for (int at = 0; at < results.size(); at++) {
+                assertEquals("No. " + at, results.get(at).get().sentence());
+            }
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldEndAWaitWhenTheHostHasRestarted() throws Exception {
+        PoolServer before = serverOf(new LinkedBlockingQueue<>());
+        PoolServer after = serverOf(new LinkedBlockingQueue<>());
+        AtomicInteger requests = new AtomicInteger();
+        try (PoolClient client = PoolClient.over(request -> (requests.incrementAndGet() < 5 ? before : after)
+                .answer(request)
+                .get())) {
+            assertEquals(
+                    CommandResult.Status.UNKNOWN,
+                    client.operations().poolOff().get().status());
+        }
+    }
+
+    @Test
+    void shouldForgetOldResultsButNoOpenCommand() {
+        AtomicLong clock = new AtomicLong();
+        Tickets tickets = new Tickets("t", clock::get);
+        Tickets.Ticket open = new Tickets.Ticket(new CompletableFuture<>(), null);
+        Tickets.Ticket done = new Tickets.Ticket(CompletableFuture.completedFuture(List.of()), null);
+        String first = tickets.keep(open);
+        List<String> later = Stream.generate(() -> tickets.keep(done))
+                .limit(2L * Tickets.FEWEST)
+                .toList();
+        assertEquals(done, tickets.find(later.get(0)));
+
+        clock.set(Tickets.KEPT_NANOS);
+        tickets.keep(done);
+
+        assertEquals(open, tickets.find(first));
+        assertEquals(done, tickets.find(later.get(later.size() - 1)));
+        assertThrows(LivesetException.class, () -> tickets.find(later.get(Tickets.FEWEST)));
     }
 }
