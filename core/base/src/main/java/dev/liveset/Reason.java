@@ -20,5 +20,7 @@ public enum Reason {
     /** The pool would tolerate fewer failures than its target. */
     BREAKS_FAILOVER_PLAN,
     /** Anything else, such as an invalid value, an error of the hypervisor, or the answer of an older master. */
-    OTHER
+    OTHER,
+    /** A client got no answer from any of its hosts. A result of {@code UNKNOWN} may still take effect. */
+    UNREACHABLE
 }

@@ -114,7 +114,13 @@ public enum Refusal {
     BELOW_TARGET(
             Reason.BREAKS_FAILOVER_PLAN,
             "VM %s was not restarted: the pool is below its failure target, so admission control could "
-                    + "refuse to start it again. Lower the target first.");
+                    + "refuse to start it again. Lower the target first."),
+
+    NO_ANSWER(
+            Reason.UNREACHABLE,
+            "The host does not answer (%s). Check that Liveset runs there, and that this user may use its socket."),
+    ANSWER_LOST(Reason.UNREACHABLE, "The host has not answered (%s). Check the pool before you repeat the command."),
+    REPORTS_ENDED(Reason.UNREACHABLE, "The command remains in effect, but the host has stopped reporting on it.");
 
     private static final String BLANK = "%s";
 

@@ -3,7 +3,10 @@ package dev.liveset.answers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.Reason;
+import java.util.Collections;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 
 class RefusalTest {
     @Test
@@ -20,5 +23,16 @@ class RefusalTest {
     @Test
     void shouldGiveOtherForTheWordsOfAnOlderMaster() {
         assertEquals(Reason.OTHER, Refusal.reasonIn("Nothing of the kind."));
+    }
+
+    /** Hosts and clients of release 0.4.0 find the reason by these words. */
+    @ParameterizedTest
+    @CsvFileSource(resources = "refusals-0.4.0.txt", delimiter = '|')
+    void shouldKeepEachReleasedSentence(Refusal refusal, Reason reason, String sentence) {
+        Object[] blanks =
+                Collections.nCopies(sentence.split("%s", -1).length - 1, "%s").toArray();
+
+        assertEquals(sentence, refusal.of(blanks));
+        assertEquals(reason, Refusal.reasonIn(sentence));
     }
 }

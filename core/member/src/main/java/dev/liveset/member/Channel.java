@@ -1,6 +1,7 @@
 package dev.liveset.member;
 
 import dev.liveset.LivesetException;
+import dev.liveset.answers.Refusal;
 import dev.liveset.member.control.Line;
 import dev.liveset.member.control.Replies;
 import dev.liveset.member.control.SocketClient;
@@ -39,6 +40,7 @@ final class Channel {
     private final Semaphore freeWires = new Semaphore(MAX_UNDER_WAY);
     private final Set<FutureTask<?>> underWay = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
+    private volatile ConnectionState state = ConnectionState.UNTRIED;
 
     Channel(Wire transport) {
         this.transport = transport;
@@ -56,13 +58,17 @@ final class Channel {
             freeWires.release();
         });
         try {
-            return reply.get(isClosed ? 0 : deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            String text = reply.get(isClosed ? 0 : deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            state = ConnectionState.CONNECTED;
+            return text;
         } catch (ExecutionException e) {
+            state = ConnectionState.UNREACHABLE;
 
             throw e.getCause() instanceof IOException io
                     ? io
                     : new IOException(e.getCause().toString(), e.getCause());
         } catch (TimeoutException | CancellationException e) {
+            state = ConnectionState.UNREACHABLE;
             throw new IOException(isClosed ? CLOSED : "no reply in time", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -83,10 +89,7 @@ final class Channel {
 
     static LivesetException silent(IOException e) {
         return new LivesetException(
-                LivesetException.Code.INVALID_LOCALHOST_STATE,
-                "The host does not answer (" + e.getMessage() + "). Check that Liveset runs there, and that this user"
-                        + " may use its socket.",
-                e);
+                LivesetException.Code.INVALID_LOCALHOST_STATE, Refusal.NO_ANSWER.of(e.getMessage()), e);
     }
 
     static long deadline(Duration limit) {
@@ -94,8 +97,11 @@ final class Channel {
     }
 
     static LivesetException lost(IOException e) {
-        return LivesetException.outcomeUnknown(
-                "The host has not answered (" + e.getMessage() + "). Check the pool before you repeat the command.");
+        return LivesetException.outcomeUnknown(Refusal.ANSWER_LOST.of(e.getMessage()));
+    }
+
+    ConnectionState state() {
+        return isClosed ? ConnectionState.CLOSED : state;
     }
 
     boolean isClosed() {

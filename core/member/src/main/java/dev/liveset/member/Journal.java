@@ -133,7 +133,12 @@ public final class Journal {
         Objects.requireNonNull(executor, "executor");
         Object mark = new Object();
         listeners.put(mark, Objects.requireNonNull(listener, "listener"));
-        source.follow(position, listener, executor, () -> listeners.containsKey(mark));
+        try {
+            source.follow(position, listener, executor, () -> listeners.containsKey(mark));
+        } catch (IllegalArgumentException e) {
+            listeners.remove(mark);
+            throw e;
+        }
     }
 
     /** Removes a listener, and returns whether it had been added. An event that is being delivered may still reach it. */

@@ -2,6 +2,7 @@ package dev.liveset.member;
 
 import dev.liveset.observer.Fate;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,12 @@ public interface Pool {
 
     /** Returns the host's incarnation while its loss would end in {@code FENCED}. Record it before you start a VM there. */
     OptionalLong protectedIncarnation();
+
+    /**
+     * Returns why the pool could not afford it if a host's process failed to come back from a restart. In a rolling
+     * upgrade, wait for an empty list before each host. A client's host needs release 0.5.0.
+     */
+    CompletableFuture<List<RestartRisk>> restartRisks(UUID host);
 
     /**
      * Adds a host to the pool.

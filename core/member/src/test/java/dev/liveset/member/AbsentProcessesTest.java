@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -107,7 +108,32 @@ class AbsentProcessesTest {
         ownScheduler = hasOwnScheduler;
         begin();
         suspendAllMembers();
-        cutPowerWhileClientsAreAway();
+        try (PoolClient any = PoolClient.overAny(List.of(transport(2), transport(0), transport(1)))) {
+            List<String> mirror = new CopyOnWriteArrayList<>();
+            any.journal().addListener(event -> mirror.add(event.id()), Runnable::run, 0);
+            until(() -> isMirrored(mirror));
+            assertEquals(hosts.get(2).machine.id, any.id());
+
+            cutPowerWhileClientsAreAway();
+
+            any.operations().enableHa(false).get().orThrow();
+            assertEquals(hosts.get(0).machine.id, any.id());
+            assertFalse(any.restartRisks(any.id()).get().isEmpty());
+            until(() -> isMirrored(mirror));
+        }
+    }
+
+    private PoolClient.Transport transport(int host) {
+        return request -> hosts.get(host).pool.answer(request).get();
+    }
+
+    /** Hosts learn of events in different orders. */
+    private boolean isMirrored(List<String> ids) {
+        return hosts.get(0).pool.journal().after(0).stream()
+                .map(JournalEvent::id)
+                .sorted()
+                .toList()
+                .equals(ids.stream().sorted().toList());
     }
 
     private void begin() throws Exception {

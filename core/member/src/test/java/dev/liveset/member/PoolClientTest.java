@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
+import dev.liveset.Reason;
 import dev.liveset.member.control.Replies;
 import dev.liveset.member.control.SocketClient;
 import dev.liveset.observer.Fate;
@@ -18,14 +19,18 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -170,6 +175,54 @@ class PoolClientTest {
             for (SocketChannel channel : silent) {
                 channel.close();
             }
+        }
+    }
+
+    @Test
+    void shouldPreferAHostInThePoolAndSayWhenNoneAnswers() {
+        Map<UUID, String> hosts = new ConcurrentHashMap<>(Map.of(HOST, "\tout=true", VM, ""));
+        Function<UUID, PoolClient.Transport> transport =
+                id -> request -> "0\nhost\tid=" + id + Objects.requireNonNull(hosts.get(id)) + "\nend";
+        PoolClient pool = PoolClient.overAny(List.of(transport.apply(HOST), transport.apply(VM)));
+        try (pool) {
+            assertEquals(ConnectionState.UNTRIED, pool.connectionState());
+            assertEquals(VM, pool.id());
+            hosts.remove(VM);
+            assertEquals(HOST, pool.id());
+            assertEquals(ConnectionState.CONNECTED, pool.connectionState());
+
+            hosts.clear();
+            CommandResult result = pool.operations().poolOn().join();
+            assertEquals(CommandResult.Status.REFUSED, result.status());
+            assertEquals(Reason.UNREACHABLE, result.reason());
+            assertEquals(
+                    Reason.UNREACHABLE,
+                    assertThrows(LivesetException.class, pool::id).reason());
+            assertEquals(ConnectionState.UNREACHABLE, pool.connectionState());
+            assertThrows(IllegalArgumentException.class, () -> pool.journal().after(5));
+        }
+        assertEquals(ConnectionState.CLOSED, pool.connectionState());
+    }
+
+    @Test
+    void shouldMoveOnFromAHostThatHangs() {
+        PoolClient.Transport hanging = request -> new LinkedBlockingQueue<String>().take();
+        try (PoolClient pool = PoolClient.overAny(List.of(hanging, request -> "0\nhost\tid=" + HOST + "\nend"))) {
+            assertEquals(HOST, pool.id());
+        }
+    }
+
+    @Test
+    void shouldGiveAGapToAListenerThatWasAddedWithoutAHost() throws InterruptedException {
+        AtomicInteger requests = new AtomicInteger();
+        BlockingQueue<JournalEvent> events = new LinkedBlockingQueue<>();
+        try (PoolClient pool =
+                PoolClient.over(request -> requests.incrementAndGet() == 1 ? "" : "0\njournal\tposition=9\nend")) {
+            pool.journal().addListener(events::add);
+
+            JournalEvent first = events.take();
+            assertEquals(JournalEvent.Type.GAP, first.type());
+            assertEquals(9, first.position());
         }
     }
 }

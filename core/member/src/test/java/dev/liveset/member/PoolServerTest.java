@@ -60,7 +60,7 @@ class PoolServerTest {
         }));
         Pool member =
                 proxy(Pool.class, (self, method, arguments) -> method.getName().equals("as") ? self : recording);
-        PoolServer server = new PoolServer(member, new RealWorld());
+        PoolServer server = new PoolServer(member, () -> true, new RealWorld());
         Object[] arguments =
                 Stream.of(operation.getParameterTypes()).map(SAMPLES::get).toArray();
 
@@ -90,6 +90,7 @@ class PoolServerTest {
         }));
         return new PoolServer(
                 proxy(Pool.class, (self, method, arguments) -> method.getName().equals("as") ? self : waiting),
+                () -> true,
                 new RealWorld());
     }
 

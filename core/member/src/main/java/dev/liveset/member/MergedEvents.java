@@ -1,0 +1,64 @@
+package dev.liveset.member;
+
+import dev.liveset.member.journal.JournalEntry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Joins the journals of several hosts into one sequence. Hosts learn of events in different orders, but all have those of
+ * one author in the order of their stamps. So the newest stamp of each author tells which events a listener has had.
+ */
+final class MergedEvents {
+    private static final int MAX_TOPICS = 20_000;
+
+    private final Map<Integer, Long> stampOfAuthor = new HashMap<>();
+    private final Map<String, Long> stampOfTopic = new LinkedHashMap<>();
+
+    /** Where the first host's journal ended when it was first read. Positions follow the clock, on every host. */
+    private long firstEnd = -1;
+
+    /**
+     * Returns what is new among a host's next events.
+     *
+     * @param isWhole whether they are that host's whole journal, whose gaps may be from before the listener's time
+     */
+    List<JournalEvent> add(List<JournalEvent> events, boolean isWhole) {
+        List<JournalEvent> news = new ArrayList<>();
+        boolean hasOldGap = false;
+        for (JournalEvent event : events) {
+            JournalEntry entry = event.entry;
+            long known = stampOfAuthor.getOrDefault(entry.author(), 0L);
+            if (entry.author() < 0 && isWhole && event.position() <= firstEnd) {
+                hasOldGap |= event.type() == JournalEvent.Type.GAP;
+            } else if (entry.author() < 0) {
+                news.add(event);
+            } else if (entry.stamp() > known) {
+                if (hasOldGap && entry.previous() > known) {
+                    news.add(gap(entry.millis(), event.position()));
+                    hasOldGap = false;
+                }
+                stampOfAuthor.put(entry.author(), entry.stamp());
+                news.add(advancesTopic(entry) ? event : gap(entry.millis(), event.position()));
+            }
+        }
+        if (firstEnd < 0) {
+            firstEnd = events.isEmpty() ? 0 : events.get(events.size() - 1).position();
+        }
+        return news;
+    }
+
+    /** As on a host, a former master's late event must not turn the listener's state back. */
+    private boolean advancesTopic(JournalEntry entry) {
+        if (stampOfTopic.size() > MAX_TOPICS) {
+            stampOfTopic.remove(stampOfTopic.keySet().iterator().next());
+        }
+        return entry.topic().isEmpty() || stampOfTopic.merge(entry.topic(), entry.stamp(), Math::max) == entry.stamp();
+    }
+
+    static JournalEvent gap(long millis, long position) {
+        return JournalEvent.of(JournalEntry.of(JournalEvent.Type.GAP, millis, "Some events may be missing."), position);
+    }
+}
