@@ -35,6 +35,11 @@ public interface MemberWorld {
     /** Returns when the future is done, whether it has succeeded or failed. */
     void await(CompletableFuture<?> future);
 
+    /** Returns the future as the application gets it. A simulation lets time pass while the test waits for it. */
+    default <T> CompletableFuture<T> forApplication(CompletableFuture<T> future) {
+        return future;
+    }
+
     /** Returns the log for the member's own messages. */
     @SuppressWarnings("exports") // Only the simulator overrides it.
     default Logger log() {

@@ -12,6 +12,7 @@ import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.world.ApplicationHost;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
+import dev.liveset.sim.world.VirtualFuture;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -47,9 +48,11 @@ import org.jspecify.annotations.NullMarked;
  * quorum advisor that fails also fails the test, although a real host would work around it. The kit needs no particular
  * test framework.
  *
- * <p>Everything runs on the test's thread, and time passes only inside this class's methods. Your code must therefore
- * not sleep, wait for a future or start threads; use {@link #await} and {@link #every} instead. The same test then gives
- * the same run every time. See <a href="{@docRoot}/manual/SIMULATING.html">SIMULATING</a>.
+ * <p>Everything runs on the test's thread, and time passes only inside this class's methods, and while the test calls
+ * {@code get} or {@code join} on a future of a member or its operations, or on a stage that depends on it. Wait for any
+ * other future, such as that of {@code allOf}, with {@link #await}. Code that the pool calls must not wait, and none may
+ * sleep or start threads; use {@link #every} instead. The same test then gives the same run every time.
+ * See <a href="{@docRoot}/manual/SIMULATING.html">SIMULATING</a>.
  */
 @NullMarked
 public final class TestPool implements AutoCloseable {
@@ -73,8 +76,8 @@ public final class TestPool implements AutoCloseable {
     private TestPool(TestRun run) {
         this.run = run;
         for (SimHost machine : run.pool().hosts()) {
-            ApplicationHost application = new ApplicationHost(
-                    machine, member -> configure(hosts.get(machine.index()), member), this::awaitDone);
+            ApplicationHost application =
+                    new ApplicationHost(machine, member -> configure(hosts.get(machine.index()), member), new Waits());
             application.onShutdown(() -> evacuate(hosts.get(machine.index())));
             applications.add(application);
             hosts.add(new TestHost(this, machine, application));
@@ -384,6 +387,23 @@ public final class TestPool implements AutoCloseable {
     public <T> T await(CompletableFuture<T> future) {
         awaitDone(future);
         return future.join();
+    }
+
+    private final class Waits implements VirtualFuture.Time {
+        @Override
+        public boolean isOnThisThread() {
+            return run.isOnThisThread();
+        }
+
+        @Override
+        public void await(CompletableFuture<?> future) {
+            awaitDone(future);
+        }
+
+        @Override
+        public void await(CompletableFuture<?> future, Duration limit) {
+            run.passUnless(future::isDone, limit);
+        }
     }
 
     private void awaitDone(CompletableFuture<?> future) {

@@ -27,6 +27,9 @@ final class TestRun {
     /** Null unless the faults are random. */
     private Schedule schedule;
 
+    /** The thread that has let time pass last. A test framework may set a test up on another one. */
+    private volatile Thread thread = Thread.currentThread();
+
     private boolean advancing;
     private boolean reported;
     private boolean closed;
@@ -108,6 +111,16 @@ final class TestRun {
         advance(() -> pool.runUntil(pool.queue().now() + time.toNanos()));
     }
 
+    boolean isOnThisThread() {
+        return thread.equals(Thread.currentThread());
+    }
+
+    void passUnless(BooleanSupplier condition, Duration time) {
+        for (long left = time.toNanos(); left > 0 && !condition.getAsBoolean(); left -= LOOK_NANOS) {
+            pass(Duration.ofNanos(Math.min(LOOK_NANOS, left)));
+        }
+    }
+
     void until(BooleanSupplier condition, Duration limit, String otherwise) {
         until(() -> condition.getAsBoolean() ? "" : otherwise, limit);
     }
@@ -130,6 +143,7 @@ final class TestRun {
                     closed ? "the pool is closed" : "only the test may let time pass, not code that the pool calls");
         }
         advancing = true;
+        thread = Thread.currentThread();
         try {
             steps.run();
         } finally {

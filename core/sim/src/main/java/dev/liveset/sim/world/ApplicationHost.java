@@ -34,7 +34,8 @@ public final class ApplicationHost {
     private final SimHost host;
     private final SimPool pool;
     private final Consumer<Member.Builder> setUp;
-    private final Consumer<CompletableFuture<?>> await;
+    /** Null in the simulator's own application. */
+    private final VirtualFuture.Time time;
     /** Null in the simulator's own application, which calls the machine's hypervisor directly. */
     private final ApplicationHypervisor hypervisor;
     /** The application's settings, which last as long as the boot that {@link #configuredIn} identifies. */
@@ -51,12 +52,12 @@ public final class ApplicationHost {
 
     /**
      * @param setUp the application's code that configures a member
-     * @param await runs the simulation until the future is done
+     * @param time runs the simulation while the application waits
      */
-    public ApplicationHost(SimHost host, Consumer<Member.Builder> setUp, Consumer<CompletableFuture<?>> await) {
+    public ApplicationHost(SimHost host, Consumer<Member.Builder> setUp, VirtualFuture.Time time) {
         this.host = host;
         this.setUp = setUp;
-        this.await = await;
+        this.time = time;
         pool = host.pool();
         hypervisor = new ApplicationHypervisor(host);
         id = pool.config().idOf(host.index());
@@ -68,9 +69,7 @@ public final class ApplicationHost {
         this.host = host;
         pool = host.pool();
         setUp = member -> pool.births().setUp(host, member);
-        await = future -> {
-            throw new IllegalStateException("the simulated operator never blocks");
-        };
+        time = null;
         hypervisor = null;
         id = pool.config().idOf(host.index());
     }
@@ -273,7 +272,15 @@ public final class ApplicationHost {
 
         @Override
         public void await(CompletableFuture<?> future) {
-            await.accept(future);
+            if (time == null) {
+                throw new IllegalStateException("the simulated operator never blocks");
+            }
+            time.await(future);
+        }
+
+        @Override
+        public <T> CompletableFuture<T> forApplication(CompletableFuture<T> future) {
+            return time == null ? future : VirtualFuture.of(future, time);
         }
 
         @Override
