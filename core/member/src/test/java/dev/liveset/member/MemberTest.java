@@ -18,6 +18,7 @@ import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.PoolWords;
 import dev.liveset.codec.StatefileStore;
+import dev.liveset.member.support.HostAddress;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmSpec;
@@ -586,5 +587,20 @@ class MemberTest {
                 "a member needs vms(...), scheduler(...) or livesetOnly(...)",
                 assertThrows(IllegalStateException.class, noWatchdog.shadow()::start)
                         .getMessage());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldNeedItsNameResolvedOnlyBeforeItsFirstJoin(@TempDir Path own) {
+        String name = "::1::1"; // No lookup can resolve this, and none leaves the machine.
+        TestMachine machine =
+                new TestMachine(own, "n", HostAddress.parse(name).id().uuid());
+        Member.Builder byName = creating(machine).self(name);
+        assertThrows(LivesetException.class, byName::start);
+        creating(machine).join().join().close();
+
+        try (Member again = byName.join().join()) {
+            assertEquals(Set.of(machine.id), again.live());
+        }
     }
 }

@@ -24,6 +24,7 @@ import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.StartResult;
 import dev.liveset.runtime.Successor;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -110,6 +111,11 @@ public final class Supervisor {
         if (next == null || !changed.equals(pool)) {
             next = changed;
         }
+    }
+
+    /** Returns whether a state directory has the pool's configuration, with this host's addresses. */
+    public static boolean remembersPool(Path directory) {
+        return directory.resolve(PoolLocator.FILE).toFile().length() > 0;
     }
 
     public void start() {
