@@ -17,8 +17,8 @@ public class HaHost {
                 .self(args[0]) // this host's address
                 .vms(LibvirtHypervisor.builder(Path.of("/mnt/shared/domains")).build(), 49_152) // MiB for VMs
                 .journalListener(System.out::println)
-                .suspendOnClose() // close() then leaves the VMs running, for any length of time
                 .start();
+        LinuxHost.closeOnExit(member); // the VMs run on after SIGTERM, and move away at a shutdown
     }
 
     static void protect(Member member, UUID db) throws Exception {

@@ -99,6 +99,19 @@ public final class LinuxHost {
                         avoidPauses(host, refusal -> refusal.filter(warned::add).ifPresent(warnings)));
     }
 
+    /**
+     * Ends the member when the process exits, as on SIGTERM. If systemd is shutting the machine down, its VMs
+     * {@linkplain Member#leaveForReboot move to other hosts}. Otherwise a host with VMs is
+     * {@linkplain Member#suspend suspended}, and they keep running. Without systemd, call {@code leaveForReboot} before
+     * a shutdown yourself.
+     */
+    public static void closeOnExit(Member member) {
+        Objects.requireNonNull(member, "member");
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(() -> MemberExit.end(member, MemberExit.isMachineStopping()), "liveset-exit"));
+    }
+
     private static StatefileVdi openStatefile(Path path) {
         boolean isDevice = Files.exists(path) && !Files.isRegularFile(path);
         return isDevice ? BlockDeviceVdi.open(path) : FileStatefileVdi.open(path);
