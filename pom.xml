@@ -674,7 +674,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- Instead of the other tests those on emulated machines, see core/docs/internals/MACHINES.md. -->
+        <!-- Instead of the other tests those on emulated machines, see core/docs/internals/TESTING.md. -->
         <profile>
             <id>e2e</id>
             <build>

@@ -11,7 +11,7 @@
 
     <artifactId>liveset-host</artifactId>
     <name>Liveset host</name>
-    <description>Runs the protocol on a machine. This is the module to embed.</description>
+    <description>Runs the protocol on a machine. To embed it, use liveset-member.</description>
 
     <properties>
         <!-- javac's own default. The names of local variables would add a tenth to the jars that every embedder carries. -->

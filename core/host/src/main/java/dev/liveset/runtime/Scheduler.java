@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Your application's own scheduler, which restarts VMs in place of Liveset; see
- * <a href="{@docRoot}/manual/EMBEDDING.html">EMBEDDING</a>. Liveset never calls it on the agent's thread, so its methods
+ * <a href="{@docRoot}/manual/EXTENDING.html">EXTENDING</a>. Liveset never calls it on the agent's thread, so its methods
  * may block.
  */
 @NullMarked

@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * Overwrites the unreadable section of a dead host when it is this host's turn, and reports the result to the operator
- * (STORAGE.md, "A section that cannot be read"). Like any other request, the write runs between two cycles. If it does
- * not help, that is reported once, and the write is repeated whenever the quorum asks.
+ * (PROTOCOL.md, "Overwriting an unreadable section"). Like any other request, the write runs between two cycles. If it
+ * does not help, that is reported once, and the write is repeated whenever the quorum asks.
  */
 final class SectionRepair {
     private final PoolConfig pool;

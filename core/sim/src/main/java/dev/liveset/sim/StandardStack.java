@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The application that the matrix runs unless it is given one: a VM on each host, managed either by Liveset or by a
- * scheduler that follows the rules in EMBEDDING.md.
+ * scheduler that follows the rules in EXTENDING.md.
  */
 final class StandardStack {
     private final TestPool pool;

@@ -33,7 +33,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * Compiles and runs every Java example of the manual. {@link EmbeddingGuideTest} covers its own page, and
+ * Compiles and runs every Java example of the manual. {@link EmbeddingGuideTest} covers its own pages, and
  * {@code ReadmeExampleE2E} runs the README's program.
  */
 class DocumentedCodeTest {
@@ -87,7 +87,8 @@ class DocumentedCodeTest {
     static List<Path> pages() throws IOException {
         try (Stream<Path> manual = Files.walk(Path.of("..", "core", "docs"))) {
             return manual.sorted()
-                    .filter(page -> page.toString().endsWith(".md") && !page.endsWith("EMBEDDING.md"))
+                    .filter(page -> page.toString().endsWith(".md"))
+                    .filter(page -> !page.endsWith("EMBEDDING.md") && !page.endsWith("EXTENDING.md"))
                     .filter(page -> BLOCK.matcher(read(page)).find())
                     .toList();
         }

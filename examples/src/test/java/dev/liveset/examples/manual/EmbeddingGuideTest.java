@@ -30,10 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compiles and runs every code block of the embedding guide. A block that begins with imports is a source file, and is
- * compiled as it stands. The other blocks are the statements of one program, in the order of the page.
+ * compiled as it stands. The other blocks are the statements of one program, in the order of the two pages.
  */
 class EmbeddingGuideTest {
-    private static final Path GUIDE = Path.of("..", "core", "docs", "embed", "EMBEDDING.md");
+    private static final Path GUIDE = Path.of("..", "core", "docs", "embed");
     private static final Pattern TYPE = Pattern.compile("(?m)^(?:[a-z]+ )*(?:class|interface|record) (\\w+)");
     private static final Pattern DEPENDENCY = Pattern.compile("(?s)<dependency>.*?</dependency>");
     private static final Pattern OUR_TYPE = Pattern.compile("\\b[A-Z]\\w+\\b");
@@ -51,7 +51,8 @@ class EmbeddingGuideTest {
 
     private static List<String> blocks(String language) throws IOException {
         return Pattern.compile("(?ms)^```" + language + "\\n(.*?)^```$")
-                .matcher(Files.readString(GUIDE))
+                .matcher(Files.readString(GUIDE.resolve("EMBEDDING.md"))
+                        + Files.readString(GUIDE.resolve("EXTENDING.md")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

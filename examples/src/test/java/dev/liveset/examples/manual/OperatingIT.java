@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of OPERATING.md that work on a single machine, exactly as they are written. */
+/** Runs the commands of SETUP.md and OPERATING.md that work on a single machine, exactly as they are written. */
 @Tag("slow")
 @Timeout(400)
 class OperatingIT {
@@ -51,10 +51,10 @@ class OperatingIT {
 
     @BeforeEach
     void readTheManual() throws IOException {
-        List<String> page = Files.readAllLines(PAGE);
+        List<String> page = Files.readAllLines(PAGE.resolveSibling("SETUP.md"));
         blocks = new ArrayList<>();
         boolean inside = false;
-        for (String line : page.subList(page.indexOf(HEADING), page.size())) {
+        for (String line : page.subList(page.indexOf(HEADING), page.indexOf("## Set up a pool"))) {
             if (line.startsWith("    ")) {
                 String text = line.substring(4) + "\n";
                 blocks.add(inside ? blocks.remove(blocks.size() - 1) + text : text);
@@ -283,8 +283,8 @@ class OperatingIT {
             if (cells.size() < 6 || cells.get(1).isBlank()) {
                 continue;
             }
-            String where = cells.get(4).matches(".*host (maintenance|on) beta.*") ? "beta" : "alpha";
-            for (String words : spans(cells.get(2))) {
+            String where = cells.get(2).matches(".*host (maintenance|on) beta.*") ? "beta" : "alpha";
+            for (String words : spans(cells.get(3))) {
                 if (XeCommand.knows(words.split(" ", -1)[0])
                         && !CHANGES_THE_POOL.matcher(words).matches()) {
                     String id = words.startsWith("host") ? "beta" : vm;
@@ -292,7 +292,7 @@ class OperatingIT {
                     typed++;
                 }
             }
-            for (String words : spans(cells.get(4))) {
+            for (String words : spans(cells.get(2))) {
                 if (words.startsWith("liveset ")
                         && !words.matches("liveset (vm (un)?protect|pool join) .*") // These need libvirt; see SetupIT.
                         && !CHANGES_THE_POOL.matcher(words).matches()) {

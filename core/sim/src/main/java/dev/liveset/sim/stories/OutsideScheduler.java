@@ -23,7 +23,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 
 /**
- * A management server outside the pool that follows the rules in EMBEDDING.md. It records the incarnation in which it
+ * A management server outside the pool that follows the rules in EXTENDING.md. It records the incarnation in which it
  * starts a VM, and starts the VM again only when that incarnation is fenced or its host has stopped the VM.
  */
 final class OutsideScheduler {
