@@ -63,15 +63,15 @@
         <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
         <slf4j.version>2.0.20</slf4j.version>
-        <logback.version>1.5.18</logback.version>
+        <logback.version>1.6.10</logback.version>
         <chronicle-bytes.version>2026.4</chronicle-bytes.version>
         <jna.version>5.19.1</jna.version>
-        <jspecify.version>1.0.0</jspecify.version>
-        <jackson.version>2.22.4</jackson.version>
-        <micrometer.version>1.15.12</micrometer.version>
+        <jspecify.version>1.0.1</jspecify.version>
+        <jackson.version>2.23.1</jackson.version>
+        <micrometer.version>1.18.1</micrometer.version>
         <picocli.version>4.7.7</picocli.version>
         <fastexcel.version>0.20.2</fastexcel.version>
-        <fastcsv.version>4.1.0</fastcsv.version>
+        <fastcsv.version>4.4.0</fastcsv.version>
         <junit.version>5.14.4</junit.version>
         <!-- The last release before the usage clause that came with 1.10; plain EPL-2.0. Do not upgrade. -->
         <jqwik.version>1.9.3</jqwik.version>
@@ -96,7 +96,7 @@
         <deploy-plugin.version>3.1.4</deploy-plugin.version>
         <source-plugin.version>3.3.1</source-plugin.version>
         <antrun-plugin.version>3.1.0</antrun-plugin.version>
-        <commonmark.version>0.21.0</commonmark.version>
+        <commonmark.version>0.33.0</commonmark.version>
         <cyclonedx-plugin.version>2.9.1</cyclonedx-plugin.version>
     </properties>
 

@@ -29,4 +29,32 @@
             <scope>test</scope>
         </dependency>
     </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <executions>
+                    <!-- An application on Spring Boot 3 runs the same classes with Micrometer 1.15. -->
+                    <execution>
+                        <id>oldest-micrometer</id>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <classpathDependencyExcludes>io.micrometer:*</classpathDependencyExcludes>
+                            <additionalClasspathDependencies>
+                                <dependency>
+                                    <groupId>io.micrometer</groupId>
+                                    <artifactId>micrometer-core</artifactId>
+                                    <version>1.15.12</version>
+                                </dependency>
+                            </additionalClasspathDependencies>
+                            <reportsDirectory>${project.build.directory}/oldest-micrometer-reports</reportsDirectory>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
 </project>

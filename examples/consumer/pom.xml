@@ -52,7 +52,7 @@
         <dependency>
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>
-            <version>1.5.18</version>
+            <version>1.6.10</version>
         </dependency>
         <dependency>
             <groupId>org.junit.jupiter</groupId>

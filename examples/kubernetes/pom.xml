@@ -14,7 +14,7 @@
     <properties>
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
-        <fabric8.version>7.9.0</fabric8.version>
+        <fabric8.version>8.0.0</fabric8.version>
     </properties>
 
     <dependencies>
@@ -29,7 +29,7 @@
             <exclusions>
                 <exclusion>
                     <groupId>io.fabric8</groupId>
-                    <artifactId>kubernetes-httpclient-vertx</artifactId>
+                    <artifactId>kubernetes-httpclient-vertx-5</artifactId>
                 </exclusion>
             </exclusions>
         </dependency>

@@ -16,7 +16,7 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <excludedGroups>slow</excludedGroups>
         <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-        <spring-boot.version>3.5.16</spring-boot.version>
+        <spring-boot.version>4.2.1</spring-boot.version>
     </properties>
 
     <dependencyManagement>
@@ -41,7 +41,7 @@
     <dependencies>
         <dependency>
             <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot-starter-web</artifactId>
+            <artifactId>spring-boot-starter-webmvc</artifactId>
         </dependency>
         <dependency>
             <groupId>org.springframework.boot</groupId>

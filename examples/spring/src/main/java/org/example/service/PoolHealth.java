@@ -3,8 +3,8 @@ package org.example.service;
 import dev.liveset.member.Member;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.stereotype.Component;
 
 /**
