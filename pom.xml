@@ -662,6 +662,10 @@
                         <groupId>org.cyclonedx</groupId>
                         <artifactId>cyclonedx-maven-plugin</artifactId>
                         <version>${cyclonedx-plugin.version}</version>
+                        <configuration>
+                            <!-- Maven Central limits the number of files. -->
+                            <outputFormat>json</outputFormat>
+                        </configuration>
                         <executions>
                             <execution>
                                 <phase>package</phase>
