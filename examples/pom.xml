@@ -97,6 +97,8 @@
                                 <argument>${project.build.directory}/liveset.jar</argument>
                                 <argument>dev.liveset.examples.PackageFiles</argument>
                                 <argument>${project.build.directory}/deb</argument>
+                                <argument>${project.version}</argument>
+                                <argument>${project.build.outputTimestamp}</argument>
                             </arguments>
                         </configuration>
                     </execution>
@@ -185,6 +187,15 @@
                                     <type>file</type>
                                     <src>${project.basedir}/src/deb/copyright</src>
                                     <dst>/usr/share/doc/liveset/copyright</dst>
+                                    <mapper>
+                                        <type>perm</type>
+                                        <filemode>644</filemode>
+                                    </mapper>
+                                </data>
+                                <data>
+                                    <type>file</type>
+                                    <src>${project.basedir}/src/deb/lintian-overrides</src>
+                                    <dst>/usr/share/lintian/overrides/liveset</dst>
                                     <mapper>
                                         <type>perm</type>
                                         <filemode>644</filemode>

@@ -28,14 +28,18 @@ final class PackagedManual {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Path copy = directory.resolve(file.getFileName());
                 if (file.toString().endsWith(".md")) {
-                    Path page = root.relativize(file);
-                    Matcher links = LINK.matcher(Files.readString(file));
-                    Files.writeString(copy, links.replaceAll(link -> Matcher.quoteReplacement(relink(page, link))));
+                    Files.writeString(copy, text(root, root.relativize(file)));
                 } else {
                     Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
                 }
             }
         }
+    }
+
+    /** Returns a page of the source tree, with links that work in the package. */
+    static String text(Path sourceTree, Path page) throws IOException {
+        Matcher links = LINK.matcher(Files.readString(sourceTree.resolve(page)));
+        return links.replaceAll(link -> Matcher.quoteReplacement(relink(page, link)));
     }
 
     private static String relink(Path page, MatchResult link) {

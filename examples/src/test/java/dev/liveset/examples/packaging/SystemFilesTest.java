@@ -52,9 +52,12 @@ class SystemFilesTest {
 
     @Test
     void thePackageHasTheDocumentsThatMessagesName() throws IOException {
-        PackageFiles.main(new String[] {root.toString()});
-        for (String name :
-                List.of("doc/liveset/changelog.gz", "man/man8/fence_liveset.8.gz", "doc/liveset/WATCHDOG.md")) {
+        PackageFiles.main(new String[] {root.toString(), "1.0", "2025-01-01T00:00:00Z"});
+        for (String name : List.of(
+                "doc/liveset/changelog.gz",
+                "doc/liveset/NEWS.gz",
+                "man/man8/fence_liveset.8.gz",
+                "doc/liveset/WATCHDOG.md")) {
             assertTrue(Files.size(root.resolve("share").resolve(name)) > 100, name);
         }
         Pattern link = Pattern.compile("]\\(([^):#]+)[#)]");
