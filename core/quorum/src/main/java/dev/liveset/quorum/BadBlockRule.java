@@ -4,8 +4,8 @@ import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 
 /**
- * Decides when a survivor overwrites the unreadable section of a dead host. STORAGE.md, <i>A section that cannot be
- * read</i>, has the proof. {@code BadBlockTest} and the scenarios with bad blocks test this rule.
+ * Decides when a survivor overwrites the unreadable section of a dead host. PROTOCOL.md, <i>Overwriting an
+ * unreadable section</i>, has the proof. {@code BadBlockTest} and the scenarios with bad blocks test this rule.
  */
 final class BadBlockRule {
     private final LivesetState state;
