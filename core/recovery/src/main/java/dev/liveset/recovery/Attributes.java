@@ -1,6 +1,5 @@
 package dev.liveset.recovery;
 
-import dev.liveset.recovery.settings.Spellings;
 import dev.liveset.HostSet;
 import dev.liveset.Internal;
 import dev.liveset.LivesetException;
@@ -103,7 +102,7 @@ public record Attributes(String text) {
     }
 
     private static String parseMoves(String written) {
-        if (written.isEmpty() || Spellings.isNone(written) || written.equals(USUAL_MOVES)) {
+        if (written.isEmpty() || written.equalsIgnoreCase("none") || written.equals(USUAL_MOVES)) {
             return "";
         } else if (!written.matches("[1-8]")) {
             throw new LivesetException(LivesetException.Code.INVALID_CONFIG,

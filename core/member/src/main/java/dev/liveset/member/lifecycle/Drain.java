@@ -99,7 +99,7 @@ public final class Drain implements Procedure {
         }
         if (stage == Situation.Stage.ENDED) {
             return fail("The member has ended.");
-        } else if (spentNanos >= LIMIT_NANOS) {
+        } else if (now.nowNanos() - limitCountsFrom() >= LIMIT_NANOS) {
             return fail("The host has not left the pool in time. Check the pool's problems.");
         } else if (stage == Situation.Stage.SWITCHING || stage.isBlind() && spentNanos < BLIND_NANOS) {
             return Step.Plain.WAIT;
@@ -125,7 +125,10 @@ public final class Drain implements Procedure {
         return progress == Progress.ORDERED && !leavesItself ? await(now) : ask(now, last, answer);
     }
 
-    /** Only a host in the pool can move or stop the VMs that an earlier member has left running. */
+    /** A maintenance goes on while VMs leave, but a machine that shuts down cannot wait longer. */
+private long limitCountsFrom() { return watch == null || forReboot ? begunNanos : watch.progressNanos(); }
+
+/** Only a host in the pool can move or stop the VMs that an earlier member has left running. */
     private boolean mustRejoinFirst(Situation now) {
         Manifest own = now.manifest();
         if (own == null || own.armed() || now.stage() == Situation.Stage.PARKED) {

@@ -45,6 +45,9 @@ final class DrainProgress {
     private long busyNanos;
     private boolean wasMarked;
 
+private int fewest = Integer.MAX_VALUE;
+private long progressNanos;
+
     /** When the host was first seen out of the liveset; null while it is in. */
     private Long outNanos;
 
@@ -52,6 +55,7 @@ final class DrainProgress {
         this.host = host;
         this.forReboot = forReboot;
         name = now.pool().host(host).name();
+progressNanos = now.nowNanos();
         see(now);
         hosted = HostSet.contains(now.status().liveset(), host) ? guests : List.of();
     }
@@ -67,10 +71,11 @@ final class DrainProgress {
                 host == now.self() ? now.status().claims() : now.manifest().claims()) {
             VmRecord vm = table.find(claim.vm());
             if (vm != null) {
-                guests.add(new Guest(vm, claim.state() == ClaimState.RUNNING && vm.move() == null));
-            }
-        }
-    }
+                guests.add(new Guest(vm, claim.state() == ClaimState.RUNNING && vm.move() == null)); } }
+if (guests.size() < fewest) { fewest = guests.size(); progressNanos = now.nowNanos(); } }
+
+/** Returns when the host last had fewer VMs than ever before. */
+long progressNanos() { return progressNanos; }
 
     boolean isEmpty() {
         return guests.isEmpty();

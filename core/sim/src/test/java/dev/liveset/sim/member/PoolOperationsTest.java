@@ -169,7 +169,7 @@ class PoolOperationsTest {
     /** A value other than the present one, for any row of the table. */
     private static String other(Setting setting, String present) {
         return switch (setting.form()) {
-            case "N" -> "2";
+            case "N" -> setting.key().equals("moves-at-once") ? "3" : "2";
             case "TIME" -> "90s";
             case "AMOUNT" -> "1 GiB";
             case "HOST,HOST", "HOST,HOST|all" -> "h1,h3";
