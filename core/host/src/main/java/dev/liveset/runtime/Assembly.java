@@ -345,7 +345,8 @@ final class Assembly {
                 new CallDeadlines(deadlines.look(), deadlines.start(), deadlines.stop(), deadlines.move()),
                 spec.readiness() == null ? Duration.ZERO : spec.readyLimit(),
                 spec.pool().hosts(),
-                spec.hypervisorCalls(), machine.threads("liveset-vm-" + name, spec.hypervisorCalls(), EmbedderCalls.MAX_PENDING),
+                spec.hypervisorCalls(),
+                machine.threads("liveset-vm-" + name, spec.hypervisorCalls(), EmbedderCalls.MAX_PENDING),
                 thread("liveset-vms-"),
                 queue::put,
                 guard::overdue);

@@ -105,7 +105,8 @@ public record Attributes(String text) {
         if (written.isEmpty() || written.equalsIgnoreCase("none") || written.equals(USUAL_MOVES)) {
             return "";
         } else if (!written.matches("[1-8]")) {
-            throw new LivesetException(LivesetException.Code.INVALID_CONFIG,
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_CONFIG,
                     "'" + MOVES_AT_ONCE + "=" + written + "' is invalid; write a number from 1 to 8.");
         }
         return written;
@@ -137,7 +138,10 @@ public record Attributes(String text) {
         Stream<String> known = Stream.of(Attribute.values())
                 .filter(attribute -> attribute.isSetting() && isSet(attribute))
                 .map(attribute -> attribute.key() + "=" + attribute.format(get(attribute), hostNames));
-        return get(MOVES_AT_ONCE).isEmpty() ? known.toList() : Stream.concat(known, Stream.of(MOVES_AT_ONCE + "=" + movesAtOnce())).toList();
+        return get(MOVES_AT_ONCE).isEmpty()
+                ? known.toList()
+                : Stream.concat(known, Stream.of(MOVES_AT_ONCE + "=" + movesAtOnce()))
+                        .toList();
     }
 
     public boolean isEmpty() {

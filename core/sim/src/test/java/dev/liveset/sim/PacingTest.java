@@ -1,29 +1,30 @@
 package dev.liveset.sim;
 
-import org.junit.jupiter.api.Tag;
-import java.io.IOException;
-import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.Hypervisor;
-import java.util.Set;
-import dev.liveset.recovery.VmState;
-import dev.liveset.VmId;
-import dev.liveset.sim.world.SimPool;
-import dev.liveset.LivesetException;
-import dev.liveset.member.PoolOperations;
-import dev.liveset.recovery.CommandResult;
-import dev.liveset.TimingPresets;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.util.concurrent.CompletableFuture;
-import java.util.UUID;
+
+import dev.liveset.LivesetException;
+import dev.liveset.TimingPresets;
+import dev.liveset.VmId;
+import dev.liveset.member.PoolOperations;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.Hypervisor;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmState;
+import dev.liveset.sim.world.SimPool;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.time.Duration;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pool orders a few moves at a time, and no restart waits behind planned work. */
 @Tag("slow")
@@ -48,7 +49,8 @@ class PacingTest {
     @Test
     void shouldGoOnWithALongMaintenanceWhileVmsLeave() {
         try (TestPool pool = pool(18, 110)) {
-            CompletableFuture<Set<VmId>> drained = pool.member("h3").enterMaintenance(pool.host("h2").id());
+            CompletableFuture<Set<VmId>> drained =
+                    pool.member("h3").enterMaintenance(pool.host("h2").id());
 
             pool.runUntil(drained::isDone, Duration.ofSeconds(9 * 115));
 
@@ -77,7 +79,11 @@ class PacingTest {
             vms.addAll(List.of(pool.startVm("a", "h2"), pool.startVm("b", "h2")));
             UUID sound = pool.startVm("c", "h2");
 
-            assertDone(pool, pool.member("h1").operations().beginMaintenance(pool.host("h2").id()));
+            assertDone(
+                    pool,
+                    pool.member("h1")
+                            .operations()
+                            .beginMaintenance(pool.host("h2").id()));
             pass(pool, 130);
 
             assertEquals(Set.of(sound), pool.host("h1").runningVms());
@@ -107,7 +113,7 @@ class PacingTest {
     @Test
     void shouldKeepThePaceUnderANewMaster() {
         try (TestPool pool = pool(6, 80)) {
- assertDone(pool, operations(pool).cordon(pool.host("h1").id()));
+            assertDone(pool, operations(pool).cordon(pool.host("h1").id()));
             var unused = operations(pool).beginMaintenance(pool.host("h2").id());
             pass(pool, 5);
 
@@ -170,7 +176,9 @@ class PacingTest {
             assertDone(pool, operations(pool).restore(export.lines().toList()));
 
             assertTrue(pool.await(operations(pool).export()).contains("pool moves-at-once=5"));
-            String refusal = assertThrows(LivesetException.class, () -> operations(pool).setPool("moves-at-once", "0")).getMessage();
+            String refusal = assertThrows(
+                            LivesetException.class, () -> operations(pool).setPool("moves-at-once", "0"))
+                    .getMessage();
             assertTrue(refusal.contains("from 1 to 8"), refusal);
         }
     }
@@ -179,14 +187,18 @@ class PacingTest {
     private TestPool pool(int count, int migrationSeconds) {
         TestPool pool = TestPool.of(
                 SimPools.withTimings(3, TimingPresets.balanced()),
-                SimSettings.builder().calls(Duration.ofMillis(200), Duration.ofMinutes(2)).build());
+                SimSettings.builder()
+                        .calls(Duration.ofMillis(200), Duration.ofMinutes(2))
+                        .build());
         SimPool world = pool.world();
         pool.eachHost((host, member) -> member.vms(
                 world.births().hypervisorOf(world.host(pool.hosts().indexOf(host))), TestPool.HOST_MEMORY_MIB));
         for (int vm = 1; vm <= count; vm++) {
             vms.add(pool.startVm("vm" + vm, "h2"));
         }
-        world.host(1).hypervisor().slowDownMigrations(Duration.ofSeconds(migrationSeconds).toNanos());
+        world.host(1)
+                .hypervisor()
+                .slowDownMigrations(Duration.ofSeconds(migrationSeconds).toNanos());
         return pool;
     }
 

@@ -1,9 +1,9 @@
 package dev.liveset.runtime.calls;
 
-import java.util.function.Predicate;
-import java.util.List;
-import java.util.ArrayList;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Limits the number of concurrent hypervisor calls. Planned work gets only three quarters of the slots and waits behind
@@ -39,7 +39,8 @@ final class CallSlots<T> {
         if (holders.size() == most) {
             return null;
         }
-        boolean admitsPlanned = urgent.isEmpty() && holders.stream().filter(isPlanned).count() < mostPlanned;
+        boolean admitsPlanned =
+                urgent.isEmpty() && holders.stream().filter(isPlanned).count() < mostPlanned;
         T next = admitsPlanned ? planned.poll() : urgent.poll();
         if (next != null) {
             holders.add(next);

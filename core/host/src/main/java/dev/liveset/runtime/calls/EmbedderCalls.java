@@ -59,7 +59,7 @@ public final class EmbedderCalls {
     private final List<HostConfig> hosts;
     private final Consumer<Event> answers;
     private final CallSlots<VmCall> slots;
-private final ExecutorService threads;
+    private final ExecutorService threads;
     private final ExecutorService listThread;
     private final BiConsumer<Collection<VmSight>, Throwable> listed = this::listed;
     private final Runnable question;
@@ -88,7 +88,9 @@ private final ExecutorService threads;
             CallDeadlines deadlines,
             Duration readyLimit,
             List<HostConfig> hosts,
-            int atOnce, ExecutorService threads, ExecutorService listThread,
+            int atOnce,
+            ExecutorService threads,
+            ExecutorService listThread,
             Consumer<Event> answers,
             BooleanSupplier overdue) {
         this.overdue = overdue;
@@ -98,7 +100,7 @@ private final ExecutorService threads;
         this.hosts = hosts;
         this.answers = answers;
         slots = new CallSlots<>(atOnce, call -> call.kind == Kind.SHUTDOWN || call.kind == Kind.MOVE);
-this.threads = threads;
+        this.threads = threads;
         this.listThread = listThread;
         question = () -> hypervisor.look(listed);
     }
@@ -170,7 +172,8 @@ this.threads = threads;
                 nowNanos,
                 new VmCall(
                         order.vm(),
-                        stop.within().toNanos(), Kind.SHUTDOWN,
+                        stop.within().toNanos(),
+                        Kind.SHUTDOWN,
                         end -> hypervisor.shutDown(stop, timeout, () -> isCut.set(true), end),
                         (outcome, why) -> new Event.VmStopped(
                                 order.vm(),
@@ -223,14 +226,14 @@ this.threads = threads;
             if (call.begun) {
                 call.timedOut = true;
                 answers.accept(call.answer.of(CallOutcome.TIMED_OUT, "the call did not return in time"));
-            } else if (!byVm.get(call.vm).element().equals(call) || !slots.waitsForAny(call, holder -> !holder.timedOut)) {
+            } else if (!byVm.get(call.vm).element().equals(call)
+                    || !slots.waitsForAny(call, holder -> !holder.timedOut)) {
                 call.timedOut = true;
                 pending.remove(i--);
                 answers.accept(call.answer.of(CallOutcome.FAILED, "earlier calls to the hypervisor hang"));
- next(call);
+                next(call);
             }
         }
-        
     }
 
     /** Whether no VM is being started, stopped or moved. */
@@ -274,7 +277,7 @@ this.threads = threads;
             return;
         }
         call.deadlineNanos = nowNanos + call.limitNanos;
-pending.add(call);
+        pending.add(call);
         ArrayDeque<VmCall> calls = byVm.computeIfAbsent(call.vm, vm -> new ArrayDeque<>());
         calls.addLast(call);
         if (calls.size() == 1) {
@@ -366,7 +369,7 @@ pending.add(call);
     private synchronized boolean begin(VmCall call) {
         call.begun = !call.timedOut;
         call.begunNanos = latestNanos;
- call.deadlineNanos = latestNanos + call.limitNanos;
+        call.deadlineNanos = latestNanos + call.limitNanos;
         call.begunInDoubt = inDoubt.containsKey(call.vm);
         return call.begun;
     }
@@ -387,7 +390,7 @@ pending.add(call);
 
     private synchronized void next(VmCall finished) {
         forget(finished);
- admit();
+        admit();
     }
 
     /** If the hypervisor throws, the VMs are reported as unknown. The operator is warned if that persists. */
@@ -441,7 +444,10 @@ pending.add(call);
     private enum Kind {
         START,
         /** A stop that removes a second copy, or what a failed call has left. */
-STOP, SHUTDOWN, MOVE }
+        STOP,
+        SHUTDOWN,
+        MOVE
+    }
 
     private static final class VmCall {
         final VmId vm;
@@ -450,9 +456,9 @@ STOP, SHUTDOWN, MOVE }
         final Answer answer;
         final Kind kind;
         /** Counts from the order until the call begins. */
-long deadlineNanos;
+        long deadlineNanos;
 
-boolean begun;
+        boolean begun;
         long begunNanos;
         boolean begunInDoubt;
         boolean timedOut;

@@ -1,7 +1,6 @@
 package dev.liveset.runtime.disk;
 
 import dev.liveset.HostSet;
-import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.util.Arrays;
@@ -39,7 +38,6 @@ final class DiskAgreement {
     private volatile State state = State.AGREED;
     private int mark;
     private int sum;
-    
 
     /** The hosts that have echoed the current sum. */
     private long agreed;
@@ -62,8 +60,8 @@ final class DiskAgreement {
         this.hostCount = hostCount;
         this.self = self;
         this.intervalNanos = intervalNanos;
-        
-sequences = new int[hostCount];
+
+        sequences = new int[hostCount];
         cycles = new int[hostCount];
         cycleNanos = new long[hostCount];
     }
@@ -85,7 +83,7 @@ sequences = new int[hostCount];
     synchronized void onOpened(long nowNanos, State next) {
         long mixed = (nowNanos + self + 64L * mark) * 0x9E37_79B9_7F4A_7C15L;
         mark = (int) ((mixed ^ mixed >>> 29) * 0xBF58_476D_1CE4_E5B9L >>> 32) & ~STATE_BITS;
- 
+
         state = next;
         agreed = HostSet.of(self);
         read = HostSet.EMPTY;
@@ -133,7 +131,8 @@ sequences = new int[hostCount];
             int itsEcho = echoes.applyAsInt(host);
             if (disk.status[host] == SectionStatus.VALID && agrees(disk, host, itsEcho)) {
                 agreed = HostSet.with(agreed, host);
-                isInUse |= itsEcho == (sum | HAS_AGREED) && HostSet.contains(peers & disk.section[host].currentLiveset, host);
+                isInUse |= itsEcho == (sum | HAS_AGREED)
+                        && HostSet.contains(peers & disk.section[host].currentLiveset, host);
             }
         }
         if (isInUse || awaited(peers) == HostSet.EMPTY) {

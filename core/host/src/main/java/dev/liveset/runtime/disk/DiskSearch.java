@@ -61,10 +61,10 @@ final class DiskSearch {
     }
 
     boolean hasOffer() {
- return offer.get() != null;
- }
+        return offer.get() != null;
+    }
 
- /** Records a successful write, which a disk that was examined before may lack. */
+    /** Records a successful write, which a disk that was examined before may lack. */
     void outdate() {
         writes.incrementAndGet();
     }

@@ -1,6 +1,5 @@
 package dev.liveset.runtime.disk;
 
-import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.HostSet;
 import dev.liveset.IoReason;
 import dev.liveset.PoolConfig;
@@ -10,6 +9,7 @@ import dev.liveset.agent.PoolStatus;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileStore;
+import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.runtime.support.HostPorts;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
@@ -39,10 +39,10 @@ public final class DiskTrial {
 
     /** When the trial began, or its disk last failed. */
     private volatile long beganNanos;
- /** When another host last completed a cycle, by its heartbeats. */
- private volatile long peerCycleNanos;
- /** The unheard members for which a trial is put off. */
- private volatile long missedForTrial;
+    /** When another host last completed a cycle, by its heartbeats. */
+    private volatile long peerCycleNanos;
+    /** The unheard members for which a trial is put off. */
+    private volatile long missedForTrial;
 
     /**
      * @param store the agent's store
@@ -56,7 +56,7 @@ public final class DiskTrial {
         self = pool.indexOf(ports.self());
         keys = ports.keys();
         clock = ports.clock();
- peerCycleNanos = clock.getAsLong();
+        peerCycleNanos = clock.getAsLong();
         agreement = disks.agreement();
         marks = store::diskMark;
         echoes = store::diskEcho;
@@ -90,27 +90,27 @@ public final class DiskTrial {
 
     /** Called before the read of each cycle, which fails while the trial lasts. */
     void beforeRead() {
- long waitsFor = HostSet.EMPTY;
+        long waitsFor = HostSet.EMPTY;
         List<ReopeningVdi> handles = disks.handles();
         for (int i = 0; i < handles.size(); i++) {
             ReopeningVdi handle = handles.get(i);
- if (keepsWaitingFor(handle)) {
- waitsFor = unheard();
- continue;
-}
+            if (keepsWaitingFor(handle)) {
+                waitsFor = unheard();
+                continue;
+            }
             if (handle.reopen() || handle.failsToOpen() && agreement.state() == DiskAgreement.State.PRESUMED) {
                 begin(DiskAgreement.State.ON_TRIAL);
             }
         }
         missedForTrial = waitsFor;
-if (agreement.state() == DiskAgreement.State.ON_TRIAL && !handles.isEmpty()) {
+        if (agreement.state() == DiskAgreement.State.ON_TRIAL && !handles.isEmpty()) {
             refuse(null);
             try {
                 exchangeMarks(disks.statefile());
                 settle();
             } catch (IOException e) {
                 beganNanos = clock.getAsLong();
-refuse(IoReason.of(e));
+                refuse(IoReason.of(e));
             }
         }
     }

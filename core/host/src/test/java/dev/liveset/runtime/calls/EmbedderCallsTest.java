@@ -93,7 +93,8 @@ class EmbedderCallsTest {
             deadlines(VmDeadlines.ofAll(Duration.ofNanos(DEADLINE))),
             Duration.ZERO,
             List.of(),
-            2, DaemonThreads.pool("lab1", 2, EmbedderCalls.MAX_PENDING),
+            2,
+            DaemonThreads.pool("lab1", 2, EmbedderCalls.MAX_PENDING),
             DaemonThreads.pool("lab1", 1, 1),
             answers::add,
             () -> overdue);
@@ -260,7 +261,8 @@ class EmbedderCallsTest {
                 deadlines(VmDeadlines.USUAL),
                 Duration.ofMinutes(5),
                 List.of(new HostConfig(new HostId("1".repeat(32)), "lab2", List.of())),
-                1, new DirectExecutor(),
+                1,
+                new DirectExecutor(),
                 new DirectExecutor(),
                 answers::add,
                 () -> false);
@@ -314,7 +316,6 @@ class EmbedderCallsTest {
         int given = 2 * EmbedderCalls.MAX_PENDING;
         for (int call = 3; call < given; call++) {
             calls.start(call, vm(new VmId(0, call)), PERMIT, call);
-            
         }
         long refused = answers.stream()
                 .filter(event -> event instanceof Event.VmStarted started

@@ -126,9 +126,11 @@ public final class Drain implements Procedure {
     }
 
     /** A maintenance goes on while VMs leave, but a machine that shuts down cannot wait longer. */
-private long limitCountsFrom() { return watch == null || forReboot ? begunNanos : watch.progressNanos(); }
+    private long limitCountsFrom() {
+        return watch == null || forReboot ? begunNanos : watch.progressNanos();
+    }
 
-/** Only a host in the pool can move or stop the VMs that an earlier member has left running. */
+    /** Only a host in the pool can move or stop the VMs that an earlier member has left running. */
     private boolean mustRejoinFirst(Situation now) {
         Manifest own = now.manifest();
         if (own == null || own.armed() || now.stage() == Situation.Stage.PARKED) {

@@ -45,8 +45,8 @@ final class DrainProgress {
     private long busyNanos;
     private boolean wasMarked;
 
-private int fewest = Integer.MAX_VALUE;
-private long progressNanos;
+    private int fewest = Integer.MAX_VALUE;
+    private long progressNanos;
 
     /** When the host was first seen out of the liveset; null while it is in. */
     private Long outNanos;
@@ -55,7 +55,7 @@ private long progressNanos;
         this.host = host;
         this.forReboot = forReboot;
         name = now.pool().host(host).name();
-progressNanos = now.nowNanos();
+        progressNanos = now.nowNanos();
         see(now);
         hosted = HostSet.contains(now.status().liveset(), host) ? guests : List.of();
     }
@@ -71,11 +71,19 @@ progressNanos = now.nowNanos();
                 host == now.self() ? now.status().claims() : now.manifest().claims()) {
             VmRecord vm = table.find(claim.vm());
             if (vm != null) {
-                guests.add(new Guest(vm, claim.state() == ClaimState.RUNNING && vm.move() == null)); } }
-if (guests.size() < fewest) { fewest = guests.size(); progressNanos = now.nowNanos(); } }
+                guests.add(new Guest(vm, claim.state() == ClaimState.RUNNING && vm.move() == null));
+            }
+        }
+        if (guests.size() < fewest) {
+            fewest = guests.size();
+            progressNanos = now.nowNanos();
+        }
+    }
 
-/** Returns when the host last had fewer VMs than ever before. */
-long progressNanos() { return progressNanos; }
+    /** Returns when the host last had fewer VMs than ever before. */
+    long progressNanos() {
+        return progressNanos;
+    }
 
     boolean isEmpty() {
         return guests.isEmpty();

@@ -28,7 +28,7 @@ final class SectionEntries {
 
     /** Records that an earlier agent of this host may have abandoned any write. */
     void onPredecessor(long nowNanos) {
- written = HostSet.EMPTY; // Its section is repeated on a disk that is opened again before the first write.
+        written = HostSet.EMPTY; // Its section is repeated on a disk that is opened again before the first write.
         threaten(~HostSet.EMPTY, nowNanos + Timings.LATE_WRITE_NANOS);
     }
 

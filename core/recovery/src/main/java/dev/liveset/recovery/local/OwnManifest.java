@@ -377,8 +377,6 @@ public final class OwnManifest {
         return inMemory;
     }
 
-    
-
     /** Writes the manifest if it has changed. */
     public void pump(long nowNanos, RecoveryActions actions) {
         if (armedMayLand && armStamp != 0 && watchdogTimeoutMillis == 0 && hasPoolVms() && !toldMayLand) {

@@ -34,7 +34,9 @@ final class AttributeCheck {
         for (String key : after.keys()) {
             Attribute attribute =
                     Attribute.named(key).filter(known -> known.scope() == scope).orElse(null);
-            boolean isKnown = attribute != null || scope == Attribute.Scope.VM && key.equals(Attributes.UNMIRRORED) || scope == Attribute.Scope.POOL && key.equals(Attributes.MOVES_AT_ONCE);
+            boolean isKnown = attribute != null
+                    || scope == Attribute.Scope.VM && key.equals(Attributes.UNMIRRORED)
+                    || scope == Attribute.Scope.POOL && key.equals(Attributes.MOVES_AT_ONCE);
             if (!isKnown && !before.keys().contains(key)) {
                 return "The master does not know the setting '" + key + "'; "
                         + NearestWord.hint(key, Attribute.keys(scope)) + ".";

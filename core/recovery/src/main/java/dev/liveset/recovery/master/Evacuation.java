@@ -1,6 +1,5 @@
 package dev.liveset.recovery.master;
 
-import java.util.Comparator;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.Words;
@@ -28,6 +27,7 @@ import dev.liveset.recovery.settings.FirstTable;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,9 +71,9 @@ final class Evacuation {
         boolean cold;
 
         long retryNanos;
- /** How many moves were ordered. A VM that keeps failing must not take every turn. */
- int orders;
- }
+        /** How many moves were ordered. A VM that keeps failing must not take every turn. */
+        int orders;
+    }
 
     private final RecoverySettings settings;
     private final Planning planning;
@@ -82,14 +82,14 @@ final class Evacuation {
     private final FailureRecords failures;
     private final PoolModel model;
     private final WakeTime wake;
- private final MovePacer pacer;
+    private final MovePacer pacer;
     private final Map<VmId, Attempt> attempts = new HashMap<>();
     /** During a pass: the table positions of the VMs that need a destination. */
     private final BitSet due = new BitSet();
 
     private final long[] degradedNanos = new long[HostSet.MAX_HOSTS];
     private final long[] rebootNanos = new long[HostSet.MAX_HOSTS];
-private long wereDegraded;
+    private long wereDegraded;
     private long wereRebooting;
     /** Until then, no VM leaves a rebooting host, because its destination may be about to shut down too. */
     private long gatheredNanos;
@@ -109,7 +109,7 @@ private long wereDegraded;
         this.assignmentFacts = assignmentFacts;
         this.model = model;
         this.wake = wake;
- pacer = new MovePacer(table, assignmentFacts, wake);
+        pacer = new MovePacer(table, assignmentFacts, wake);
     }
 
     void clear() {
@@ -135,8 +135,8 @@ private long wereDegraded;
     void advance(RecoveryView view, RecoveryActions actions) {
         long hosts = table.intent().draining() & view.liveset | degraded(view);
         noteReboots(view);
- pacer.count(hosts, view);
- boolean isBusy = false;
+        pacer.count(hosts, view);
+        boolean isBusy = false;
         for (int place = next(0, hosts); place >= 0; place = next(place + 1, hosts)) {
             VmRecord record = table.at(place);
             // A failed attempt to leave a degraded host would delay the VM's rescue.
@@ -167,7 +167,11 @@ private long wereDegraded;
             if (plan != null && allowsLastResorts(plan)) {
                 wake.at(view.nowNanos);
             } else if (plan != null) {
-                due.stream().boxed().sorted(Comparator.comparingInt(place -> attempts.get(table.at(place).vm()).orders)).forEach(place -> move(table.at(place), plan.hostOf(place), view));
+                due.stream()
+                        .boxed()
+                        .sorted(Comparator.comparingInt(
+                                place -> attempts.get(table.at(place).vm()).orders))
+                        .forEach(place -> move(table.at(place), plan.hostOf(place), view));
             }
             due.clear();
         }
@@ -270,8 +274,8 @@ private long wereDegraded;
         attempt.to = NOWHERE;
         if (awaitsTurn(record, attempt, view)) {
             attempt.sinceNanos = view.nowNanos;
- limitWaitForReboot(record, view);
- return false;
+            limitWaitForReboot(record, view);
+            return false;
         }
         if (!assignmentFacts.isMovable(record, view)) {
             if (view.nowNanos - attempt.sinceNanos >= SETTLE_NANOS) {
@@ -307,7 +311,9 @@ private long wereDegraded;
     private boolean awaitsTurn(VmRecord record, Attempt attempt, RecoveryView view) {
         int source = record.assignment().host();
         boolean isCold = attempt.cold || !settings.movesRunningVms();
-        return !pacer.hasTurn(source) && !needsRescue(record, view) && !(isCold && table.intent().isRebooting(source));
+        return !pacer.hasTurn(source)
+                && !needsRescue(record, view)
+                && !(isCold && table.intent().isRebooting(source));
     }
 
     private void move(VmRecord record, int to, RecoveryView view) {
@@ -329,7 +335,7 @@ private long wereDegraded;
             attempt.retryNanos = gatheredNanos;
             wake.at(gatheredNanos);
         } else if (awaitsTurn(record, attempt, view)) {
- if (record.hold() == Hold.CANNOT_MOVE && attempt.orders == 0) {
+            if (record.hold() == Hold.CANNOT_MOVE && attempt.orders == 0) {
                 table.put(record.withHold(Hold.NONE));
             }
         } else {

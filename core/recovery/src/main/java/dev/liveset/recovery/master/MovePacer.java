@@ -1,15 +1,15 @@
 package dev.liveset.recovery.master;
 
-import dev.liveset.recovery.support.WakeTime;
+import dev.liveset.HostSet;
 import dev.liveset.VmId;
+import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.support.WakeTime;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import dev.liveset.recovery.RecoveryView;
-import dev.liveset.recovery.ClaimState;
-import dev.liveset.recovery.Claim;
-import dev.liveset.recovery.VmRecord;
-import dev.liveset.HostSet;
-import java.util.Arrays;
 
 /**
  * Lets only a few VMs leave each host at a time. Migrations share the host's link, and a move that has not been ordered
@@ -28,7 +28,7 @@ final class MovePacer {
     private final Map<VmId, Long> stopping = new HashMap<>();
 
     MovePacer(MasterTable table, AssignmentFacts assignmentFacts, WakeTime wake) {
- this.wake = wake;
+        this.wake = wake;
         this.table = table;
         this.assignmentFacts = assignmentFacts;
     }
@@ -36,14 +36,17 @@ final class MovePacer {
     /** Counts the moves that are under way from these hosts. A call that hangs must not hold up the other VMs. */
     void count(long sources, RecoveryView view) {
         if (sources == HostSet.EMPTY) {
- stopping.clear();
- return;
- }
- stopping.keySet().removeIf(vm -> table.find(vm) == null || table.find(vm).move() == null);
+            stopping.clear();
+            return;
+        }
+        stopping.keySet()
+                .removeIf(vm -> table.find(vm) == null || table.find(vm).move() == null);
         Arrays.fill(turns, table.poolAttributes().movesAtOnce());
         for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             VmRecord record = table.at(place);
-            long hosts = record.move() == null ? HostSet.EMPTY : HostSet.without(sources, record.move().host());
+            long hosts = record.move() == null
+                    ? HostSet.EMPTY
+                    : HostSet.without(sources, record.move().host());
             for (long rest = hosts; rest != 0; rest &= rest - 1) {
                 Claim claim = assignmentFacts.claim(HostSet.lowest(rest), record.vm(), view);
                 if (claim != null && claim.state() != ClaimState.UNKNOWN && !isStuckStopping(record, view)) {

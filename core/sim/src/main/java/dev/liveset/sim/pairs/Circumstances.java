@@ -1,8 +1,8 @@
 package dev.liveset.sim.pairs;
 
+import dev.liveset.HostSet;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
-import dev.liveset.HostSet;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -31,7 +31,9 @@ final class Circumstances {
             running |= host.process() != null ? HostSet.of(host.index()) : HostSet.EMPTY;
             wasSuspended |= host.isUp() && wishes.is(host, Wishes.Absence.SUSPENDED);
         }
-        changedNanos = online == members && running == agents ? changedNanos : pool.queue().now();
+        changedNanos = online == members && running == agents
+                ? changedNanos
+                : pool.queue().now();
         members = online;
         agents = running;
     }
@@ -48,7 +50,8 @@ final class Circumstances {
             case TWO_MEMBERS -> HostSet.size(members) == 2;
             case FAULTY_MEMBER -> fault.host() == Half.POOL || HostSet.contains(members, fault.host());
             case SUSPENDED -> wasSuspended;
-            case COMING_OR_GOING -> faultNanos - changedNanos < pool.config().timings().statefileTimeoutNanos() / 2;
+            case COMING_OR_GOING ->
+                faultNanos - changedNanos < pool.config().timings().statefileTimeoutNanos() / 2;
         };
     }
 }

@@ -1,6 +1,5 @@
 package dev.liveset.sim.pairs;
 
-import java.util.Set;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.VmId;
@@ -15,6 +14,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Watches the machines and VMs of one pair, and records the harm that the fault does not explain. */
 final class Judge extends Checker {

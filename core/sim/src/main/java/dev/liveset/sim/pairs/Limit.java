@@ -1,6 +1,5 @@
 package dev.liveset.sim.pairs;
 
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A row of the table of exceptions, {@code limits.txt}: harm that a pool cannot safely avoid.
@@ -22,7 +22,13 @@ import java.util.stream.Collectors;
  * @param onlyIf what must have been true when the harm was done
  */
 public record Limit(
-        String situation, String result, String remedy, String example, int mostHostsReset, List<Circumstance> onlyIf, List<Excuse> excuses) {
+        String situation,
+        String result,
+        String remedy,
+        String example,
+        int mostHostsReset,
+        List<Circumstance> onlyIf,
+        List<Excuse> excuses) {
     /** Allows these pairs one kind of harm. */
     public record Excuse(Harm harm, NamePattern pairs) {}
 
@@ -57,14 +63,18 @@ public record Limit(
                 fields.get("remedy"),
                 fields.get("example"),
                 hosts.equals("all") ? Integer.MAX_VALUE : Integer.parseInt(hosts),
- Stream.ofNullable(fields.get("only-if")).flatMap(words -> Arrays.stream(words.split(" "))).map(Circumstance::named).toList(),
+                Stream.ofNullable(fields.get("only-if"))
+                        .flatMap(words -> Arrays.stream(words.split(" ")))
+                        .map(Circumstance::named)
+                        .toList(),
                 excuses);
     }
 
     public boolean excuses(Outcome outcome, Harm harm) {
         List<Integer> resets = outcome.resets();
         boolean isWithin = resets.size() <= mostHostsReset && Set.copyOf(resets).size() == resets.size();
-        return (harm != Harm.RESET || isWithin) && outcome.circumstances().get(harm).containsAll(onlyIf)
+        return (harm != Harm.RESET || isWithin)
+                && outcome.circumstances().get(harm).containsAll(onlyIf)
                 && excuses.stream().anyMatch(excuse -> excuse.harm == harm && excuse.pairs.test(outcome.pair()));
     }
 }

@@ -1,8 +1,8 @@
 package dev.liveset.sim.pairs;
 
-import java.util.Set;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * How one pair ended.
@@ -14,4 +14,9 @@ import java.util.Map;
  * @param longestDownNanos the longest time for which a VM was down although a host could have started it
  */
 public record Outcome(
-        Pair pair, Map<Harm, String> harms, Map<Harm, Set<Circumstance>> circumstances, List<Integer> resets, boolean carriedOut, long longestDownNanos) {}
+        Pair pair,
+        Map<Harm, String> harms,
+        Map<Harm, Set<Circumstance>> circumstances,
+        List<Integer> resets,
+        boolean carriedOut,
+        long longestDownNanos) {}

@@ -77,7 +77,8 @@ public final class PairRun {
         if (pool.claims().violation() != null) {
             judge.report(Harm.UNSAFE, pool.claims().violation().toString());
         }
-        return new Outcome(pair, judge.harms(), judge.circumstances(), judge.resets(), isCarriedOut(), judge.longestDownNanos());
+        return new Outcome(
+                pair, judge.harms(), judge.circumstances(), judge.resets(), isCarriedOut(), judge.longestDownNanos());
     }
 
     /** If both halves need the same host in some state, the first has its way. Returns whether all went well. */

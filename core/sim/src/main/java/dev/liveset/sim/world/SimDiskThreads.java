@@ -1,7 +1,7 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.sim.parts.EventQueue;
 import dev.liveset.sim.parts.DiskWrite;
+import dev.liveset.sim.parts.EventQueue;
 import dev.liveset.sim.parts.SimVdi;
 import dev.liveset.sim.parts.StorageLink;
 import java.util.ArrayList;

@@ -75,7 +75,8 @@ class StorageOutageTest {
         "3, MAJORITY, hang-all-storage for 30; hang-handle h1 for 35; hang-handle h2 for 35, lose-host h3",
         "3, MAJORITY, hang-all-storage for 30; hang-handle h1 for 35; hang-handle h2 for 600, lose-host h3",
     })
-    void shouldLoseOnlyTheHostThatDoesNotReturnToTheDisk(int hosts, PoolConfig.Policy policy, String outage, String loss) {
+    void shouldLoseOnlyTheHostThatDoesNotReturnToTheDisk(
+            int hosts, PoolConfig.Policy policy, String outage, String loss) {
         try (TestPool pool = pool(hosts, policy)) {
             UUID vm = pool.startVm("web", "h" + hosts);
 
@@ -93,7 +94,9 @@ class StorageOutageTest {
 
             pass(pool.play("lose-host h3", "hang-all-storage for 100"), 40);
 
-            assertTrue(problem(pool, Problem.Code.OUTAGE_NOT_TOLERATED).orElseThrow().contains("at once"));
+            assertTrue(problem(pool, Problem.Code.OUTAGE_NOT_TOLERATED)
+                    .orElseThrow()
+                    .contains("at once"));
         }
     }
 
@@ -102,7 +105,9 @@ class StorageOutageTest {
         try (TestPool pool = pool(4, PoolConfig.Policy.XENSERVER)) {
             pass(pool.play("lose-host h3", "lose-host h4"), 80);
 
-            assertTrue(problem(pool, Problem.Code.OUTAGE_NOT_TOLERATED).orElseThrow().contains("h3, h4 are down"));
+            assertTrue(problem(pool, Problem.Code.OUTAGE_NOT_TOLERATED)
+                    .orElseThrow()
+                    .contains("h3, h4 are down"));
         }
     }
 
