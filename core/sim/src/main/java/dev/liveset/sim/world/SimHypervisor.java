@@ -1,5 +1,6 @@
 package dev.liveset.sim.world;
 
+import java.util.Locale;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmMove;
@@ -38,6 +39,19 @@ public final class SimHypervisor implements AsyncHypervisor {
      */
     private static final long NOTICED_NANOS = 8_000_000_000L;
 
+    /** The kinds of calls that can fail on their own. */
+    public enum CallKind {
+        START,
+        STOP,
+        MIGRATE,
+        LIST;
+
+        /** What the hypervisor says while this kind of call keeps throwing. */
+        public String error() {
+            return "simulated refusal to " + name().toLowerCase(Locale.ROOT);
+        }
+    }
+
     private final EventQueue queue;
     private final SimRandom random;
     private final Conditions settings;
@@ -66,6 +80,7 @@ public final class SimHypervisor implements AsyncHypervisor {
     private int hangs;
     private int slow;
     private int failures;
+    private final int[] throwing = new int[CallKind.values().length];
     private int lostAnswers;
     /** How long a live migration copies memory over the network. At 0 it needs no network. */
     private long copyNanos;
@@ -127,6 +142,15 @@ public final class SimHypervisor implements AsyncHypervisor {
      */
     public void loseAnswers(int change) {
         lostAnswers = Math.max(0, lostAnswers + change);
+    }
+
+    /** Starts or ends a fault in which one kind of call keeps throwing, and has no effect. */
+    public void fail(CallKind kind, int change) {
+        throwing[kind.ordinal()] = Math.max(0, throwing[kind.ordinal()] + change);
+    }
+
+    public boolean keepsThrowing(CallKind kind) {
+        return throwing[kind.ordinal()] > 0;
     }
 
     /** Ends all running VMs and pending calls, because the machine has died. */
@@ -321,11 +345,12 @@ public final class SimHypervisor implements AsyncHypervisor {
     @Override
     public void look(BiConsumer<Collection<VmSight>, Throwable> end) {
         BooleanSupplier asker = host.currentAgent();
-        boolean fails = hangs > 0 || failures > 0 || random.chance(settings.callFailure());
+        String error = keepsThrowing(CallKind.LIST) ? CallKind.LIST.error() : "simulated failure";
+ boolean fails = keepsThrowing(CallKind.LIST) || hangs > 0 || failures > 0 || random.chance(settings.callFailure());
         long took = random.between(1_000_000, settings.callLatency().toNanos() / 4);
         queue.after(took, () -> {
             if (asker.getAsBoolean()) {
-                end.accept(fails ? null : sights(), fails ? new IllegalStateException("simulated failure") : null);
+                end.accept(fails ? null : sights(), fails ? new IllegalStateException(error) : null);
             }
         });
     }
@@ -385,7 +410,10 @@ public final class SimHypervisor implements AsyncHypervisor {
                                     ? new IOException("simulated loss of the connection")
                                     : new IllegalStateException("simulated loss of the connection")));
             call.schedule(LATE_START_NANOS, () -> calls.remove(call));
-        } else if (refusal != null) {
+        } else if (keepsThrowing(call.kind())) {
+call.effectPending = false;
+call.schedule(latency, () -> call.finish(new IllegalStateException(call.kind().error())));
+} else if (refusal != null) {
             call.effectPending = false;
             call.schedule(latency, () -> call.finish(refusal));
         } else if (failures > 0 || random.chance(settings.callFailure())) {
@@ -438,7 +466,9 @@ public final class SimHypervisor implements AsyncHypervisor {
             this.end = end;
         }
 
-        Call after(Work first) {
+        CallKind kind() { return start ? CallKind.START : to == null ? CallKind.STOP : CallKind.MIGRATE; }
+
+Call after(Work first) {
             work = first;
             return this;
         }
