@@ -87,7 +87,7 @@ public class CycleBenchmark {
             }
         }
         disk = deadline
-                ? new DeadlineVdi(new ParkingThread("disk"), new Turns(), pool.longestWatchdogNanos())
+                ? new DeadlineVdi(() -> new ParkingThread("disk"), new Turns(), pool.longestWatchdogNanos())
                 : new Turns();
         store = new StatefileStore(new PoolCodec(pool, 1, keys), 5, disk);
         store.keepCopy();

@@ -1,5 +1,7 @@
 package dev.liveset.runtime;
 
+import dev.liveset.runtime.disk.RegionLanes;
+import java.util.function.Consumer;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.agent.AgentConfig;
@@ -229,6 +231,12 @@ final class MeasuredHost implements Machine {
     }
 
     @Override
+public Consumer<RegionLanes.Access> lanes(String name) { return access -> pool.at(nanoTime(), () -> {
+long ioBefore = ioNanos();
+long cpuNanos = measure(access::carryOut);
+pool.at(pool.nowNanos() + cpuNanos + ioNanos() - ioBefore, access::end); }); }
+
+@Override
     public void start(String name, StatefileWork work) {
         statefile = work;
     }

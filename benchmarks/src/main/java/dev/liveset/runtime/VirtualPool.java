@@ -118,6 +118,9 @@ final class VirtualPool {
         }
 
         @Override
+public boolean allowsConcurrentCalls() { return true; }
+
+@Override
         public void close() {}
     }
 }

@@ -44,7 +44,7 @@ class DeadlineVdiTest {
                 closed.complete(null);
             }
         };
-        DeadlineVdi disk = new DeadlineVdi(new ParkingThread("disk"), hanging, 20_000_000);
+        DeadlineVdi disk = new DeadlineVdi(() -> new ParkingThread("disk"), hanging, 20_000_000);
         ByteBuffer page = ByteBuffer.allocate(4096);
 
         assertThrows(IOException.class, () -> disk.read(0, page));
@@ -61,7 +61,7 @@ class DeadlineVdiTest {
     void shouldOpenTheDiskAgainUntilThatWorks() throws IOException {
         AtomicInteger opens = new AtomicInteger();
         try (DeadlineVdi disk = new DeadlineVdi(
-                new ParkingThread("disk"),
+                () -> new ParkingThread("disk"),
                 () -> {
                     if (opens.incrementAndGet() == 1) {
                         throw new LivesetException(LivesetException.Code.CANNOT_ACCESS_STATEFILE, "It is not there.");

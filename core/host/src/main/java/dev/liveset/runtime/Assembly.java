@@ -1,5 +1,6 @@
 package dev.liveset.runtime;
 
+import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
@@ -194,6 +195,7 @@ final class Assembly {
                 startOrResume.goesOn(),
                 machine.threads("liveset-regions-" + name, 1, SavedRegions.FILES));
         statefile.keepRegionsIn(kept);
+statefile.runRegionsIn(new RegionLanes(self, disks.gate(), machine.lanes("liveset-lane-" + name)));
         trial = new DiskTrial(spec.ports(), disks, store, this::status);
         if (startOrResume.goesOn()) {
             trial.resume(startOrResume.former().hadStatefile(self));

@@ -201,6 +201,9 @@ public final class FileStatefileVdi implements StatefileVdi, FormatGuard {
     }
 
     @Override
+public boolean allowsConcurrentCalls() { return true; }
+
+@Override
     public void close() throws IOException {
         try (file) {
             if (direct != null) {

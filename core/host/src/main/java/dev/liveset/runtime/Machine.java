@@ -1,5 +1,7 @@
 package dev.liveset.runtime;
 
+import java.util.function.Consumer;
+import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Hypervisor;
@@ -100,6 +102,9 @@ interface Machine extends DiskMachine {
 
     /** Starts the statefile I/O, which runs until {@code work} is closed. */
     void start(String name, StatefileWork work);
+
+/** Returns what runs accesses to regions beside that work. */
+Consumer<RegionLanes.Access> lanes(String name);
 
     /** Adapts the embedder's hypervisor. */
     HypervisorPort hypervisor(Hypervisor given);

@@ -1,5 +1,7 @@
 package dev.liveset.runtime;
 
+import java.util.function.Consumer;
+import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
@@ -135,6 +137,9 @@ final class RealMachine implements Machine {
     }
 
     @Override
+public Consumer<RegionLanes.Access> lanes(String name) { return own(DaemonThreads.growing(name, this::onFailure))::execute; }
+
+@Override
     public void start(String name, StatefileWork work) {
         DaemonThreads.startOnce(name, work, this::onFailure);
     }

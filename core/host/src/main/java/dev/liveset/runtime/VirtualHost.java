@@ -1,5 +1,8 @@
 package dev.liveset.runtime;
 
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
@@ -125,7 +128,7 @@ public final class VirtualHost {
          */
         boolean takes(Effect effect);
 
-        /** Called when the host needs to access the statefile. Only one access is in progress at a time. */
+        /** Called when the host needs to access the statefile. Accesses overlap only if the disk allows that. */
         void access(StatefileAccess access);
 
         /**
@@ -169,7 +172,8 @@ public final class VirtualHost {
     private final World world;
     private final HostParts parts;
     private final Access access = new Access();
-    private StatefileWork statefile;
+    private final ArrayDeque<StatefileAccess> besideCycles = new ArrayDeque<>();
+private StatefileWork statefile;
 
     /**
      * Creates a virtual host.
@@ -232,7 +236,17 @@ public final class VirtualHost {
         return parts.requests().change(next, patienceNanos);
     }
 
-    private final class Access implements StatefileAccess {
+    private record LaneAccess(RegionLanes.Access lane) implements StatefileAccess {
+@Override
+public Effect effect() { return lane.effect(); }
+
+@Override
+public void carryOut() { lane.carryOut(); }
+
+@Override
+public void end() { lane.end(); } }
+
+private final class Access implements StatefileAccess {
         private boolean underWay;
         /** Whether a statefile request may be queued. */
         private boolean due;
@@ -244,7 +258,7 @@ public final class VirtualHost {
                 if (underWay) {
                     world.access(this);
                 }
-            }
+            } while (!besideCycles.isEmpty()) { world.access(besideCycles.remove()); }
         }
 
         @Override
@@ -320,6 +334,9 @@ public final class VirtualHost {
         }
 
         @Override
+public Consumer<RegionLanes.Access> lanes(String name) { return lane -> besideCycles.add(new LaneAccess(lane)); }
+
+@Override
         public void start(String name, StatefileWork work) {
             statefile = work;
             access.due = true;

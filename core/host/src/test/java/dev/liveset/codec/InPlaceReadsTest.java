@@ -48,7 +48,7 @@ class InPlaceReadsTest {
         CompletableFuture<Void> returns = new CompletableFuture<>();
         StatefileVdi working = disk(CompletableFuture.completedFuture(null));
         StatefileSnapshot snapshot = new StatefileSnapshot();
-        try (DeadlineVdi hanging = new DeadlineVdi(new ParkingThread("disk"), disk(returns), 1_000_000);
+        try (DeadlineVdi hanging = new DeadlineVdi(() -> new ParkingThread("disk"), disk(returns), 1_000_000);
                 StatefileStore store =
                         new StatefileStore(new PoolCodec(TestPool.strict(), 0, PoolKeys.none()), 1, working)) {
             store.readInPlace(snapshot, 0);

@@ -60,8 +60,10 @@ final class StatefileWatch {
 
     private final class Watched implements StatefileVdi {
         private final StatefileVdi disk;
-        private volatile boolean busy;
-        private volatile long beganNanos;
+        private volatile int calls;
+
+/** When the disk became busy, or a call last returned. */
+private volatile long beganNanos;
         private volatile long writesBefore;
         private volatile boolean lastFailed;
         private volatile long failedNanos;
@@ -74,10 +76,10 @@ final class StatefileWatch {
 
         /** Empty while the disk works. */
         String failure(long now, long hangsNanos) {
-            if (busy && written.get() != writesBefore) {
+            if (calls > 0 && written.get() != writesBefore) {
                 return ""; // The host has given this handle up, and uses another one.
             }
-            if (busy && now - beganNanos > hangsNanos && !lastFailed) {
+            if (calls > 0 && now - beganNanos > hangsNanos && !lastFailed) {
                 return "it does not answer";
             }
             return lastFailed || now - failedNanos < RECENT_NANOS ? reason : "";
@@ -99,9 +101,7 @@ final class StatefileWatch {
         }
 
         private void transfer(boolean writes, long offset, ByteBuffer buffer) throws IOException {
-            beganNanos = clock.getAsLong();
-            writesBefore = written.get();
-            busy = true;
+            count(1);
             try {
                 if (writes) {
                     disk.write(offset, buffer);
@@ -116,9 +116,9 @@ final class StatefileWatch {
                 lastFailed = true;
                 throw e;
             } finally {
-                busy = false;
-            }
-        }
+                count(-1); } }
+
+private synchronized void count(int change) { if (calls == 0 || change < 0) { beganNanos = clock.getAsLong(); writesBefore = written.get(); } calls += change; }
 
         @Override
         public String warning() {
@@ -128,6 +128,9 @@ final class StatefileWatch {
         }
 
         @Override
+public boolean allowsConcurrentCalls() { return disk.allowsConcurrentCalls(); }
+
+@Override
         public void close() throws IOException {
             open.remove(this);
             disk.close();

@@ -21,7 +21,7 @@ import dev.liveset.statefile.HostSection;
 
 /**
  * An action that a step of {@link HostAgent} asks the runtime to perform. Effects must be performed in order. Statefile
- * effects are queued for the statefile thread, one at a time, and all others are performed immediately. The agent
+ * effects run on other threads, as {@code StatefileLoop} orders them, and all others are performed immediately. The agent
  * reuses the effects that occur with every heartbeat, so perform or encode them before the next step.
  *
  * @hidden

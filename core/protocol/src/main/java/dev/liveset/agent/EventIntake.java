@@ -94,7 +94,7 @@ final class EventIntake implements Event.Taker {
     public void take(Event.StatefileRead read) {
         StatefileSnapshot snapshot = read.snapshot();
         parts.changes.onRead(snapshot);
-        statefile.onRead(true);
+        statefile.onRead(snapshot);
         startup.onRead(true);
         Code fatal = StatefileIntake.fatal(snapshot);
         if (fatal != null && parts.arming.armed() && quorum.online()) {
@@ -174,7 +174,9 @@ final class EventIntake implements Event.Taker {
         }
     }
 
-    private void onRequestDone() {
+    private void onRegionDone(int host, RegionKind kind) { if (!statefile.onDoneBesideCycles(host, kind)) { onRequestDone(); } }
+
+private void onRequestDone() {
         statefile.onRequestDone();
         if (statefile.slowIoNanos() > 0) {
             parts.outages.onCycleDeferred(nowNanos);
@@ -188,8 +190,7 @@ final class EventIntake implements Event.Taker {
     }
 
     @Override
-    public void take(Event.RegionRead read) {
-        onRequestDone();
+    public void take(Event.RegionRead read) { onRegionDone(read.host(), read.kind());
         if (read.kind() == RegionKind.MANIFEST) {
             if (!parts.fates.onManifest(nowNanos, read)) {
                 recovery.onManifest(read.host(), read.beganNanos(), read.status(), read.manifest());
@@ -200,8 +201,7 @@ final class EventIntake implements Event.Taker {
     }
 
     @Override
-    public void take(Event.RegionWritten written) {
-        onRequestDone();
+    public void take(Event.RegionWritten written) { onRegionDone(parts.config.self(), written.kind());
         if (written.kind() == RegionKind.MANIFEST) {
             if (!parts.proof.manifest.onWritten(written.ok())) {
                 parts.invariants.onManifestWritten(written.sequence(), written.ok());

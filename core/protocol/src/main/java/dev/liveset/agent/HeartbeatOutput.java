@@ -89,5 +89,6 @@ final class HeartbeatOutput {
             changes.beforeRead();
         }
         statefile.advance(effects);
+statefile.advanceBesideCycles(nowNanos, effects);
     }
 }

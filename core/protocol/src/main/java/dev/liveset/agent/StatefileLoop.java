@@ -1,5 +1,7 @@
 package dev.liveset.agent;
 
+import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.recovery.RegionKind;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.quorum.roles.QuorumView;
@@ -12,10 +14,10 @@ import java.util.List;
  * all sections, so the read confirms the write. Nothing is written while reads fail. The first successful read is
  * followed by a write and another read.
  *
- * <p>Requests for regions and for the global section run between cycles, at least one between each pair. On a disk that
- * exceeds the I/O bound, the cycles would take most of its time, so requests may put the next cycle off until T2/2 after
- * the last, and after two late cycles they skip a turn. Only one request is in progress at a time, so a request that hangs stops the loop, and the watchdog is no
- * longer fed.
+ * <p>{@link StatefileRequests} that cannot run beside the cycles run between them, at least one between each pair. On a
+ * disk that exceeds the I/O bound, the cycles would take most of its time, so such requests may put the next cycle off
+ * until T2/2 after the last, and after two late cycles they skip a turn. Any request that hangs stops the cycles, and
+ * the statefile no longer feeds the watchdog.
  */
 final class StatefileLoop {
     private enum Stage {
@@ -35,8 +37,11 @@ final class StatefileLoop {
     /** If cycles in hurry mode are this close together, an extra one is not worth its I/O. */
     private static final long SOON_NANOS = 200_000_000L;
 
-    /** A region is read, and then both of its slots are written. */
-    private static final int IOS_OF_A_WRITE = 3;
+    /** The start of each slot, and the rest of the newer one. */
+private static final int IOS_OF_A_LARGE_READ = 3;
+
+/** A write reads the region, and then writes each slot. */
+private static final int SLOTS = 2;
 
     private static final int MOST_LATE_CYCLES = 2;
 
@@ -51,7 +56,7 @@ final class StatefileLoop {
     private final long acceleratedNanos;
     private final boolean addsCycles;
     private final long seed;
-    private final Deque<Effect> requests = new ArrayDeque<>();
+    private final StatefileRequests requests;
     private final Effect.WriteSection write = new Effect.WriteSection();
     private boolean writing;
     private Stage stage = Stage.IDLE;
@@ -67,6 +72,10 @@ final class StatefileLoop {
     private long usualNanos;
     private long rushUntilNanos = Long.MIN_VALUE;
     private long reads;
+private int iosOfARead = 1;
+
+/** When the I/O of the stage {@code BUSY} was issued. */
+private long busyNanos;
     /** How long the last section write took, if that was beyond the I/O bound; otherwise 0. */
     private long slowIoNanos;
     /** How many cycles in a row have come late after a request. */
@@ -81,7 +90,8 @@ final class StatefileLoop {
                 pool.mode() == PoolConfig.Mode.STRICT ? pool.paceNanos(Timings::statefileTimeoutNanos) / 2 : 0;
         acceleratedNanos = accelerated(pool);
         addsCycles = acceleratedNanos > SOON_NANOS && pool.mode() == PoolConfig.Mode.STRICT;
-        this.seed = incarnation * 0x9E3779B97F4A7C15L + self;
+        requests = new StatefileRequests(self);
+this.seed = incarnation * 0x9E3779B97F4A7C15L + self;
         this.cycleNanos = Long.MIN_VALUE / 4;
     }
 
@@ -105,8 +115,8 @@ final class StatefileLoop {
     }
 
     /**
-     * Queues a request to run between two cycles. Callers keep the queue short: at most one request for each region,
-     * and one for the global section.
+     * Queues a request. Callers keep the queue short: at most two requests for each region, and one for the global
+     * section.
      */
     void request(Effect effect) {
         requests.add(effect);
@@ -117,8 +127,15 @@ final class StatefileLoop {
         return reads;
     }
 
-    void onRead(boolean ok) {
+    void onRead(StatefileSnapshot snapshot) {
+onRead(true);
+requests.allowReaders(snapshot.regionReaders);
+iosOfARead = snapshot.hasLargeRegions ? IOS_OF_A_LARGE_READ : 1;
+}
+
+void onRead(boolean ok) {
         reads++;
+requests.allowReaders(0);
         failed = !ok;
         readable = ok;
         stage = ok && writing && !wroteInCycle ? Stage.WRITE_DUE : Stage.IDLE;
@@ -150,7 +167,10 @@ final class StatefileLoop {
         return slowIoNanos > 0 && nowNanos - IOS_OF_A_FAILOVER * slowIoNanos < rushUntilNanos;
     }
 
-    void onRequestDone() {
+    /** Takes the end of a region's access. Returns false if that ran between two cycles. */
+boolean onDoneBesideCycles(int host, RegionKind kind) { return requests.onRegionDone(host, kind); }
+
+void onRequestDone() {
         stage = Stage.IDLE;
     }
 
@@ -174,8 +194,10 @@ final class StatefileLoop {
     }
 
     void beginWhenDue(long nowNanos, boolean accelerate) {
-        boolean idle = stage == Stage.IDLE && (requests.isEmpty() || yieldsToCycle(nowNanos, accelerate));
-        boolean rushes = nowNanos < rushUntilNanos && requests.isEmpty();
+        busyNanos = stage == Stage.BUSY ? busyNanos : nowNanos;
+boolean hangs = requests.longestNanos(nowNanos) > longestGapNanos + (iosOfARead + SLOTS) * slowIoNanos;
+boolean idle = stage == Stage.IDLE && !hangs && (requests.peek() == null || yieldsToCycle(nowNanos, accelerate));
+        boolean rushes = nowNanos < rushUntilNanos && requests.peek() == null;
         if (idle && (isAwaited || nowNanos - cycleNanos >= (rushes ? intervalNanos / RUSH : interval(accelerate)))) {
             isAwaited = false;
             boolean isLate =
@@ -192,17 +214,18 @@ final class StatefileLoop {
 
     /**
      * A host whose requests made all its cycles late would use up its grace period, although its disk is no slower than
-     * its peers'. One that is slow alone should use it up.
+     * its peers'. One that is slow alone should use it up, but large regions make a host late on a disk that its peers
+     * find quick.
      */
     private boolean yieldsToCycle(long nowNanos, boolean accelerate) {
         return served
                 ? accelerate || !fitsRequest(nowNanos)
-                : lateCycles >= MOST_LATE_CYCLES && nowNanos < sharedUntilNanos;
+                : lateCycles >= MOST_LATE_CYCLES && (nowNanos < sharedUntilNanos || iosOfARead > 1);
     }
 
     /** Whether the next request may put off a cycle that is due. */
     private boolean fitsRequest(long nowNanos) {
-        int ios = requests.element() instanceof Effect.ReadRegion ? 1 : IOS_OF_A_WRITE;
+        int ios = iosOfARead + (requests.peek() instanceof Effect.ReadRegion ? 0 : SLOTS);
         return slowIoNanos > 0 && !failed && !isAwaited && nowNanos + ios * slowIoNanos - cycleNanos < longestGapNanos;
     }
 
@@ -211,15 +234,19 @@ final class StatefileLoop {
         return stage == Stage.READ_DUE;
     }
 
-    /** Issues the next request if one is due and none is in progress. */
+    /** Issues nothing to a disk that may hang, because it is opened again only when all calls have ended. */
+void advanceBesideCycles(long nowNanos, List<Output> effects) {
+if (nowNanos - busyNanos <= intervalNanos + 2 * slowIoNanos) { requests.issueBesideCycles(nowNanos, effects); } }
+
+/** Issues the next request if one is due and none is in progress. */
     void advance(List<Output> effects) {
         if (stage == Stage.READ_DUE) {
             stage = Stage.BUSY;
             effects.add(Effect.ReadStatefile.INSTANCE);
-        } else if (stage == Stage.IDLE && !requests.isEmpty()) {
+        } else if (stage == Stage.IDLE && requests.peek() != null) {
             stage = Stage.BUSY;
             served = true;
-            effects.add(requests.remove());
+            effects.add(requests.take());
         }
     }
 

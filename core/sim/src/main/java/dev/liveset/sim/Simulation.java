@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import dev.liveset.sim.faults.PoolSizes;
 import dev.liveset.PoolConfig;
 import dev.liveset.sim.faults.AgentRestarts;
 import dev.liveset.sim.faults.GuestFaults;
@@ -43,8 +44,10 @@ public final class Simulation {
         GUEST_FAULTS("withGuestFaults", GuestFaults::join),
         SICK_PARTS("withSickParts", SickParts::join),
         REMOUNTS("withRemounts", Remounts::join),
-        // Last, because it drops the commands that need a pool table.
-        OUTSIDE_SCHEDULER("withOutsideScheduler", OutsideScheduling::join);
+        // After the faults, because it drops the commands that need a pool table.
+        OUTSIDE_SCHEDULER("withOutsideScheduler", OutsideScheduling::join),
+FULL_HOSTS("withFullHosts", PoolSizes::withFullHosts),
+SERIAL_DISKS("withSerialDisks", PoolSizes::withSerialDisks);
 
         private final String method;
 
@@ -173,7 +176,16 @@ public final class Simulation {
         return with(Extra.OUTSIDE_SCHEDULER);
     }
 
-    private Simulation with(Extra extra) {
+    /**
+     * Returns a copy with up to 150 VMs on each host, and room for up to 10,000. Migrations share a link, and one kind of
+     * hypervisor call keeps throwing for a while.
+     */
+public Simulation withFullHosts() { return with(Extra.FULL_HOSTS); }
+
+/** Returns a copy whose random schedules have disks that take one call at a time, as etcd does. */
+public Simulation withSerialDisks() { return with(Extra.SERIAL_DISKS); }
+
+private Simulation with(Extra extra) {
         Set<Extra> more = EnumSet.of(extra);
         more.addAll(extras);
         return new Simulation(pool, settings, bug, mixed, more);

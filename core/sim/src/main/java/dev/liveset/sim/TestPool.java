@@ -57,7 +57,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class TestPool implements AutoCloseable {
     static final long HOST_MEMORY_MIB = 65_536;
-    private static final long VM_MEMORY_MIB = 1_024;
+    static final int USUAL_ROOM = 1_000;
+private static final long VM_MEMORY_MIB = 1_024;
     private static final Duration USUAL_LIMIT = Duration.ofMinutes(5);
 
     private final TestRun run;
@@ -72,6 +73,7 @@ public final class TestPool implements AutoCloseable {
     private Consumer<TestHost> evacuation = host -> {};
     private boolean started;
     private int vms;
+private int fillers;
 
     private TestPool(TestRun run) {
         this.run = run;
@@ -102,7 +104,7 @@ public final class TestPool implements AutoCloseable {
      * @param config a configuration from {@link SimPools}, which names the hosts as timelines do
      */
     public static TestPool of(PoolConfig config, SimSettings settings) {
-        TestPool pool = of(config, settings, 1);
+        TestPool pool = of(config, settings, 1).roomFor(USUAL_ROOM);
         pool.applications.forEach(ApplicationHost::keepJournal);
         return pool;
     }
@@ -158,7 +160,7 @@ public final class TestPool implements AutoCloseable {
     public static void randomSchedule(int hosts, long seed, Consumer<TestPool> setUp) {
         Schedule schedule = Schedule.random(config(hosts), SimSettings.rough(), seed);
         try (TestPool pool = new TestPool(new TestRun(schedule))) {
-            setUp.accept(pool);
+            setUp.accept(pool.roomFor(USUAL_ROOM));
             pool.start();
             pool.run.playRandom(RandomFaults.of(schedule, pool.vmsForCommands()));
             if (!pool.managesVms()) {
@@ -203,14 +205,40 @@ public final class TestPool implements AutoCloseable {
      * @throws IllegalStateException if the pool has started
      */
     public TestPool eachHost(BiConsumer<TestHost, Member.Builder> configure) {
-        if (started) {
-            throw new IllegalStateException("the pool has started; call eachHost first");
-        }
+        requireNotStarted("eachHost");
         setUp = Objects.requireNonNull(configure, "configure");
         return this;
     }
 
-    /**
+    private void requireNotStarted(String method) { if (started) { throw new IllegalStateException("the pool has started; call " + method + " first"); } }
+
+/**
+     * Formats the statefile for this many VMs instead of 1,000. Each host then needs about 2 KiB of the JVM's memory for
+     * each of them.
+     *
+     * @throws IllegalStateException if the pool has started
+     */
+public TestPool roomFor(int count) { requireNotStarted("roomFor"); run.pool().formatFor(count); return this; }
+
+/**
+     * Gives the pool this many protected VMs of 256 MiB, and the room for them. This is much quicker than
+     * {@link #startVm}. The pool spreads them over the hosts, and {@link #start} waits until they run.
+     *
+     * @throws IllegalStateException if the pool has started
+     */
+public TestPool fill(int count) {
+requireNotStarted("fill");
+if (count < 0) { throw new IllegalArgumentException("a pool cannot have " + count + " VMs"); }
+run.pool().fill(count); fillers = count; return this; }
+
+/**
+     * Makes each host's disk take one call at a time, like a {@code StatefileVdi} that does not allow concurrent calls.
+     *
+     * @throws IllegalStateException if the pool has started
+     */
+public TestPool serialDisks() { requireNotStarted("serialDisks"); run.pool().hosts().forEach(host -> host.storage().beSerial()); return this; }
+
+/**
      * Sets how your own scheduler moves its VMs off a host. It is called before {@code reboot} and {@code switch-off},
      * also in the {@linkplain #pairs matrix}, because a host that still has VMs refuses to leave.
      */
@@ -233,6 +261,12 @@ public final class TestPool implements AutoCloseable {
     }
 
     /**
+     * Also checks that a VM starts within the pool's stated failover time after each {@code power-off} that a healthy pool
+     * meets alone. Give no command meanwhile that would keep the VMs down.
+     */
+public TestPool checkFailoverTimes() { run.checkFailoverTimes(); return this; }
+
+/**
      * Boots all hosts and runs until they have a master and know each other to be alive. If Liveset manages the VMs, this also turns HA on. Every method
      * that needs a running pool does this first.
      */
@@ -246,11 +280,14 @@ public final class TestPool implements AutoCloseable {
             }
             run.awaitRest(this::problem);
             run.until(this::knowsAllAlive, USUAL_LIMIT, "not every host is known to be alive");
+run.until(() -> runningCount() >= fillers, USUAL_LIMIT, "not all VMs of fill() are running");
         }
         return this;
     }
 
-    private boolean knowsAllAlive() {
+    int runningCount() { return run.pool().hosts().stream().mapToInt(host -> host.hypervisor().running().size()).sum(); }
+
+private boolean knowsAllAlive() {
         return hosts.stream()
                 .allMatch(host -> host.isRunning()
                         && hosts.stream()

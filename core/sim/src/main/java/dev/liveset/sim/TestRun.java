@@ -1,5 +1,7 @@
 package dev.liveset.sim;
 
+import dev.liveset.sim.world.Checker;
+import java.util.stream.Stream;
 import dev.liveset.PoolConfig;
 import dev.liveset.sim.checkers.Checkers;
 import dev.liveset.sim.checkers.Convergence;
@@ -38,6 +40,7 @@ final class TestRun {
         pool = new SimPool(config, settings, seed, true);
         checkers = Checkers.watch(pool);
         actions = new ActionRunner(pool, checkers, Long.MAX_VALUE);
+drop(checkers.failoverInTime()); // It does not see an application's commands and modules.
     }
 
     TestRun(Schedule random) {
@@ -50,11 +53,11 @@ final class TestRun {
         return pool;
     }
 
-    void allowExtraResets() {
-        pool.showTo(pool.checkers().stream()
-                .filter(checker -> !checker.equals(checkers.needlessReset()))
-                .toList());
-    }
+    void allowExtraResets() { drop(checkers.needlessReset()); }
+
+private void drop(Checker unwanted) { pool.showTo(pool.checkers().stream().filter(checker -> !checker.equals(unwanted)).toList()); }
+
+void checkFailoverTimes() { pool.showTo(Stream.concat(pool.checkers().stream(), Stream.of(checkers.failoverInTime())).toList()); }
 
     /** Runs until all hosts are online and have a master. The hint is added to the message if they never do. */
     void awaitRest(Supplier<String> hint) {

@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
  * The shared disk or file that holds the statefile (VDI stands for virtual disk image). Reads and writes must bypass
  * every cache between the host and the shared storage.
  *
- * <p>A call may block forever if the disk hangs. Liveset makes one call at a time from a dedicated thread, and never
- * interrupts that thread. Check an implementation with {@code StatefileVdiContract}.
+ * <p>A call may block forever if the disk hangs. Liveset makes one call at a time from a dedicated thread, unless
+ * {@link #allowsConcurrentCalls} is true, and never interrupts a call. Check an implementation with {@code StatefileVdiContract}.
  */
 @NullMarked
 public interface StatefileVdi extends AutoCloseable {
@@ -42,6 +42,15 @@ public interface StatefileVdi extends AutoCloseable {
      */
     default String warning() {
         return "";
+    }
+
+    /**
+     * Returns whether several threads may call this object at once. A new master then reads up to 16 hosts' records
+     * together, and heartbeats do not wait for them. Otherwise a master's failover takes longer with each host. A read
+     * that overlaps a write may return any mix of old and new sectors. A wrapper should return its disk's answer.
+     */
+    default boolean allowsConcurrentCalls() {
+        return false;
     }
 
     @Override

@@ -20,11 +20,11 @@ import org.jspecify.annotations.NullMarked;
  * the page cache and a write is durable when it returns. All I/O fails while the path points to a different disk from
  * the one that was opened.
  *
- * <p>Offsets and lengths must be multiples of 4096. A read fills a page-aligned direct buffer in place; all other
- * data is copied through an internal buffer.
+ * <p>Offsets and lengths must be multiples of 4096. A page-aligned direct buffer is read and written in place; all
+ * other data is copied through an internal buffer, one call at a time.
  *
- * <p>Only one thread may do I/O at a time. Another thread may call {@link #close()} while an
- * I/O hangs; the device and the internal buffer are then released when the hung I/O returns.
+ * <p>Several threads may do I/O at once. A thread may call {@link #close()} while an I/O hangs; the device and the
+ * internal buffer are then released when the last I/O returns.
  */
 @NullMarked
 public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
@@ -37,10 +37,8 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
     private static final String READ_ONLY =
             "is read-only, and every host must write to it; attach it for writing, or use another disk";
 
-    private static final int IDLE = 0;
-    private static final int BUSY = 1;
-    private static final int CLOSING = 2;
-    private static final int CLOSED = 3;
+    /** The bit of {@link #state} that is set by {@link #close}. The other bits count the calls in progress. */
+private static final int CLOSED = Integer.MIN_VALUE;
 
     private final Path name;
     private final SameDevice same;
@@ -51,8 +49,8 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
     private final Transfer reading;
     private final Transfer writing;
     private final Runnable release;
-    private final AtomicInteger state = new AtomicInteger(IDLE);
-    private long sizeBytes;
+    private final AtomicInteger state = new AtomicInteger();
+    private volatile long sizeBytes;
 
     BlockDeviceVdi(
             Path name,
@@ -174,22 +172,21 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
     /** Returns the present size, because the disk may have been enlarged for more hosts. */
     @Override
     public long sizeBytes() {
-        sizeBytes = Math.max(sizeBytes, same.sizeBytes());
-        return sizeBytes;
+        long now = Math.max(sizeBytes, same.sizeBytes()); sizeBytes = now; return now;
     }
 
     @Override
     public void read(long offset, ByteBuffer into) throws IOException {
         begin(offset, into);
         try {
-            if (into.isDirect() && !into.isReadOnly() && into.alignmentOffset(into.position(), ALIGNMENT_BYTES) == 0) {
+            if (isAligned(into)) {
                 reading.moveAll(addresses.of(into), into.remaining(), offset, readText);
                 into.position(into.limit());
             }
             for (long at = offset; into.hasRemaining(); ) {
                 int length = Math.min(into.remaining(), BOUNCE_BYTES);
-                reading.moveAll(memory.address(0, length), length, at, readText);
-                into.put(into.position(), memory.buffer(), 0, length).position(into.position() + length);
+                synchronized (memory) { reading.moveAll(memory.address(0, length), length, at, readText);
+                into.put(into.position(), memory.buffer(), 0, length).position(into.position() + length); }
                 at += length;
             }
         } finally {
@@ -201,10 +198,11 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
     public void write(long offset, ByteBuffer from) throws IOException {
         begin(offset, from);
         try {
-            for (long at = offset; from.hasRemaining(); ) {
+            if (isAligned(from)) { writing.moveAll(addresses.of(from), from.remaining(), offset, writeText); from.position(from.limit()); }
+for (long at = offset; from.hasRemaining(); ) {
                 int length = Math.min(from.remaining(), BOUNCE_BYTES);
-                memory.buffer().put(0, from, from.position(), length);
-                writing.moveAll(memory.address(0, length), length, at, writeText);
+                synchronized (memory) { memory.buffer().put(0, from, from.position(), length);
+                writing.moveAll(memory.address(0, length), length, at, writeText); }
                 from.position(from.position() + length);
                 at += length;
             }
@@ -213,16 +211,14 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
         }
     }
 
-    private void begin(long offset, ByteBuffer buffer) throws IOException {
+    private static boolean isAligned(ByteBuffer buffer) { return buffer.isDirect() && !buffer.isReadOnly() && buffer.alignmentOffset(buffer.position(), ALIGNMENT_BYTES) == 0; }
+
+private void begin(long offset, ByteBuffer buffer) throws IOException {
         if (offset < 0 || ((offset | buffer.remaining()) & (ALIGNMENT_BYTES - 1)) != 0) {
             throw new IllegalArgumentException("offset " + offset + " and length " + buffer.remaining()
                     + " must be multiples of " + ALIGNMENT_BYTES);
         }
-        if (!state.compareAndSet(IDLE, BUSY)) {
-            if (state.get() == BUSY) {
-                throw new IllegalStateException("one I/O at a time on " + name);
-            }
-            throw new ClosedChannelException();
+        if (state.updateAndGet(calls -> calls < 0 ? calls : calls + 1) < 0) { throw new ClosedChannelException();
         }
         try {
             if (offset > sizeBytes - buffer.remaining() && offset > sizeBytes() - buffer.remaining()) {
@@ -237,20 +233,16 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
     }
 
     private void end() {
-        if (!state.compareAndSet(BUSY, IDLE)) {
-            state.set(CLOSED);
+        if (state.decrementAndGet() == CLOSED) {
             release.run();
         }
     }
 
     @Override
+public boolean allowsConcurrentCalls() { return true; }
+
+@Override
     public void close() {
-        while (state.get() < CLOSING) {
-            if (state.compareAndSet(IDLE, CLOSED)) {
-                release.run();
-            } else {
-                state.compareAndSet(BUSY, CLOSING); // If the I/O has just finished, the loop tries again.
-            }
-        }
+        if (state.getAndUpdate(calls -> calls | CLOSED) == 0) { release.run(); }
     }
 }

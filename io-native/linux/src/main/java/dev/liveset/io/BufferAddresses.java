@@ -6,13 +6,13 @@ import java.nio.ByteBuffer;
 
 /** Remembers the addresses of the last few direct buffers, because JNA allocates to find one. Keeps them alive, too. */
 final class BufferAddresses {
-    private final ByteBuffer[] buffers = new ByteBuffer[4];
+    private final ByteBuffer[] buffers = new ByteBuffer[32];
     private final long[] addresses = new long[buffers.length];
     private int newest;
 
     /** Returns the address of the buffer's position. */
     @SuppressWarnings("ReferenceEquality")
-    long of(ByteBuffer direct) {
+    synchronized long of(ByteBuffer direct) {
         for (int i = 0; i < buffers.length; i++) {
             if (buffers[i] == direct) {
                 return addresses[i] + direct.position();

@@ -19,8 +19,8 @@ final class SameDevice {
     private final Path devices;
     private final LongSupplier clock;
     private final String opened;
-    private long nextNanos;
-    private boolean lost;
+    private volatile long nextNanos;
+    private volatile boolean lost;
 
     /**
      * Call this immediately before opening the device.
@@ -51,8 +51,7 @@ final class SameDevice {
             return;
         }
         nextNanos = now + PERIOD_NANOS;
-        lost = pointsToOtherDisk();
-        if (lost) {
+        boolean isOther = pointsToOtherDisk(); lost = isOther; if (isOther) {
             throw new IOException("the path " + path + " leads to another disk than when this host opened it");
         }
     }

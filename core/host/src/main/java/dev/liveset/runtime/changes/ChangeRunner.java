@@ -235,8 +235,7 @@ public final class ChangeRunner implements PoolWords {
         if (marksLostDisk.getAndSet(false)) {
             embedder.accept(this::markLostDisk); // A lost disk may hang.
         }
-        ChangeAction.DiskWork due = diskWork.getAndSet(null);
-        if (due != null) {
+        if (diskWork.get() != null && disks.gate().close()) { ChangeAction.DiskWork due = diskWork.getAndSet(null);
             agent.accept(newDisk == null ? NewDisk.declined(due) : newDisk.carryOut(due));
         }
     }

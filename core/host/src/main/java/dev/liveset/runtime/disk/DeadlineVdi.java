@@ -1,5 +1,8 @@
 package dev.liveset.runtime.disk;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.ArrayList;
+import java.util.List;
 import dev.liveset.LivesetException;
 import dev.liveset.codec.InPlaceReads;
 import dev.liveset.statefile.StatefileVdi;
@@ -11,7 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * Wraps a disk so that calls fail at a deadline instead of hanging. A dead storage array would otherwise block the
- * statefile thread, which could then not switch to another disk. The calls use a private thread and buffer, so one that
+ * statefile thread, which could then not switch to another disk. Each call uses a private thread and buffer, so one that
  * returns late cannot touch the caller's memory. Until it returns, all further calls fail immediately.
  */
 public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
@@ -24,168 +27,119 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
 
     private final Supplier<StatefileVdi> opener;
     private final long deadlineNanos;
-    private final DiskThread thread;
-    private final Runnable serve = this::serve;
-    private final BooleanSupplier hasReturned = () -> !isHanging();
-    private volatile StatefileVdi disk;
+    private final Supplier<DiskThread> threads;
 
-    private volatile boolean closed;
+/** As many as there have been calls at once. Guarded by this object. */
+private final List<Caller> callers = new ArrayList<>();
 
-    /** The call in progress, or null. During a call, only the private thread may use the fields below. */
-    private volatile Call call;
+private volatile StatefileVdi disk;
+private boolean closed;
 
-    private ByteBuffer buffer = ByteBuffer.allocate(0);
-    /** The private buffer, or the one that the caller of {@link #readInPlace} has lent. */
-    private ByteBuffer target;
+/** Takes ownership of an open disk. */
+public DeadlineVdi(Supplier<DiskThread> threads, StatefileVdi open, long deadlineNanos) { this(threads, open, null, deadlineNanos); }
 
-    private long offset;
-    private long size;
-    private Throwable failure;
+/** Opens the disk during the first call, within that call's deadline. */
+public DeadlineVdi(Supplier<DiskThread> threads, Supplier<StatefileVdi> opener, long deadlineNanos) { this(threads, null, opener, deadlineNanos); }
 
-    /** Takes ownership of an open disk. */
-    public DeadlineVdi(DiskThread thread, StatefileVdi open, long deadlineNanos) {
-        this(thread, open, null, deadlineNanos);
-    }
+private DeadlineVdi(Supplier<DiskThread> threads, StatefileVdi open, Supplier<StatefileVdi> opener, long deadlineNanos) {
+this.disk = open; this.opener = opener; this.deadlineNanos = deadlineNanos; this.threads = threads;
+callers.add(new Caller()); }
 
-    /** Opens the disk during the first call, within that call's deadline. */
-    public DeadlineVdi(DiskThread thread, Supplier<StatefileVdi> opener, long deadlineNanos) {
-        this(thread, null, opener, deadlineNanos);
-    }
+@Override
+public long sizeBytes() throws IOException { try (Caller caller = acquire()) { caller.await(Call.SIZE, 0, null); return caller.size; } }
 
-    private DeadlineVdi(DiskThread thread, StatefileVdi open, Supplier<StatefileVdi> opener, long deadlineNanos) {
-        this.disk = open;
-        this.opener = opener;
-        this.deadlineNanos = deadlineNanos;
-        this.thread = thread;
-    }
+@Override
+public void read(long at, ByteBuffer into) throws IOException { try (Caller caller = acquire()) {
+caller.await(Call.READ, at, caller.buffer(into.remaining()));
+into.put(caller.buffer(into.remaining())); } }
 
-    @Override
-    public synchronized long sizeBytes() throws IOException {
-        prepare(0, 0);
-        await(Call.SIZE);
-        return size;
-    }
+@Override
+public void readInPlace(long at, ByteBuffer into) throws IOException { try (Caller caller = acquire()) { caller.await(Call.READ, at, into); } }
 
-    @Override
-    public synchronized void read(long at, ByteBuffer into) throws IOException {
-        int length = into.remaining();
-        prepare(at, length);
-        await(Call.READ);
-        into.put(buffer.limit(length).position(0));
-    }
+@Override
+@SuppressWarnings("ReferenceEquality")
+public synchronized boolean keeps(ByteBuffer lent) { return callers.stream().anyMatch(caller -> caller.call != null && caller.target == lent); }
 
-    @Override
-    public synchronized void readInPlace(long at, ByteBuffer into) throws IOException {
-        prepare(at, 0);
-        target = into;
-        await(Call.READ);
-    }
+@Override
+public void write(long at, ByteBuffer from) throws IOException { try (Caller caller = acquire()) {
+caller.await(Call.WRITE, at, caller.buffer(from.remaining()).put(from).flip()); } }
 
-    @Override
-    @SuppressWarnings("ReferenceEquality")
-    public synchronized boolean keeps(ByteBuffer lent) {
-        return call != null && target == lent;
-    }
+@Override
+public String warning() { StatefileVdi open = disk; return open == null ? "" : open.warning(); }
 
-    @Override
-    public synchronized void write(long at, ByteBuffer from) throws IOException {
-        prepare(at, from.remaining());
-        buffer.put(from).flip();
-        await(Call.WRITE);
-    }
+@Override
+public boolean allowsConcurrentCalls() { StatefileVdi open = disk; return open != null && open.allowsConcurrentCalls(); }
 
-    @Override
-    public String warning() {
-        StatefileVdi open = disk;
-        return open == null ? "" : open.warning();
-    }
+/** Whether a call that was given up has yet to return. */
+boolean isHanging() { return hasOverdue(Call.WRITE) || hasOverdue(Call.READ) || hasOverdue(Call.SIZE); }
 
-    /** Whether a call has yet to return. */
-    boolean isHanging() {
-        return call != null;
-    }
+/** Like {@link #isHanging}, for writes alone. */
+boolean isWriting() { return hasOverdue(Call.WRITE); }
 
-    boolean isWriting() {
-        return call == Call.WRITE;
-    }
+private synchronized boolean hasOverdue(Call kind) {
+for (int i = 0; i < callers.size(); i++) { if (!callers.get(i).isTaken && callers.get(i).call == kind) { return true; } }
+return false; }
 
-    boolean hasOpened() {
-        return disk != null;
-    }
+boolean hasOpened() { return disk != null; }
 
-    private void prepare(long at, int length) throws IOException {
-        if (closed) {
-            throw new IOException("the disk is closed");
-        }
-        if (isHanging()) {
-            throw hangs();
-        }
-        if (buffer.capacity() < length) {
-            buffer = ByteBuffer.allocateDirect(length + 2 * ALIGNMENT_BYTES).alignedSlice(ALIGNMENT_BYTES);
-        }
-        buffer.clear().limit(length);
-        target = buffer;
-        offset = at;
-        failure = null;
-    }
+/** The users of a disk that takes one call at a time make only one. */
+private synchronized Caller acquire() throws IOException {
+if (closed) { throw new IOException("the disk is closed"); } else if (isHanging()) { throw hangs(); }
+int free = 0;
+while (free < callers.size() && callers.get(free).isTaken) { free++; }
+if (free == callers.size()) { callers.add(new Caller()); }
+callers.get(free).isTaken = true;
+return callers.get(free); }
 
-    private void await(Call next) throws IOException {
-        call = next;
-        thread.run(serve, hasReturned, deadlineNanos);
-        if (isHanging()) {
-            throw hangs();
-        } else if (failure instanceof IOException e) {
-            throw e;
-        } else if (failure instanceof RuntimeException e) {
-            throw e;
-        } else if (failure instanceof Error e) {
-            throw e;
-        }
-    }
+private IOException hangs() { return new IOException("it has not answered for more than " + TimeUnit.NANOSECONDS.toSeconds(deadlineNanos) + " s"); }
 
-    private IOException hangs() {
-        return new IOException(
-                "it has not answered for more than " + TimeUnit.NANOSECONDS.toSeconds(deadlineNanos) + " s");
-    }
+/** A private thread and buffer. Closing it frees it for the next call. */
+private final class Caller implements AutoCloseable {
+private final DiskThread thread = threads.get();
+private final Runnable serve = this::serve;
+private final BooleanSupplier hasReturned = () -> this.call == null;
+private boolean isTaken;
 
-    private void serve() {
-        try {
-            carryOut(call);
-        } catch (IOException | RuntimeException | Error e) {
-            failure = e;
-        }
-        call = null;
-    }
+/** The call in progress, or null. During a call, only the private thread may use the fields below. */
+private volatile Call call;
 
-    private void carryOut(Call next) throws IOException {
-        if (disk == null) {
-            try {
-                disk = opener.get();
-            } catch (LivesetException e) {
-                throw new IOException(e.getMessage(), e);
-            }
-        }
-        switch (next) {
-            case SIZE -> size = disk.sizeBytes();
-            case READ -> disk.read(offset, target);
-            case WRITE -> disk.write(offset, buffer);
-        }
-    }
+private ByteBuffer buffer = ByteBuffer.allocate(0);
 
-    /** A hung disk is closed when its call returns. */
-    @Override
-    public void close() {
-        if (!closed) {
-            closed = true;
-            thread.end(() -> {
-                if (disk != null) {
-                    closeQuietly(disk);
-                }
-            });
-        }
-    }
+/** The private buffer, or the one that the caller of {@link #readInPlace} has lent. */
+private ByteBuffer target;
 
-    static void closeQuietly(StatefileVdi disk) {
+private long offset;
+private long size;
+private Throwable failure;
+
+ByteBuffer buffer(int length) {
+if (buffer.capacity() < length) { buffer = ByteBuffer.allocateDirect(length + 2 * ALIGNMENT_BYTES).alignedSlice(ALIGNMENT_BYTES); }
+return buffer.clear().limit(length); }
+
+void await(Call next, long at, ByteBuffer bytes) throws IOException {
+target = bytes; offset = at; failure = null; call = next;
+thread.run(serve, hasReturned, deadlineNanos);
+if (call != null) { throw hangs(); } else if (failure instanceof IOException e) { throw e; } else if (failure instanceof RuntimeException e) { throw e; } else if (failure instanceof Error e) { throw e; } }
+
+private void serve() { try { carryOut(); } catch (IOException | RuntimeException | Error e) { failure = e; }
+call = null; }
+
+private void carryOut() throws IOException {
+if (disk == null) { try { disk = opener.get(); } catch (LivesetException e) { throw new IOException(e.getMessage(), e); } }
+switch (call) { case SIZE -> size = disk.sizeBytes(); case READ -> disk.read(offset, target); case WRITE -> disk.write(offset, target); } }
+
+@Override
+public void close() { synchronized (DeadlineVdi.this) { isTaken = false; } }
+}
+
+/** A hung disk is closed when its last call returns. */
+@Override
+public void close() {
+synchronized (this) { if (closed) { return; } closed = true; }
+AtomicInteger left = new AtomicInteger(callers.size());
+for (Caller caller : callers) { caller.thread.end(() -> { if (left.decrementAndGet() == 0 && disk != null) { closeQuietly(disk); } }); } }
+
+static void closeQuietly(StatefileVdi disk) {
         try {
             disk.close();
         } catch (IOException e) {

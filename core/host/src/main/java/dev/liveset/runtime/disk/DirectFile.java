@@ -87,12 +87,14 @@ public final class DirectFile implements AutoCloseable {
     /** Reads only the pages that hold the requested bytes. Whole pages go straight into an aligned buffer. */
     public void read(long offset, ByteBuffer into) throws IOException {
         long position = offset;
-        if (into.isDirect()
-                && into.hasRemaining()
-                && ((offset | into.remaining() | into.alignmentOffset(into.position(), PAGE)) & PAGE - 1) == 0) {
+        if (isAligned(offset, into)) {
             position += Math.max(0, readPages(into, offset));
         }
-        while (into.hasRemaining()) {
+        if (into.hasRemaining()) { readThroughPages(position, into); } }
+
+private static boolean isAligned(long offset, ByteBuffer buffer) { return buffer.isDirect() && buffer.hasRemaining() && ((offset | buffer.remaining() | buffer.alignmentOffset(buffer.position(), PAGE)) & PAGE - 1) == 0; }
+
+private synchronized void readThroughPages(long offset, ByteBuffer into) throws IOException { long position = offset; while (into.hasRemaining()) {
             long begin = position & -PAGE;
             int before = (int) (position - begin);
             long wanted = (long) before + into.remaining() + PAGE - 1 & -PAGE;
@@ -128,7 +130,10 @@ public final class DirectFile implements AutoCloseable {
     /** Writes whole pages. */
     public void write(long offset, ByteBuffer from) throws IOException {
         long position = offset;
-        while (from.hasRemaining()) {
+        while (isAligned(position, from)) { position += file.write(from, position); }
+if (from.hasRemaining()) { writeThroughPages(position, from); } }
+
+private synchronized void writeThroughPages(long offset, ByteBuffer from) throws IOException { long position = offset; while (from.hasRemaining()) {
             int length = Math.min(from.remaining(), AT_ONCE);
             pages.clear().put(0, from, from.position(), length).limit(length);
             while (pages.hasRemaining()) {

@@ -42,6 +42,7 @@ public final class HostDisks {
     private final DiskAgreement agreement;
     private final List<ReopeningVdi> handles = new ArrayList<>();
     private final DiskRecognizer recognizer;
+private final LaneGate gate = new LaneGate();
 
     private StatefileVdi statefile;
     /** A disk that may replace the lost statefile; null if there is none. */
@@ -96,7 +97,7 @@ public final class HostDisks {
 
     /** The deadline is the watchdog timeout, because a slower call is too late to feed the watchdog. */
     private DeadlineVdi withDeadline(Supplier<StatefileVdi> opener) {
-        return new DeadlineVdi(machine.diskThread(threadName), opener, pool.longestWatchdogNanos());
+        return new DeadlineVdi(this::newThread, opener, pool.longestWatchdogNanos());
     }
 
     private StatefileVdi openFirst(StatefilePlace place, boolean later) {
@@ -105,7 +106,7 @@ public final class HostDisks {
             return withDeadline(() -> isRead ? reopen(place) : open(place));
         }
         StatefileVdi disk = open(place);
-        return hasDeadlines ? new DeadlineVdi(machine.diskThread(threadName), disk, pool.longestWatchdogNanos()) : disk;
+        return hasDeadlines ? new DeadlineVdi(this::newThread, disk, pool.longestWatchdogNanos()) : disk;
     }
 
     /** The name may now refer to a new disk, which a resuming agent must not mistake for the one that it lost. */
@@ -187,7 +188,12 @@ public final class HostDisks {
         return port.apply(place.disk());
     }
 
-    DiskAgreement agreement() {
+    private DiskThread newThread() { return machine.diskThread(threadName); }
+
+/** Returns the gate that must be closed before the host changes its disk or a handle. */
+public LaneGate gate() { return gate; }
+
+DiskAgreement agreement() {
         return agreement;
     }
 

@@ -21,8 +21,8 @@ public final class PathIdentityCheck {
     private final boolean shared;
     private final Object key;
     private final LongSupplier clock;
-    private long nextNanos;
-    private boolean lost;
+    private volatile long nextNanos;
+    private volatile boolean lost;
 
     /**
      * Create this just before opening the file, so that a replacement in between is also detected.
@@ -53,7 +53,7 @@ public final class PathIdentityCheck {
         nextNanos = now + PERIOD_NANOS;
         String what = whatHappened();
         lost = what != null;
-        if (lost) {
+        if (what != null) {
             throw new IOException("the statefile " + path + " " + what + " while this host had it open");
         }
     }

@@ -33,7 +33,7 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
     private volatile boolean isClosed;
 
     /** Why all reads and writes fail at once, or null. */
-    private String refusal;
+    private volatile String refusal;
 
     /** The handle that takes over unless the old one works in this cycle, or null. */
     private DiskSearch.Offer next;
@@ -118,7 +118,10 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
         return isBetter;
     }
 
-    private void discard(StatefileVdi unwanted) {
+    /** Whether {@link #reopen} may change the handle now. */
+boolean hasNext() { return next != null; }
+
+private void discard(StatefileVdi unwanted) {
         if (unwanted instanceof DeadlineVdi handle && handle.isWriting()) {
             abandoned.add(handle);
         }
@@ -177,6 +180,9 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
     }
 
     @Override
+public boolean allowsConcurrentCalls() { return disk.allowsConcurrentCalls(); }
+
+@Override
     public void close() throws IOException {
         isClosed = true;
         if (next != null) {

@@ -32,7 +32,7 @@ final class StatefileReports {
         this.report = report;
     }
 
-    void onFailure(Access access, IOException failure) {
+    synchronized void onFailure(Access access, IOException failure) {
         String reason = IoReason.of(failure);
         if (!Arrays.asList(reasons).contains(reason)) {
             report.accept("The statefile cannot be accessed: " + reason + (reason.endsWith(".") ? "" : "."));
@@ -40,7 +40,7 @@ final class StatefileReports {
         reasons[access.ordinal()] = reason;
     }
 
-    void onSuccess(Access access) {
+    synchronized void onSuccess(Access access) {
         boolean wasFailing = isFailing();
         reasons[access.ordinal()] = null;
         if (wasFailing && !isFailing()) {

@@ -1,5 +1,6 @@
 package dev.liveset.runtime.disk;
 
+import java.util.function.Function;
 import dev.liveset.HostSet;
 import dev.liveset.IoReason;
 import dev.liveset.agent.Effect;
@@ -26,14 +27,15 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Performs all of a host's statefile I/O. Requests run one at a time and in order, and each is answered with an event.
+ * Performs all of a host's statefile I/O. Requests run one at a time and in order, unless the {@link RegionLanes} take
+ * them, and each is answered with an event.
  * A request has three stages: begin, carry out and end. A real thread runs them back to back ({@link #run}), while the
  * simulator lets time pass in between. A hung disk blocks only that thread. The thread is never interrupted, and the
  * agent simply gets no answer.
  */
 public final class StatefileWork implements Runnable, AutoCloseable {
-    /** The agent has one request in progress. The last words and the request to end may be queued as well. */
-    private static final int CAPACITY = 16;
+    /** The lanes may close under a request for each. A cycle, the last words and the end may be queued as well. */
+private static final int CAPACITY = 16 + RegionLanes.MOST_LANES;
 
     /** On slow storage the disk is never idle, so a wish also runs after this many cycles. */
     private static final int READS_PER_WISH = 4;
@@ -72,6 +74,12 @@ public final class StatefileWork implements Runnable, AutoCloseable {
     private final StatefileReports reports = new StatefileReports(this::report);
     private SavedRegions kept;
     private DiskTrial trial;
+
+/** Null if all I/O runs on one thread. */
+private RegionLanes lanes;
+
+/** The wish that a lane is reading, or null. */
+private volatile Wish wishInLane;
     private BiConsumer<HostSection, Boolean> onWritten = (any, ok) -> {};
 
     /** The request in progress, its start time and its answer. A host's first request is always the reseal. */
@@ -117,7 +125,10 @@ public final class StatefileWork implements Runnable, AutoCloseable {
     }
 
     /** Call this before the work starts. */
-    public void guardWith(DiskTrial guard) {
+    public void runRegionsIn(RegionLanes beside) { lanes = beside; }
+
+/** Call this before the work starts. */
+public void guardWith(DiskTrial guard) {
         trial = guard;
     }
 
@@ -131,17 +142,28 @@ public final class StatefileWork implements Runnable, AutoCloseable {
         return effect instanceof Effect.ReadStatefile
                 || effect instanceof Effect.WriteSection
                 || effect instanceof Effect.WriteGlobal
-                || effect instanceof Effect.ReadRegion
-                || effect instanceof Effect.WriteManifest
-                || effect instanceof Effect.WriteTable
+                || isForRegion(effect)
                 || effect instanceof Effect.OverwriteSection;
     }
 
-    /** Queues the effect. Throws {@link IllegalStateException} if the agent has too many requests outstanding. */
+    private static boolean isForRegion(Effect effect) { return effect instanceof Effect.ReadRegion || effect instanceof Effect.WriteManifest || effect instanceof Effect.WriteTable; }
+
+private boolean startsInLane(Effect effect) {
+long nowNanos = clock.getAsLong();
+return lanes != null && lanes.start(effect, lane -> accessRegion(lane, effect, nowNanos), this::deliver); }
+
+private boolean startsInLane(Wish wish) {
+wishInLane = wish;
+Function<StatefileStore, Event> work = lane -> { readRegion(lane, wish); return null; };
+if (lanes != null && lanes.start(null, work, none -> wishInLane = null)) { return true; }
+wishInLane = null;
+return false; }
+
+/** Queues the effect. Throws {@link IllegalStateException} if the agent has too many requests outstanding. */
     public void request(Effect effect) {
         if (effect instanceof Effect.WriteSection write) {
             section.copyFrom(write.section); // The agent reuses its section for the next write.
-        }
+} else if (isForRegion(effect) && startsInLane(effect)) { return; }
         if (!requests.offer(effect)) {
             throw new IllegalStateException("more than " + CAPACITY + " statefile requests are waiting");
         }
@@ -195,8 +217,7 @@ public final class StatefileWork implements Runnable, AutoCloseable {
             // No more writes will complete. Unless the agent is replaced in time, its watchdog fires.
             report("This host cannot use the statefile, because of an internal error: " + e + ".");
             throw e;
-        } finally {
-            release.run();
+        } finally { if (lanes == null) { release.run(); } else { lanes.close(release); }
         }
     }
 
@@ -223,8 +244,7 @@ public final class StatefileWork implements Runnable, AutoCloseable {
     private Object next(boolean mayWait) {
         if (!ending && readsSinceWish >= (requests.isEmpty() ? 1 : READS_PER_WISH)) {
             readsSinceWish = 0;
-            Wish wish = wishes.poll();
-            if (wish != null) {
+            Wish wish = wishInLane == null ? wishes.poll() : null; if (wish != null && !startsInLane(wish)) {
                 return wish;
             }
             if (isResealDue) {
@@ -257,7 +277,7 @@ public final class StatefileWork implements Runnable, AutoCloseable {
         } else if (request instanceof Words last) {
             writeLastWords(last);
         } else if (request instanceof Wish of) {
-            readRegion(of);
+            readRegion(store, of);
         } else if (request == RESEAL) {
             reseal();
         }
@@ -275,7 +295,9 @@ public final class StatefileWork implements Runnable, AutoCloseable {
         } else if (request instanceof Words last) {
             last.done().countDown();
         }
-        if (told != null && !ending) {
+        deliver(told); }
+
+private void deliver(Event told) { if (told != null && !ending) {
             answers.accept(told);
         }
     }
@@ -307,27 +329,31 @@ public final class StatefileWork implements Runnable, AutoCloseable {
         } else if (effect instanceof Effect.WriteGlobal write) {
             return new Event.GlobalWritten(
                     attempt(Access.OTHER_WRITE, () -> store.writeGlobal(write.poolState(), write.master())));
-        } else if (effect instanceof Effect.ReadRegion region) {
-            RegionContent content = store.readRegion(region.host(), region.kind());
+        } else if (effect instanceof Effect.OverwriteSection over) {
+            boolean ok = attempt(Access.OTHER_WRITE, () -> store.overwriteSection(over.host(), over.attempt()));
+            return new Event.SectionOverwritten(over.host(), ok);
+        }
+         return accessRegion(store, effect, beganNanos); }
+
+/** Runs on a lane or on the statefile thread. */
+private Event accessRegion(StatefileStore through, Effect effect, long sinceNanos) { if (effect instanceof Effect.ReadRegion region) {
+            RegionContent content = through.readRegion(region.host(), region.kind());
             content = kept == null ? content : kept.newest(region.host(), region.kind(), content);
-            return new Event.RegionRead(region.host(), region.kind(), beganNanos, content.status(), content.content());
+            return new Event.RegionRead(region.host(), region.kind(), sinceNanos, content.status(), content.content());
         } else if (effect instanceof Effect.WriteManifest write) {
-            boolean ok = attempt(Access.OTHER_WRITE, () -> store.writeManifest(write.manifest()));
+            boolean ok = attempt(Access.OTHER_WRITE, () -> through.writeManifest(write.manifest()));
             if (ok && kept != null) {
                 kept.keep(write.manifest());
             }
             return new Event.RegionWritten(RegionKind.MANIFEST, write.manifest().sequence(), ok);
         } else if (effect instanceof Effect.WriteTable write) {
-            boolean ok = attempt(Access.OTHER_WRITE, () -> store.writeTable(write.table(), write.regionSequence()));
+            boolean ok = attempt(Access.OTHER_WRITE, () -> through.writeTable(write.table(), write.regionSequence()));
             if (ok && kept != null) {
                 kept.keep(write.table());
             }
             return new Event.RegionWritten(RegionKind.MASTER, write.regionSequence(), ok);
-        } else if (effect instanceof Effect.OverwriteSection over) {
-            boolean ok = attempt(Access.OTHER_WRITE, () -> store.overwriteSection(over.host(), over.attempt()));
-            return new Event.SectionOverwritten(over.host(), ok);
         }
-        throw new IllegalStateException("no statefile effect: " + effect);
+throw new IllegalStateException("no statefile effect: " + effect);
     }
 
     private Event readStatefile() {
@@ -340,7 +366,10 @@ public final class StatefileWork implements Runnable, AutoCloseable {
                 trial.afterRead(snapshot);
             }
             figures.statefileTook(clock.getAsLong() - beganNanos);
-            figures.sectionsRead(snapshot).ifPresent(news);
+            // Signing again rewrites this host's regions, on this thread.
+snapshot.regionReaders = lanes == null || hasResealFailed ? 0 : lanes.follow(store);
+snapshot.hasLargeRegions = store.hasLargeRegions();
+figures.sectionsRead(snapshot).ifPresent(news);
             reports.onSuccess(Access.READ);
             reports.onGlobalSection(snapshot.globalStatus);
             reports.onWarning(store.storageWarning());
@@ -377,8 +406,7 @@ public final class StatefileWork implements Runnable, AutoCloseable {
         }
     }
 
-    private void readRegion(Wish of) {
-        RegionContent content = store.readRegion(of.host(), of.kind());
+    private static void readRegion(StatefileStore through, Wish of) { RegionContent content = through.readRegion(of.host(), of.kind());
         if (content.status().isValid()) {
             of.found().accept(content.content());
         }

@@ -8,7 +8,7 @@ import java.util.Iterator;
 
 /**
  * Carries events from other threads to the agent's thread. It never drops or refuses one. Its size is limited by the
- * producers: one statefile request at a time, two answers for each VM call, and a limited number of commands.
+ * producers: a few statefile requests, two answers for each VM call, and a limited number of commands.
  */
 public final class EventQueue {
     private final ArrayDeque<Input> events = new ArrayDeque<>();

@@ -8,7 +8,8 @@ import java.util.List;
 public final class Checkers {
     private final BlastRadius blastRadius;
     private final NeedlessReset needlessReset;
-    private final Moments moments;
+    private final FailoverInTime failoverInTime;
+private final Moments moments;
     private final CommandsKept commandsKept;
     private final FencedIsDead fencedIsDead;
     private final OutsideVms outsideVms;
@@ -17,7 +18,8 @@ public final class Checkers {
     private Checkers(SimPool pool) {
         blastRadius = new BlastRadius(pool);
         needlessReset = new NeedlessReset(pool);
-        moments = new Moments(pool);
+        failoverInTime = new FailoverInTime(pool);
+moments = new Moments(pool);
         commandsKept = new CommandsKept(pool);
         fencedIsDead = new FencedIsDead(pool);
         outsideVms = new OutsideVms(pool);
@@ -58,8 +60,7 @@ public final class Checkers {
                 lostManifests,
                 commandsKept,
                 blastRadius,
-                needlessReset,
-                moments);
+                needlessReset, failoverInTime, moments);
     }
 
     /** Returns the checkers for a mixed pool, which check only what Liveset hosts are responsible for. */
@@ -75,7 +76,9 @@ public final class Checkers {
         return needlessReset;
     }
 
-    public CommandsKept commandsKept() {
+    public FailoverInTime failoverInTime() { return failoverInTime; }
+
+public CommandsKept commandsKept() {
         return commandsKept;
     }
 

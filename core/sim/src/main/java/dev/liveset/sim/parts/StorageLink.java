@@ -29,6 +29,7 @@ public final class StorageLink {
     private int stale;
     private int late;
     private boolean slowest;
+private boolean isSerial;
     private long latencyNanos;
     private long meanLatencyNanos;
     private byte[] staleImage;
@@ -36,7 +37,12 @@ public final class StorageLink {
     /** The blocks that are unreadable through this link, with one entry per active fault. */
     private final List<Long> blind = new ArrayList<>();
 
-    public SimMount mount() {
+    /** Makes the host's disks take one call at a time, as an embedder's do unless they opt in to more. */
+public void beSerial() { isSerial = true; }
+
+public boolean isSerial() { return isSerial; }
+
+public SimMount mount() {
         return mount;
     }
 

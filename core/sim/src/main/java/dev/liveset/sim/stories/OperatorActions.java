@@ -95,7 +95,12 @@ final class OperatorActions {
             case FORWARD_COMMANDS -> operator.forwardCommands();
             case OWN_SCHEDULER -> pool.births().useOwnScheduler();
             case HIDE_MACHINE_IDS -> pool.hosts().forEach(SimHost::hideMachineId);
-            case USE_KEY -> pool.keys().use();
+            case SERIAL_DISKS -> pool.hosts().forEach(each -> each.storage().beSerial());
+case ROOM -> pool.formatFor(action.number());
+case FILL_POOL -> pool.fill(action.number());
+case CALL_TIME -> pool.hosts().forEach(each -> each.hypervisor().slowDownCalls(action.number() * 1_000_000L));
+case MIGRATION_TIME -> pool.hosts().forEach(each -> each.hypervisor().slowDownMigrations(action.number() * 1_000_000L));
+case USE_KEY -> pool.keys().use();
             case CHANGE_KEY -> pool.keys().change();
             case MAINTENANCE -> operator.giveAside(PoolCommand.maintenance(host), SHORT_PATIENCE_NANOS);
             case HOST_ON -> operator.giveAside(PoolCommand.hostOn(host), PATIENCE_NANOS);

@@ -1,5 +1,6 @@
 package dev.liveset.sim.stories;
 
+import dev.liveset.sim.world.SimHypervisor.CallKind;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
@@ -115,7 +116,11 @@ public final class TransientFaults {
             case HANG_CALLS -> host(action).hypervisor().hang(change);
             case SLOW_CALLS -> host(action).hypervisor().slow(change);
             case FAIL_CALLS -> host(action).hypervisor().fail(change);
-            case BLOCK_HEALTH -> host(action).health().block(change);
+            case THROW_STARTS -> host(action).hypervisor().fail(CallKind.START, change);
+case THROW_STOPS -> host(action).hypervisor().fail(CallKind.STOP, change);
+case THROW_MIGRATIONS -> host(action).hypervisor().fail(CallKind.MIGRATE, change);
+case THROW_LISTINGS -> host(action).hypervisor().fail(CallKind.LIST, change);
+case BLOCK_HEALTH -> host(action).health().block(change);
             case REPLACE_GLOBAL -> pool.statefileSwap().replaceGlobal(change);
             case FAIL_HEALTH -> host(action).health().fail(change);
             case HANG_HEALTH -> host(action).health().hang(change);

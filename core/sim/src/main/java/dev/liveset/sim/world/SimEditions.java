@@ -170,7 +170,7 @@ public final class SimEditions {
 
     private CompletableFuture<Void> replace(SimHost host, PoolConfig now) {
         StatefilePlace place =
-                format(Math.max(SimPool.MAX_VMS, now.edition().statefile().maxVms()));
+                format(Math.max(pool.statefileSwap().room(), now.edition().statefile().maxVms()));
         offered.put(place, now);
         return host.member().replaceStatefile(place, false).whenComplete((done, failure) -> {
             String detail = failure == null ? "" : failure.getMessage();
@@ -211,7 +211,7 @@ public final class SimEditions {
         int room = Math.max(
                 pool.configs().statefile().maxVms(),
                 wanted.edition().statefile().maxVms());
-        want(wanted.withStatefile(format(Math.max(SimPool.MAX_VMS, room) + moreVms)));
+        want(wanted.withStatefile(format(Math.max(pool.statefileSwap().room(), room) + moreVms)));
     }
 
     /** Formats a new disk with room for this many VMs. */

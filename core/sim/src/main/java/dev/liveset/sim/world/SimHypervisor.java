@@ -1,5 +1,6 @@
 package dev.liveset.sim.world;
 
+import dev.liveset.sim.parts.SharedLink;
 import java.util.Locale;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Permit;
@@ -85,11 +86,16 @@ public final class SimHypervisor implements AsyncHypervisor {
     /** How long a live migration copies memory over the network. At 0 it needs no network. */
     private long copyNanos;
 
+private final SharedLink link;
+
+/** How long each start and stop takes, or 0 for the run's usual latency. */
+private long callNanos;
+
     SimHypervisor(EventQueue queue, SimRandom random, Conditions settings, SimHost host) {
         this.queue = queue;
         this.random = random;
         this.settings = settings;
-        this.host = host;
+        this.host = host; link = new SharedLink(queue);
     }
 
     public List<VmInstance> running() {
@@ -126,7 +132,12 @@ public final class SimHypervisor implements AsyncHypervisor {
         slow = Math.max(0, slow + change);
     }
 
-    /** Makes every further live migration copy memory for this long, and fail if the network is down by then. */
+    public void slowDownCalls(long nanos) { callNanos = nanos; }
+
+/**
+     * Makes every further live migration copy memory for this long if it has the host's link to itself, and fail if the
+     * network is down by then.
+     */
     public void slowDownMigrations(long nanos) {
         copyNanos = nanos;
     }
@@ -159,7 +170,7 @@ public final class SimHypervisor implements AsyncHypervisor {
         running.forEach(instance -> formerly.add(instance.vm()));
         running.clear();
         calls.forEach(Call::giveUpMove);
-        calls.clear();
+        calls.clear(); link.clear();
         arriving.clear();
         brought.clear();
         startedByItself.clear();
@@ -389,7 +400,7 @@ public final class SimHypervisor implements AsyncHypervisor {
         long deadline = settings.callDeadline().toNanos();
         long latency = slow > 0
                 ? random.between(deadline * 9 / 10, deadline * 49 / 50)
-                : random.between(20_000_000, settings.callLatency().toNanos());
+                : callNanos > 0 && call.to == null ? callNanos : random.between(20_000_000, settings.callLatency().toNanos());
         boolean hang = hangs > 0 || random.chance(settings.callHang());
         VmNotStartedException refusal =
                 call.start && !runs(call.vm) ? host.pool().guests().refusal(call.vm, host.index()) : null;
@@ -425,12 +436,10 @@ call.schedule(latency, () -> call.finish(new IllegalStateException(call.kind().e
                                     ? new VmNotStartedException("simulated failure")
                                     : new IllegalStateException("simulated failure")));
         } else {
-            long copy = call.to == null ? 0 : copyNanos;
-            call.schedule(copy + random.between(latency / 2, latency), call::takeEffect);
-            call.schedule(
-                    copy + latency,
-                    () -> call.finish(call.failed ? new IllegalStateException("it stayed here") : null));
-        }
+            long effect = latency == callNanos ? latency : random.between(latency / 2, latency);
+link.send(call.to == null ? 0 : copyNanos, () -> {
+call.schedule(effect, call::takeEffect);
+call.schedule(latency, () -> call.finish(call.failed ? new IllegalStateException("it stayed here") : null)); }); }
     }
 
     /** An application's part of a call. It runs at the moment when the call takes effect. */

@@ -1,5 +1,8 @@
 package dev.liveset.sim.world;
 
+import dev.liveset.LivesetException;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.VmId;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.StatefileFormat;
@@ -18,10 +21,13 @@ import java.util.List;
  * the same run. Checkers see every change of the world as it happens; the first violation ends the run.
  */
 public final class SimPool implements AutoCloseable {
-    /** The number of VMs that a simulated statefile has room for. */
+    /** The number of VMs that a simulated statefile has room for, unless it is {@linkplain #formatFor formatted} for more. */
     public static final int MAX_VMS = 32;
 
-    private final PoolConfig config;
+    private static final long FILLER = 0xF111;
+private static final long FILLER_MIB = 256;
+
+private final PoolConfig config;
     private final Conditions settings;
     private final PoolComposition makeup;
     private final RunningConfigs configs;
@@ -99,7 +105,28 @@ public final class SimPool implements AutoCloseable {
         toolstack = makeup.isMixed() ? new Toolstack(this) : null;
     }
 
-    public SimGuests guests() {
+    /** Formats the statefile for this many VMs. Call this before any host starts. */
+public void formatFor(int room) {
+requireUnused();
+if (room < statefileSwap.firstVmCount()) { throw new IllegalArgumentException("the pool has more than " + room + " VMs already"); }
+disk.grow(Math.max(0, StatefileFormat.sizeBytes(config, room) - disk.sizeBytes()));
+statefileSwap.formatFor(room); }
+
+/** Gives the pool this many small, protected VMs, which it starts when it has formed. Call this before any host starts. */
+public void fill(int vms) {
+requireUnused();
+List<VmRecord> records = new ArrayList<>();
+for (int number = 1; number <= vms; number++) {
+VmId vm = new VmId(FILLER, number);
+log.nameVm(vm, "guest" + number);
+records.add(VmRecord.agile(vm, "guest" + number, FILLER_MIB, VmRecord.Protection.RESTART).withDesired(true)); }
+statefileSwap.beginWith(records);
+formatFor(Math.max(statefileSwap.room(), vms + MAX_VMS)); }
+
+private void requireUnused() {
+if (tally.steps() > 0) { throw new LivesetException(LivesetException.Code.INVALID_CONFIG, "A host has started already; set the pool's size first."); } }
+
+public SimGuests guests() {
         return guests;
     }
 

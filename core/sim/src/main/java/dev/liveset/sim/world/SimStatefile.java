@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Simulates one agent's statefile I/O, one access at a time. A read or write takes effect at some moment between its
+ * Simulates one agent's statefile I/O. A read or write takes effect at some moment between its
  * start and its end, and the link can hang at each step. A write that had not landed when the host died may land later,
  * whole or torn.
  */
@@ -41,18 +41,18 @@ public final class SimStatefile {
     private final SimDisk disk;
     private final SimVdi vdi;
     private final SimDiskThreads threads;
-    private Operation current;
+    private final List<Operation> running = new ArrayList<>();
 
-    /** The last operation that has missed its deadline, or null. */
-    private Operation overdue;
+    /** The operations that have missed their deadlines, and have not returned. */
+private final List<Operation> overdue = new ArrayList<>();
 
     /** Checksums of the latest writes of the section that have succeeded on the original, the newest last. */
     private final ArrayDeque<Long> sections = new ArrayDeque<>();
 
     /** The last copy in which this host could tell that its section is outdated, or null. */
     private SimMount.Copy outdated;
-    /** The request that the agent is waiting for, or null. */
-    private Effect asked;
+    /** The requests that the agent is waiting for. */
+private final List<Effect> asked = new ArrayList<>();
 
     /** @param liveset returns the liveset of the agent, which is empty unless it is a member */
     SimStatefile(SimHost host, LongSupplier liveset) {
@@ -105,20 +105,21 @@ public final class SimStatefile {
         return vdi.open(name);
     }
 
-    /** Records the agent's request. A second request while one is pending breaks the contract of {@link Effect}. */
+    /** Records the agent's request. A second request in the same lane breaks the contract of {@link Effect}. */
     void asked(Effect effect) {
         if (!isAccess(effect)) {
             return;
         }
-        if (asked != null) {
+        for (Effect pending : asked) { if (laneOf(pending).equals(laneOf(effect))) {
             host.pool()
                     .claims()
                     .violated(
                             "OneStatefileOperation",
-                            "host " + host.name() + " asked for " + effect + " while it waited for " + asked);
-        }
-        asked = effect;
-    }
+                            "host " + host.name() + " asked for " + effect + " while it waited for " + pending); } } asked.add(effect); }
+
+private Object laneOf(Effect effect) {
+if (link.isSerial()) { return "the statefile thread"; } else if (effect instanceof Effect.ReadRegion read) { return read.host() == host.index() ? "its own regions" : read; }
+return effect instanceof Effect.WriteManifest || effect instanceof Effect.WriteTable ? "its own regions" : "the statefile thread"; }
 
     private static boolean isAccess(Effect effect) {
         return isRead(effect)
@@ -137,22 +138,15 @@ public final class SimStatefile {
      * @param end completes the access as soon as the process can run
      */
     public void begin(VirtualHost.StatefileAccess access, Runnable end) {
-        if (current != null) {
-            queue.after(BUSY_NANOS, () -> begin(access, end));
-            return;
-        }
-        current = isRead(access.effect()) ? new Read(access, end) : new Write(access, end);
-        current.begin();
+        if (link.isSerial() && !running.isEmpty()) { host.pool().claims().violated("OneStatefileOperation", host.name() + " makes two calls at once"); }
+Operation operation = isRead(access.effect()) ? new Read(access, end) : new Write(access, end);
+running.add(operation);
+operation.begin();
     }
 
     /** Called when the agent is gone. Its unfinished writes may still land. */
     public void die(boolean machineToo) {
-        if (current != null && machineToo) {
-            current.abandon();
-        }
-        if (overdue != null && machineToo) {
-            overdue.abandon();
-        }
+        if (machineToo) { running.forEach(Operation::abandon); overdue.forEach(Operation::abandon); }
     }
 
     /** One access, as a series of timed steps. Each step waits while the link hangs or the process is paused. */
@@ -200,7 +194,7 @@ public final class SimStatefile {
 
         /** Fails the access. The I/O in progress goes on, and returns with the next step. */
         private void missDeadline() {
-            if (current != this || !host.isServedBy(SimStatefile.this)) {
+            if (!running.contains(this) || !host.isServedBy(SimStatefile.this)) {
                 return;
             } else if (host.standsStill()) {
                 queue.after(PAUSED_LOOK_NANOS, this::missDeadline);
@@ -210,10 +204,11 @@ public final class SimStatefile {
             Runnable returns = threads.miss(access::carryOut);
             steps.subList(next, steps.size()).clear();
             step(() -> {
-                onOverdueReturn();
+                overdue.remove(this);
+onOverdueReturn();
                 returns.run();
             });
-            overdue = this;
+            overdue.add(this);
             done();
         }
 
@@ -252,10 +247,7 @@ public final class SimStatefile {
         }
 
         final void done() {
-            current = null;
-            if (effect != null) {
-                asked = null;
-            }
+            running.remove(this); asked.remove(effect);
             if (host.isServedBy(SimStatefile.this)) {
                 end.run();
             }
@@ -398,7 +390,7 @@ public final class SimStatefile {
         /** While the statefile moves, each write goes first to the disk that the host does not read. */
         private boolean isOnMirror(DiskWrite write) {
             StatefilePlace mirror = host.config().edition().mirror();
-            return mirror != null && StatefileSwap.isOn(mirror, host.pool().config(), write.offset());
+            return mirror != null && host.pool().statefileSwap().isOn(mirror, host.pool().config(), write.offset());
         }
 
         /** The kernel completes a write of a process that has died, and the other hosts read it like any other. */

@@ -1,5 +1,10 @@
 package dev.liveset.sim.world;
 
+import dev.liveset.codec.StatefileStore;
+import dev.liveset.codec.PoolCodec;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecord;
+import java.util.List;
 import dev.liveset.Generation;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
@@ -22,6 +27,9 @@ public final class StatefileSwap {
     private StatefilePlace snapshotPlace;
     private byte[] snapshot;
     private boolean wasRestored;
+private int room = SimPool.MAX_VMS;
+private PoolKeys firstKeys;
+private List<VmRecord> firstVms = List.of();
 
     /** Formats the disk for the pool. */
     StatefileSwap(PoolConfig config, SimDisk disk) {
@@ -31,8 +39,19 @@ public final class StatefileSwap {
     }
 
     void format(PoolKeys keys) {
-        format(config, disk, keys);
+        firstKeys = keys;
+format(config, disk, keys);
     }
+
+/** Returns the number of VMs that the pool's first disk has room for. */
+public int room() { return room; }
+
+int firstVmCount() { return firstVms.size(); }
+
+void formatFor(int vms) { room = vms; format(firstKeys); }
+
+/** Makes each further formatting write a table with these VMs. */
+void beginWith(List<VmRecord> vms) { firstVms = vms; }
 
     /** Takes a snapshot of the given disk. */
     void snapshot(StatefilePlace place, PoolConfig whole) {
@@ -59,12 +78,12 @@ public final class StatefileSwap {
     }
 
     /** Whether the offset lies on the given disk. */
-    static boolean isOn(StatefilePlace place, PoolConfig whole, long offset) {
+    boolean isOn(StatefilePlace place, PoolConfig whole, long offset) {
         return offset >= begin(place) && offset < begin(place) + bytes(place, whole);
     }
 
-    private static long bytes(StatefilePlace place, PoolConfig whole) {
-        return StatefileFormat.sizeBytes(whole, Math.max(SimPool.MAX_VMS, place.maxVms()));
+    private long bytes(StatefilePlace place, PoolConfig whole) {
+        return StatefileFormat.sizeBytes(whole, Math.max(room, place.maxVms()));
     }
 
     private static int begin(StatefilePlace place) {
@@ -104,11 +123,15 @@ public final class StatefileSwap {
         return new PoolConfig(config.name(), OTHER_GENERATION, config.hosts(), config.timings(), config.mode());
     }
 
-    private static void format(PoolConfig config, SimDisk disk, PoolKeys keys) {
+    private void format(PoolConfig config, SimDisk disk, PoolKeys keys) {
         SimVdi vdi = new SimVdi(disk);
         vdi.begin(-1);
         try {
-            StatefileFormat.format(vdi, config, SimPool.MAX_VMS, keys);
+            StatefileFormat.format(vdi, config, room, keys);
+if (!firstVms.isEmpty()) {
+vdi.collected().forEach(write -> write.land(disk));
+vdi.begin(-1);
+try (StatefileStore store = new StatefileStore(new PoolCodec(config, 0, keys), 0, vdi)) { store.writeTable(new PoolTable(0, 1, true, 1, List.of(), firstVms), 1); } }
         } catch (IOException e) {
             throw new IllegalStateException("a simulated disk that works cannot fail", e);
         }

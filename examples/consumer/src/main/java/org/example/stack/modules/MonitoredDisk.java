@@ -39,6 +39,9 @@ public final class MonitoredDisk implements StatefileVdi {
     }
 
     @Override
+public boolean allowsConcurrentCalls() { return disk.allowsConcurrentCalls(); }
+
+@Override
     public void close() throws IOException {
         disk.close();
     }

@@ -38,6 +38,9 @@ final class FaultyVdi implements StatefileVdi {
     }
 
     @Override
+public boolean allowsConcurrentCalls() { return delegate.allowsConcurrentCalls(); }
+
+@Override
     public void close() throws IOException {
         delegate.close();
     }
