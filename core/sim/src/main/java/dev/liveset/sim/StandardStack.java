@@ -16,7 +16,12 @@ import java.util.concurrent.CompletableFuture;
  * scheduler that follows the rules in EXTENDING.md.
  */
 final class StandardStack {
-    private final TestPool pool;
+    /** A pool of this many hosts has further VMs on each. */
+private static final int LARGE = 16;
+
+private static final int FILLERS = 5;
+
+private final TestPool pool;
     /** The scheduler's database: the incarnation in which it started each VM. */
     private final Map<UUID, Fate> homes = new LinkedHashMap<>();
 
@@ -29,7 +34,8 @@ final class StandardStack {
                 member.scheduler(scheduler(host));
             }
         });
-        for (TestHost host : pool.hosts()) {
+        if (managesVms && pool.hosts().size() >= LARGE) { pool.fill(FILLERS * pool.hosts().size()); }
+for (TestHost host : pool.hosts()) {
             homes.put(pool.startVm("vm" + (homes.size() + 1), host.name()), ownFate(host));
         }
     }

@@ -53,9 +53,9 @@ return secondsUntil(() -> kit.runningCount() == vms); }
 double maintenance() {
 TestHost host = kit.host("h2");
 int least = host.runningVms().size() * MIGRATION_SECONDS;
-var done = kit.member("h1").operations().beginMaintenance(host.id());
+var done = kit.member("h1").enterMaintenance(host.id());
 double seconds = secondsUntil(done::isDone);
-if (done.join().status() != CommandResult.Status.DONE) { throw new AssertionError(done.join().sentence()); }
+if (!done.join().isEmpty() || kit.runningCount() != vms) { throw new AssertionError("not every VM has arrived"); }
 return seconds / least; }
 
 private double secondsUntil(BooleanSupplier condition) {

@@ -183,7 +183,7 @@ class PacingTest {
         }
     }
 
-    /** Returns a pool whose master is h1, with this many VMs on h2. Each call has two minutes. */
+    /** Returns a pool whose master is h1, with this many VMs on h2. Each call has two minutes. The time is for two migrations at once. */
     private TestPool pool(int count, int migrationSeconds) {
         TestPool pool = TestPool.of(
                 SimPools.withTimings(3, TimingPresets.balanced()),
@@ -198,7 +198,7 @@ class PacingTest {
         }
         world.host(1)
                 .hypervisor()
-                .slowDownMigrations(Duration.ofSeconds(migrationSeconds).toNanos());
+                .slowDownMigrations(Duration.ofSeconds(migrationSeconds).toNanos() / 2);
         return pool;
     }
 

@@ -171,6 +171,12 @@ public final class SimulateCommand implements Callable<Integer> {
                     "Add stale handles, names that lead to a copy of the statefile, and writes that land minutes late.")
     private boolean remounts;
 
+@Option(names = "--full-hosts", description = "Add up to 150 VMs to each host, and a kind of hypervisor call that keeps throwing.")
+private boolean fullHosts;
+
+@Option(names = "--serial-disks", description = "Let each host's disk take one call at a time, as etcd does.")
+private boolean serialDisks;
+
     @Option(
             names = "--outside-scheduler",
             description = "Let a scheduler outside the pool run the VMs. It restarts one only if its host is fenced.")
@@ -344,7 +350,9 @@ public final class SimulateCommand implements Callable<Integer> {
         Simulation faulty = guestFaults ? changed.withGuestFaults() : changed;
         Simulation sick = sickParts ? faulty.withSickParts() : faulty;
         Simulation remounted = remounts ? sick.withRemounts() : sick;
-        Simulation operated = operations ? remounted.withOperations() : remounted;
+        Simulation full = fullHosts ? remounted.withFullHosts() : remounted;
+Simulation serial = serialDisks ? full.withSerialDisks() : full;
+Simulation operated = operations ? serial.withOperations() : serial;
         return outsideScheduler ? operated.withOutsideScheduler() : operated;
     }
 
@@ -379,7 +387,7 @@ public final class SimulateCommand implements Callable<Integer> {
                 + (successors ? " --successors" : "") + (changes ? " --changes" : "")
                 + (operations ? " --operations" : "")
                 + (guestFaults ? " --guest-faults" : "")
-                + (sickParts ? " --sick-parts" : "") + (remounts ? " --remounts" : "")
+                + (sickParts ? " --sick-parts" : "") + (remounts ? " --remounts" : "") + (fullHosts ? " --full-hosts" : "") + (serialDisks ? " --serial-disks" : "")
                 + (outsideScheduler ? " --outside-scheduler" : "")
                 + (bug == PlantedBug.NONE ? "" : " --bug " + bug);
     }
