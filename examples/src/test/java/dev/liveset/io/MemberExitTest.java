@@ -1,5 +1,9 @@
 package dev.liveset.io;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import dev.liveset.member.MemberState;
+import dev.liveset.member.HostView;
+import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.sim.TestPool;
@@ -21,5 +25,42 @@ class MemberExitTest {
             assertEquals(
                     machineStops ? "h1" : "h2", pool.hostOf(vm).orElseThrow().name());
         }
+    }
+
+    @Test
+    void shouldStaySuspendedIfItIsStoppedBeforeItHasRejoined() {
+        try (TestPool pool = TestPool.of(3)) {
+            UUID vm = restartWith("cut-network h3", pool);
+
+            MemberExit.end(pool.member("h3"), false);
+
+            pool.run(Duration.ofSeconds(60)).play("expect-died none");
+            assertEquals("h3", pool.hostOf(vm).orElseThrow().name());
+            assertEquals(
+                    HostView.State.SUSPENDED,
+                    pool.member("h1").view().join().host("h3").orElseThrow().state());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cut-network h3", "hang-storage h3", "fail-storage h3", "unmount 001"})
+    void shouldRejoinToMoveItsVmsBeforeTheMachineStops(String fault) {
+        try (TestPool pool = TestPool.of(3)) {
+            UUID vm = restartWith(fault + " for 10", pool);
+            assertEquals(MemberState.JOINING, pool.member("h3").state());
+
+            MemberExit.end(pool.member("h3"), true);
+
+            pool.play("power-off h3").run(Duration.ofSeconds(60));
+            assertNotEquals("h3", pool.hostOf(vm).orElseThrow().name());
+        }
+    }
+
+    /** Returns a VM that runs on h3, whose new member cannot join. */
+    private static UUID restartWith(String fault, TestPool pool) {
+        UUID vm = pool.startVm("db", "h3");
+        MemberExit.end(pool.member("h3"), false);
+        pool.run(Duration.ofSeconds(10)).play(fault, "power-on h3").run(Duration.ofSeconds(5));
+        return vm;
     }
 }

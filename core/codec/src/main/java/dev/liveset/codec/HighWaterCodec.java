@@ -25,6 +25,9 @@ import java.util.zip.CRC32C;
  */
 @Internal
 public final class HighWaterCodec {
+    /** The file in a host's state directory that has the result of {@link #encodeManifests}. */
+    public static final String FILE = "high-water";
+
     private static final int MAGIC = 'l' << 24 | 'v' << 16 | 'h' << 8 | '1';
     private static final byte[] NOTHING = {};
 

@@ -1,5 +1,9 @@
 package dev.liveset.io;
 
+import dev.liveset.VmId;
+import java.util.Set;
+import dev.liveset.LivesetException;
+import org.slf4j.Logger;
 import dev.liveset.member.Member;
 import dev.liveset.member.MemberState;
 import dev.liveset.runtime.files.ProgramRun;
@@ -13,6 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /** Ends a member whose process is exiting. */
 final class MemberExit {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.liveset");
     private static final Duration ASK_LIMIT = Duration.ofSeconds(10);
 
     private MemberExit() {}
@@ -24,17 +29,23 @@ final class MemberExit {
         }
         try {
             if (machineStops) {
-                member.leaveForReboot().join();
+                leaveForShutdown(member);
             } else {
-                member.leave().exceptionallyCompose(hasVms -> member.suspend()).join();
+                member.suspendAndClose();
             }
-            member.close();
-        } catch (CompletionException e) {
-            LoggerFactory.getLogger("dev.liveset")
-                    .error(
-                            "The host could not leave the pool, so its watchdog may reset it. {}",
-                            e.getCause().getMessage());
+        } catch (CompletionException | LivesetException e) {
+            LOG.error(
+                    "The host could not leave the pool, so its watchdog may reset it. {}",
+                    (e instanceof CompletionException ? e.getCause() : e).getMessage());
         }
+    }
+
+    private static void leaveForShutdown(Member member) {
+        Set<VmId> stranded = member.leaveForReboot().join();
+        if (!stranded.isEmpty()) {
+            LOG.warn("These VMs are not running on another host yet: {}. Check the pool's problems.", stranded);
+        }
+        member.close();
     }
 
     /** If systemd runs but does not answer, the answer is yes: moving the VMs is safe in either case. */

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Stores the host's {@link HighWaterMark} in its state directory. */
 public final class HighWaterFile implements AutoCloseable {
-    private static final String FILE = "high-water";
+    private static final String FILE = HighWaterCodec.FILE;
     private static final String TABLE_FILE = "high-water-table";
     private static final long CLOSE_MILLIS = 500;
 

@@ -30,6 +30,8 @@ public final class Drain implements Procedure {
     private enum Progress {
         /** This host has not been in the pool since the call. */
         OUTSIDE,
+        /** Like {@code OUTSIDE}, while this host tries to join because it may have VMs. */
+        REJOINING,
         ASKING,
         /** A master may have accepted the command. */
         IN_DOUBT,
@@ -40,7 +42,7 @@ public final class Drain implements Procedure {
     private final int target;
     private final boolean forReboot;
     private Progress progress = Progress.OUTSIDE;
-    /** Null while {@code OUTSIDE}. */
+    /** Null until this host has been in the pool. */
     private DrainProgress watch;
     /** The master that was asked last. */
     private int master = -1;
@@ -65,12 +67,17 @@ public final class Drain implements Procedure {
     }
 
     @Override
+    public boolean needsAgent() {
+        return progress == Progress.REJOINING;
+    }
+
+    @Override
     public int wantedManifest() {
         if (target != SELF) {
             return target;
         }
         return switch (progress) {
-            case OUTSIDE -> absentSelf;
+            case OUTSIDE, REJOINING -> absentSelf;
             case ASKING, IN_DOUBT -> master;
             case ORDERED -> -1;
         };
@@ -103,18 +110,12 @@ public final class Drain implements Procedure {
             return fail("The host has not left the pool in time. Check the pool's problems.");
         } else if (stage == Situation.Stage.SWITCHING || stage.isBlind() && spentNanos < BLIND_NANOS) {
             return Step.Plain.WAIT;
-        } else if (absentSelf >= 0
-                && target == SELF
-                && progress == Progress.OUTSIDE
-                && (!knewItself || mustRejoinFirst(now))) {
-            return spentNanos < PATIENCE_NANOS
-                    ? Step.Plain.WAIT
-                    : fail("VMs may be running on this host, which has not rejoined the pool yet."
-                            + " Try again when it is online.");
+        } else if (absentSelf >= 0 && target == SELF && watch == null) {
+            return knewItself ? beforeJoining(now, spentNanos) : Step.Plain.WAIT;
         } else if (!stage.isInPool()) {
             return outsideThePool(now);
         }
-        if (progress == Progress.OUTSIDE) {
+        if (watch == null) {
             progress = Progress.ASKING;
             watch = new DrainProgress(now, index(now), forReboot);
         }
@@ -131,17 +132,34 @@ public final class Drain implements Procedure {
     }
 
     /** Only a host in the pool can move or stop the VMs that an earlier member has left running. */
-    private boolean mustRejoinFirst(Situation now) {
+    private Step beforeJoining(Situation now, long spentNanos) {
+        boolean mayHaveVms = mayHaveVms(now);
+        if (mayHaveVms && spentNanos < PATIENCE_NANOS) {
+            progress = Progress.REJOINING;
+            return Step.Plain.WAIT;
+        } else if (progress == Progress.REJOINING) {
+            progress = Progress.OUTSIDE;
+            return Step.Plain.WAIT; // An agent may have started since this look.
+        }
+        // A machine that shuts down cannot wait longer, so its call names the pool's VMs instead.
+        return mayHaveVms && (!forReboot || inherited.isEmpty())
+                ? fail("VMs may be running on this host, which has not rejoined the pool yet."
+                        + " Try again when it is online.")
+                : outsideThePool(now);
+    }
+
+    private boolean mayHaveVms(Situation now) {
         Manifest own = now.manifest();
-        if (own == null || own.armed() || now.stage() == Situation.Stage.PARKED) {
+        if (own == null) {
+            return now.schedulerHasVms();
+        } else if (own.armed() || now.stage() == Situation.Stage.PARKED) {
             return false;
         }
         inherited = own.claims().stream()
                 .filter(claim -> claim.permit().epoch() > 0)
                 .map(Claim::vm)
                 .collect(Collectors.toSet());
-        // A machine that shuts down cannot wait, so its call names these VMs instead.
-        return now.managesVms() ? !forReboot && !inherited.isEmpty() : own.isSuspended() && now.schedulerHasVms();
+        return !inherited.isEmpty() || own.isSuspended() && now.schedulerHasVms();
     }
 
     private Step outsideThePool(Situation now) {
@@ -151,10 +169,9 @@ public final class Drain implements Procedure {
             return Step.done();
         } else if (now.stage() == Situation.Stage.STARTING) {
             return new Step.Leave(PATIENCE_NANOS);
-        } else if (progress != Progress.OUTSIDE && now.stage() != Situation.Stage.LEFT) {
+        } else if (watch != null && now.stage() != Situation.Stage.LEFT) {
             return fail("This host has gone offline. Check the pool from another host.");
-        } else if (progress != Progress.OUTSIDE
-                && now.managesVms()
+        } else if (watch != null && now.managesVms()
                 && now.intent().isInMaintenance(now.self())) {
             return Step.done();
         }
@@ -224,7 +241,7 @@ public final class Drain implements Procedure {
 
     private Step fail(String why) {
         return switch (progress) {
-            case OUTSIDE, ASKING -> Step.refused(why);
+            case OUTSIDE, REJOINING, ASKING -> Step.refused(why);
             case IN_DOUBT -> Step.unknown("The command may still take effect. " + why);
             case ORDERED -> Step.unknown("The command remains in effect. " + why);
         };

@@ -135,7 +135,10 @@ public final class MemberLifecycle {
             case ACTIVE -> true;
             case UNTRIED -> absence == Absence.NONE;
             case FAILED, LEFT ->
-                absence == Absence.NONE && !pursues(Procedure.Goal.STAY_OUT) && !pursues(Procedure.Goal.END);
+                absence == Absence.NONE
+                        && !pursues(Procedure.Goal.END)
+                        && calls.keySet().stream()
+                                .allMatch(call -> call.goal() != Procedure.Goal.STAY_OUT || call.needsAgent());
             case HANDED_OVER, ENDED -> false;
         };
     }

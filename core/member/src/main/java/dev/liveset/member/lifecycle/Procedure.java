@@ -48,6 +48,11 @@ public interface Procedure {
     /** Returns the next step, given the answer to the last one. The first call gets a {@code WAIT} that was done. */
     Step next(Situation now, Step last, CommandResult answer);
 
+    /** Whether agents may still start, although the goal is to stay out. */
+    default boolean needsAgent() {
+        return false;
+    }
+
     /** Whether the next decision needs {@link Situation#stored}. */
     default boolean wantsStoredIntent() {
         return false;

@@ -100,8 +100,9 @@ public final class ProcedureRunner {
         }
 
         private CompletableFuture<Boolean> askScheduler() {
-            boolean mayDisarm = procedure.goal() == Procedure.Goal.END || procedure.goal() == Procedure.Goal.STAY_OUT;
-            if (!mayDisarm || hasSchedulerFailed || !lifecycle.isActive()) {
+            boolean matters = procedure.goal() == Procedure.Goal.STAY_OUT
+                    || procedure.goal() == Procedure.Goal.END && lifecycle.isActive();
+            if (!matters || hasSchedulerFailed) {
                 return CompletableFuture.completedFuture(true);
             }
             CompletableFuture<Boolean> asked = tasks.call(schedulerHasVms::getAsBoolean)

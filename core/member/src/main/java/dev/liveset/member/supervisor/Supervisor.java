@@ -1,5 +1,7 @@
 package dev.liveset.member.supervisor;
 
+import dev.liveset.runtime.StateFiles;
+import dev.liveset.codec.HighWaterCodec;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
@@ -49,6 +51,7 @@ public final class Supervisor {
 
     private final MemberWorld world;
     private final MemberLifecycle lifecycle;
+    private final StateFiles files;
     private final AbsenceFile absence;
     private final RegionReader reader;
     private final MemberHooks hooks;
@@ -95,7 +98,8 @@ public final class Supervisor {
         tasks = new Tasks(world);
         locator = new PoolLocator(settings, world);
         lifecycle = new MemberLifecycle(hooks.outlivesDrain());
-        absence = new AbsenceFile(world.stateFiles(settings.directory()), lifecycle);
+        files = world.stateFiles(settings.directory());
+        absence = new AbsenceFile(files, lifecycle);
         reader = new RegionReader(settings, world);
         factory = new AgentFactory(
                 settings,
@@ -418,7 +422,18 @@ public final class Supervisor {
     }
 
     CompletableFuture<Manifest> readManifest(int host) {
-        return reader.manifest(pool, index(), host);
+        return reader.manifest(pool, index(), host)
+                .thenCompose(read ->
+                        read == null && host == index() ? savedManifest() : CompletableFuture.completedFuture(read));
+    }
+
+    /** Without the statefile, only the state directory shows which VMs an earlier member has left running. */
+    private CompletableFuture<Manifest> savedManifest() {
+        CompletableFuture<Manifest> saved = tasks.call(() -> {
+            byte[] bytes = files.read(HighWaterCodec.FILE);
+            return bytes == null ? null : new HighWaterCodec(pool, index()).decode(bytes).manifest();
+        });
+        return tasks.within(saved.exceptionally(unreadable -> null), RETRY_NANOS, null);
     }
 
     public CompletableFuture<List<Manifest>> readManifests(PoolConfig config) {

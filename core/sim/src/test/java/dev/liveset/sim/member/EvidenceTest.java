@@ -65,11 +65,20 @@ class EvidenceTest extends SmallPool {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-    void shouldNotCallItselfEmptyBeforeItHasRejoined(boolean ownScheduler, boolean forReboot) {
+    @CsvSource({
+        "false, false, cut-network",
+        "false, true, cut-network",
+        "true, false, cut-network",
+        "true, true, cut-network",
+        "false, false, hang-storage",
+        "false, true, hang-storage",
+        "true, false, hang-storage",
+        "true, true, hang-storage"
+    })
+    void shouldNotCallItselfEmptyBeforeItHasRejoined(boolean ownScheduler, boolean forReboot, String fault) {
         UUID vm = begin(ownScheduler);
         suspend();
-        pool.play("cut-network h3", "power-on h3");
+        pool.play(fault + " h3", "power-on h3");
         pass(5);
         Member back = pool.member("h3");
 
