@@ -22,8 +22,11 @@ final class Tickets {
 
     static final long KEPT_NANOS = 600_000_000_000L;
 
-    /** @param order null unless the command is for a VM */
-    record Ticket(CompletableFuture<List<Line>> result, VmOrder order) {}
+    /**
+     * @param order null unless the command is for a VM
+     * @param end completes when a client has nothing left to wait for, which for an order is after its result
+     */
+    record Ticket(CompletableFuture<List<Line>> result, VmOrder order, CompletableFuture<?> end) {}
 
     private record Kept(Ticket ticket, long usedNanos) {}
 
@@ -57,11 +60,12 @@ final class Tickets {
     }
 
     private void forgetOld() {
+        long nowNanos = clock.getAsLong();
         for (Iterator<Kept> oldest = kept.values().iterator(); oldest.hasNext() && kept.size() >= FEWEST; ) {
             Kept next = oldest.next();
-            if (kept.size() < MOST && clock.getAsLong() - next.usedNanos < KEPT_NANOS) {
+            if (kept.size() < MOST && nowNanos - next.usedNanos < KEPT_NANOS) {
                 return;
-            } else if (kept.size() >= MOST || next.ticket.result.isDone()) {
+            } else if (kept.size() >= MOST || next.ticket.end.isDone()) {
                 oldest.remove();
             }
         }

@@ -1,5 +1,10 @@
 package dev.liveset.member;
 
+import dev.liveset.runtime.VmOrder;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.time.Duration;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -139,8 +144,8 @@ class PoolServerTest {
     void shouldForgetOldResultsButNoOpenCommand() {
         AtomicLong clock = new AtomicLong();
         Tickets tickets = new Tickets("t", clock::get);
-        Tickets.Ticket open = new Tickets.Ticket(new CompletableFuture<>(), null);
-        Tickets.Ticket done = new Tickets.Ticket(CompletableFuture.completedFuture(List.of()), null);
+        Tickets.Ticket open = new Tickets.Ticket(new CompletableFuture<>(), null, new CompletableFuture<>());
+        Tickets.Ticket done = new Tickets.Ticket(completedFuture(List.of()), null, completedFuture(null));
         String first = tickets.keep(open);
         List<String> later = Stream.generate(() -> tickets.keep(done))
                 .limit(2L * Tickets.FEWEST)
@@ -153,5 +158,69 @@ class PoolServerTest {
         assertEquals(open, tickets.find(first));
         assertEquals(done, tickets.find(later.get(later.size() - 1)));
         assertThrows(LivesetException.class, () -> tickets.find(later.get(Tickets.FEWEST)));
+    }
+
+    /** Returns a server whose orders are durable at once, and end within a limit of an hour, but no shorter one. */
+    private static PoolServer serverOfOrders(MemberWorld world) {
+        VmOrder order = VmOrder.of(
+                completedFuture(CommandResult.OK),
+                limit -> completedFuture(
+                        limit.toHours() > 0
+                                ? CommandResult.OK
+                                : new CommandResult(CommandResult.Status.UNKNOWN, "Not yet.")));
+        PoolOperations operations = new PoolOperations(proxy(Operations.class, (self, method, arguments) -> order));
+        Map<String, Object> answers = Map.of("id", ID, "operations", operations);
+        return new PoolServer(
+                proxy(Pool.class, (self, method, arguments) -> answers.getOrDefault(method.getName(), self)),
+                () -> true,
+                world);
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldKeepAnOrderUntilAClientHasHadItsEnd() {
+        AtomicLong clock = new AtomicLong();
+        MemberWorld real = new RealWorld();
+        PoolServer server = serverOfOrders(proxy(
+                MemberWorld.class,
+                (self, method, arguments) ->
+                        method.getName().equals("nanoTime") ? clock.get() : method.invoke(real, arguments)));
+        try (PoolClient client = PoolClient.over(request -> server.answer(request).get())) {
+            VmOrder unasked = client.operations().start(ID);
+            VmOrder slow = client.operations().start(ID);
+            VmOrder ended = client.operations().start(ID);
+            assertEquals("Not yet.", slow.done().join().sentence());
+            ended.done(Duration.ofHours(1)).join().orThrow();
+
+            for (int later = 0; later <= Tickets.FEWEST; later++) {
+                clock.addAndGet(Tickets.KEPT_NANOS);
+                client.operations().stop(ID).written().join().orThrow();
+            }
+
+            assertEquals(
+                    List.of(CommandResult.Status.DONE, CommandResult.Status.DONE, CommandResult.Status.UNKNOWN),
+                    Stream.of(unasked, slow, ended)
+                            .map(order -> order.done(Duration.ofHours(1)).join().status())
+                            .toList());
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldSendCommandsWhileTheHostOfEarlierOrdersIsSilent() throws Exception {
+        PoolServer server = serverOfOrders(new RealWorld());
+        AtomicBoolean isSilent = new AtomicBoolean();
+        PoolClient.Transport sound = request -> server.answer(request).get();
+        PoolClient.Transport first =
+                request -> isSilent.get() ? new LinkedBlockingQueue<String>().take() : sound.exchange(request);
+        try (PoolClient client = PoolClient.overAny(List.of(first, sound))) {
+            VmOrder earlier = client.operations().start(ID);
+            earlier.written().get().orThrow();
+            isSilent.set(true);
+            CompletableFuture<CommandResult> waiting = earlier.done();
+
+            assertEquals(CommandResult.OK, client.operations().stop(ID).done(Duration.ofHours(1)).get());
+            assertFalse(waiting.isDone());
+        }
     }
 }
