@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import java.util.Optional;
 import dev.liveset.member.journal.JournalEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,7 +16,7 @@ final class MergedEvents {
     private static final int MAX_TOPICS = 20_000;
 
     private final Map<Integer, Long> stampOfAuthor = new HashMap<>();
-    private final Map<String, Long> stampOfTopic = new LinkedHashMap<>();
+    private final Map<String, JournalEntry> stateOfTopic = new LinkedHashMap<>();
 
     /** Where the first host's journal ended when it was first read. Positions follow the clock, on every host. */
     private long firstEnd = -1;
@@ -41,7 +42,7 @@ final class MergedEvents {
                     hasOldGap = false;
                 }
                 stampOfAuthor.put(entry.author(), entry.stamp());
-                news.add(advancesTopic(entry) ? event : gap(entry.millis(), event.position()));
+                shown(event).ifPresent(news::add);
             }
         }
         if (firstEnd < 0) {
@@ -50,12 +51,23 @@ final class MergedEvents {
         return news;
     }
 
-    /** As on a host, a former master's late event must not turn the listener's state back. */
-    private boolean advancesTopic(JournalEntry entry) {
-        if (stampOfTopic.size() > MAX_TOPICS) {
-            stampOfTopic.remove(stampOfTopic.keySet().iterator().next());
+    /**
+     * As on a host, a former master's late event must not turn the listener's state back. If two masters have recorded one
+     * change, each host shows the entry that it got first.
+     */
+    private Optional<JournalEvent> shown(JournalEvent event) {
+        JournalEntry entry = event.entry;
+        JournalEntry state = stateOfTopic.get(entry.topic());
+        boolean isLate = state != null && entry.stamp() < state.stamp();
+        if (!isLate && !entry.topic().isEmpty()) {
+            stateOfTopic.put(entry.topic(), entry);
         }
-        return entry.topic().isEmpty() || stampOfTopic.merge(entry.topic(), entry.stamp(), Math::max) == entry.stamp();
+        if (stateOfTopic.size() > MAX_TOPICS) {
+            stateOfTopic.remove(stateOfTopic.keySet().iterator().next());
+        }
+        return entry.repeats(state)
+                ? Optional.empty()
+                : Optional.of(isLate ? gap(entry.millis(), event.position()) : event);
     }
 
     static JournalEvent gap(long millis, long position) {

@@ -42,8 +42,18 @@ class MergedEventsTest {
 
     @Test
     void shouldNotTurnAStateBack() {
-        JournalEvent newer = event(1, 2, 0, JournalEvent.Type.MASTER_CHANGED);
+        JournalEvent newer = event(1, 2, 0, JournalEvent.Type.HOST_JOINED);
         assertEquals(List.of(2L), moveTo(newer));
-        assertEquals(List.of(0L), moveTo(event(0, 1, 0, JournalEvent.Type.MASTER_CHANGED), newer));
+        assertEquals(List.of(0L), moveTo(event(0, 1, 0, JournalEvent.Type.HOST_FAILED), newer));
+    }
+
+    @Test
+    void shouldGiveAChangeOnceThatSeveralMastersHaveRecorded() {
+        assertEquals(List.of(2L), moveTo(event(0, 2, 0, JournalEvent.Type.HOST_FAILED)));
+        assertEquals(List.of(), moveTo(event(1, 3, 0, JournalEvent.Type.HOST_FAILED)));
+        assertEquals(List.of(), moveTo(event(2, 1, 0, JournalEvent.Type.HOST_FAILED)));
+        assertEquals(
+                List.of(4L, 5L),
+                moveTo(event(1, 4, 3, JournalEvent.Type.HOST_JOINED), event(1, 5, 4, JournalEvent.Type.HOST_FAILED)));
     }
 }
