@@ -585,17 +585,25 @@ class VirshTableIT {
     }
 
     @Test
-    void aRefusedDryRunIsRepeatedEverMoreRarely() throws Exception {
+    void aRefusedDryRunIsRepeatedOnlyAfterAChange() throws Exception {
         String xml = Files.readString(Path.of(xml("", ""))).replace("'pc'", "'pc-q35-99.0'");
         for (int check = 0; check < 20; check++) {
             assertHas(obstacle(xml), "q35-99.0");
         }
 
-        assertTrue(Files.readAllLines(directory.resolve("h1/libvirtd.log")).stream()
-                        .filter(line -> line.contains("q35-99.0"))
-                        .count()
-                < 15);
+        assertEquals(1, timesLogged("q35-99.0"));
+
+        Files.createDirectories(pair.root(here).resolve("etc/qemu/firmware"));
+        assertHas(obstacle(xml), "q35-99.0");
+        assertEquals(2, timesLogged("q35-99.0"));
+        assertTrue(Files.exists(pair.root(here).resolve("run/libvirt/qemu/driver.pid")), "it shows a restart");
         assertEquals("", obstacle(xml.replace("pc-q35-99.0", "pc")));
+    }
+
+    private long timesLogged(String text) throws IOException {
+        return Files.readAllLines(directory.resolve(here).resolve("libvirtd.log")).stream()
+                .filter(line -> line.contains(text))
+                .count();
     }
 
     @Test

@@ -1,5 +1,8 @@
 package dev.liveset.io.libvirt.checks;
 
+import dev.liveset.io.libvirt.home.LibvirtHost;
+import java.nio.file.Path;
+import java.util.List;
 import dev.liveset.io.libvirt.binding.Domains;
 import dev.liveset.io.libvirt.binding.Libvirt;
 import dev.liveset.io.libvirt.binding.LibvirtException;
@@ -14,22 +17,29 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Lets libvirt build the command line of a start, which only QEMU's driver does. libvirtd logs each refusal as an error,
- * so a refused definition is tried ever more rarely while nothing is seen to change.
+ * so a refused definition is tried again only after a change of the host.
  */
 final class DryRuns {
-    private static final long LONGEST_PAUSE_NANOS = 600_000_000_000L;
+    /** A refusal that nobody has asked about for this long is of a definition that has changed. */
+    private static final long FORGOTTEN_NANOS = 3_600_000_000_000L;
 
-    private record Refusal(String reason, String circumstances, long firstNanos, long lastNanos) {
-        boolean holdsAt(long nanos) {
-            return nanos - lastNanos < Math.min(lastNanos - firstNanos, LONGEST_PAUSE_NANOS);
-        }
-    }
+    /** These change when libvirtd restarts, or a program or firmware is installed. */
+    private static final List<String> SIGNS_OF_A_REPAIR = List.of(
+            "run/libvirt/qemu/driver.pid",
+            "var/lib/dpkg/status",
+            "usr/bin",
+            "usr/share/qemu/firmware",
+            "etc/qemu/firmware");
+
+    private record Refusal(String reason, String circumstances, long askedNanos) {}
 
     private final LibvirtLinks libvirtd;
+    private final Path root;
     private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
 
-    DryRuns(LibvirtLinks libvirtd) {
-        this.libvirtd = libvirtd;
+    DryRuns(LibvirtHost host) {
+        libvirtd = host.libvirtd;
+        root = host.paths.root();
     }
 
     /**
@@ -42,7 +52,8 @@ final class DryRuns {
         String key = HomeRecord.digest(xml);
         long now = System.nanoTime();
         Refusal former = refusals.get(key);
-        if (former != null && former.holdsAt(now) && former.circumstances.equals(circumstances(otherProblems))) {
+        if (former != null && former.circumstances.equals(circumstances(otherProblems))) {
+            refusals.put(key, new Refusal(former.reason, former.circumstances, now));
             return Optional.of(former.reason);
         }
         refusals.remove(key);
@@ -57,15 +68,9 @@ final class DryRuns {
             if (e.outcome() != LibvirtException.Outcome.REFUSED) {
                 throw e;
             }
-            refusals.values().removeIf(old -> now - old.lastNanos > 2 * LONGEST_PAUSE_NANOS);
+            refusals.values().removeIf(old -> now - old.askedNanos > FORGOTTEN_NANOS);
             if (!e.isNoSecret()) { // libvirtd does not log that, and nothing else would show the fix.
-                refusals.put(
-                        key,
-                        new Refusal(
-                                e.getMessage(),
-                                circumstances(otherProblems),
-                                former == null ? now : former.firstNanos,
-                                now));
+                refusals.put(key, new Refusal(e.getMessage(), circumstances(otherProblems), now));
             }
             return Optional.of(e.getMessage());
         }
@@ -73,7 +78,10 @@ final class DryRuns {
 
     /** The capabilities change when QEMU gets new machine types, for example. */
     private String circumstances(String otherProblems) throws IOException, InterruptedException {
-        return HomeRecord.digest(otherProblems + Domains.capabilities(libvirtd));
+        List<Long> times = SIGNS_OF_A_REPAIR.stream()
+                .map(name -> root.resolve(name).toFile().lastModified())
+                .toList();
+        return HomeRecord.digest(otherProblems + times + Domains.capabilities(libvirtd));
     }
 
     /**
