@@ -623,7 +623,7 @@ class VirshTableIT {
     }
 
     @Test
-    void aStoragePoolWithAutostartIsStartedOnceItsStorageIsThere() throws Exception {
+    void aStoragePoolWithAutostartIsStartedWhenItsStorageComesButNotAfterAStop() throws Exception {
         String disk = disk().replace("'file'", "'volume'").replace("file='@disk'", "pool='late' volume='disk'");
         virsh("pool-define-as late dir --target @late", "pool-autostart late", "define " + xml("", disk));
         protect();
@@ -635,6 +635,12 @@ class VirshTableIT {
         pair.host(here).start(vm, PERMIT);
 
         assertHas(virsh("domstate VM"), "running");
+    pair.host(here).stop(id, PERMIT);
+        virsh("pool-destroy late");
+        pair.host(here).close();
+        pair.startAgent(here);
+        assertHas(pair.host(here).inspect(vm).orElseThrow().obstacle(), "late/disk");
+        assertHas(virsh("pool-info late"), "inactive");
     }
 
     @Test

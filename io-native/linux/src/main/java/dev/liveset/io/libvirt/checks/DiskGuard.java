@@ -46,7 +46,7 @@ public final class DiskGuard {
 
     /** Throws if the start would harm a disk. In any case, call {@link #endStart} afterwards. */
     public void beginStart(VmId vm, Xml definition) throws IOException, InterruptedException {
-        StoragePools.start(host.libvirtd, definition);
+        StoragePools.start(host, definition);
         DiskChains own = DiskChains.of(host, definition);
         OwnDisks ownDisks = new OwnDisks(host, vm);
         ownDisks.requireNoLeftover(own);

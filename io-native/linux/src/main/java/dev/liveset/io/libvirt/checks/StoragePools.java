@@ -1,5 +1,9 @@
 package dev.liveset.io.libvirt.checks;
 
+import dev.liveset.io.libvirt.files.LibvirtPaths;
+import dev.liveset.io.libvirt.home.LibvirtHost;
+import java.util.ArrayList;
+import java.io.File;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.LibvirtException;
 import dev.liveset.io.libvirt.binding.LibvirtLinks;
@@ -14,12 +18,17 @@ import java.util.Optional;
 
 /**
  * Starts a domain's storage pools that have autostart. libvirt tries that once for each boot, possibly before the storage
- * is there. The start check reports the disks that stay missing.
+ * is there. One that has been running since the boot was stopped on purpose, and is left alone.
+ * The start check reports the disks that stay missing.
  */
 final class StoragePools {
+    private static final String HAS_RUN = ".liveset";
+
     private StoragePools() {}
 
-    static void start(LibvirtLinks libvirtd, Xml domain) throws IOException, InterruptedException {
+    static void start(LibvirtHost host, Xml domain) throws IOException, InterruptedException {
+        LibvirtLinks libvirtd = host.libvirtd;
+        List<String> haveRun = noteRunning(host.paths);
         List<Xml> sources = Disk.of(domain).stream()
                 .flatMap(disk -> disk.layers().stream())
                 .map(layer -> layer.child("source"))
@@ -31,8 +40,12 @@ final class StoragePools {
         }
         try {
             for (Xml pool : Volumes.stoppedPools(libvirtd)) {
-                if (sources.stream().anyMatch(source -> wouldProvide(pool, source)) && !isServerDown(pool)) {
-                    Volumes.startPool(libvirtd, pool.child("name").content());
+                String name = pool.child("name").content();
+                if (!haveRun.contains(name)
+                        && sources.stream().anyMatch(source -> wouldProvide(pool, source))
+                        && !isServerDown(pool)) {
+                    Volumes.startPool(libvirtd, name);
+                    noteRunning(host.paths);
                 }
             }
         } catch (LibvirtException e) {
@@ -40,6 +53,29 @@ final class StoragePools {
                 throw e;
             }
         }
+    }
+
+    /**
+     * Returns the pools that were seen running before. libvirt has a file for each running pool, and the notes next to these
+     * last exactly as long as its own memory of the autostart.
+     */
+    private static List<String> noteRunning(LibvirtPaths paths) {
+        File states = paths.root().resolve("run/libvirt/storage").toFile();
+        String[] names = paths.isSession() || paths.driver().equals("test") ? null : states.list();
+        List<String> haveRun = new ArrayList<>();
+        for (String name : names == null ? new String[0] : names) {
+            String pool = name.substring(0, Math.max(0, name.lastIndexOf('.')));
+            try {
+                if (name.endsWith(HAS_RUN)) {
+                    haveRun.add(pool);
+                } else if (name.endsWith(".xml")) {
+                    new File(states, pool + HAS_RUN).createNewFile();
+                }
+            } catch (IOException e) {
+                // Without the note, the pool counts as one whose autostart has failed.
+            }
+        }
+        return haveRun;
     }
 
     private static Optional<Path> path(Xml source) {
