@@ -1,5 +1,6 @@
 package dev.liveset.tools.lab;
 
+import java.nio.file.DirectoryStream;
 import static dev.liveset.tools.lab.LibvirtPair.await;
 import static dev.liveset.tools.lab.LibvirtPair.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -665,6 +666,33 @@ class VirshTableIT {
         startAndStopOther(disk.replace("@disk", "@clone"));
         pair.host(here).stop(id, PERMIT);
         startAndStopOther(disk.replace("@disk", "@top"));
+    }
+
+    @Test
+    void thePoolStartsNoVmOnTheImageOfAPlainDomainOnAnyHost() throws Exception {
+        String disk = disk();
+        startAndStopOther("");
+        for (String host : LibvirtPair.NAMES) {
+            at(host, "create " + xml("", disk));
+            await(() -> isListedAsPlain(vm.name() + " on " + host));
+
+            assertHas(
+                    assertThrows(VmNotStartedException.class, () -> startAndStopOther(disk)).getMessage(),
+                    vm.name() + " on " + host + " is using @disk");
+            at(host, "destroy VM");
+        }
+        startAndStopOther(disk);
+    }
+
+    private static boolean isListedAsPlain(String name) throws IOException {
+        try (DirectoryStream<Path> lists = Files.newDirectoryStream(pair.machines.definitions().resolve(".marks/plain"))) {
+            for (Path list : lists) {
+                if (Files.readString(list).contains(name)) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     private void startAndStopOther(String disk) throws Exception {

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Keeps the pool from starting a VM on an image that another of its VMs is using, or on a local leftover. A host marks its
+ * Keeps the pool from starting a VM on an image that another domain is using, or on a local leftover. A host marks its
  * start before it looks at the others, and removes the mark after it has recorded the run. So of two starts at the same
  * time, at least one sees the other.
  */
@@ -60,6 +60,19 @@ public final class DiskGuard {
         for (VmId other : all) {
             if (!other.equals(vm)) {
                 compare(vm, own.guarded(), isMarked, other);
+            }
+        }
+        requireNoPlainDomain(vm, own, all);
+    }
+
+    private void requireNoPlainDomain(VmId vm, DiskChains own, Set<VmId> poolVms)
+            throws IOException, InterruptedException {
+        for (long begun = System.nanoTime(); ; Thread.sleep(POLL_MILLIS)) {
+            Optional<String> conflict = PlainDomains.conflict(host, vm, own, poolVms);
+            if (conflict.isEmpty()) {
+                return;
+            } else if (System.nanoTime() - begun > PATIENCE_NANOS) {
+                throw new IOException(conflict.get() + "; stop that domain, or detach the disk from one of the two");
             }
         }
     }

@@ -1,5 +1,8 @@
 package dev.liveset.io.libvirt.files;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.io.File;
 import dev.liveset.VmId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,9 +17,13 @@ public final class TimeMarks {
     /** The mark of a host that died during a start counts this long. */
     private static final long START_MILLIS = 300_000;
 
+    /** The list of a host that no longer renews it counts this long. */
+    private static final long PLAIN_MILLIS = 60_000;
+
     /** Some file systems keep only whole seconds. */
     private static final long ROUNDING_MILLIS = 2_000;
 
+    private static final String PLAIN = "plain";
     private static final String STARTING = ".starting";
     private static final String LOOKING = ".looking";
     private static final String MIRRORED = ".mirrored";
@@ -60,6 +67,38 @@ public final class TimeMarks {
         DomainFile.refresh(directory);
         long begun = path(other, STARTING).toFile().lastModified();
         return begun > 0 && path(own, STARTING).toFile().lastModified() - begun < START_MILLIS;
+    }
+
+    /** Replaces a host's list of its running domains outside the pool. */
+    public void listPlainDomains(String host, String text) throws IOException {
+        Path lists = directory.resolve(PLAIN);
+        if (text.isEmpty()) {
+            Files.deleteIfExists(lists.resolve(host));
+        } else {
+            directory.toFile().mkdir();
+            lists.toFile().mkdir();
+            DurableFile.replace(lists.resolve(host), text);
+        }
+    }
+
+    /** Returns the recent lists by host, while this one is starting {@code own}. */
+    public Map<String, String> plainDomains(VmId own) {
+        DomainFile.refresh(directory);
+        long begun = path(own, STARTING).toFile().lastModified();
+        long now = begun > 0 ? begun : System.currentTimeMillis();
+        File[] files = directory.resolve(PLAIN).toFile().listFiles((parent, name) -> !name.contains("."));
+        Map<String, String> lists = new HashMap<>();
+        for (File file : files == null ? new File[0] : files) {
+            try {
+                String text = Files.readString(file.toPath()); // First, because it makes NFS fetch the file's time.
+                if (now - file.lastModified() < PLAIN_MILLIS) {
+                    lists.put(file.getName(), text);
+                }
+            } catch (IOException e) {
+                // One host's damaged or withdrawn list must not keep all VMs down.
+            }
+        }
+        return lists;
     }
 
     /** Takes the time before a look at the domain, because a write afterwards could hang, and vouch for too much. */
