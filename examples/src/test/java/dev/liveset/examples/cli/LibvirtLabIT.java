@@ -1,5 +1,6 @@
 package dev.liveset.examples.cli;
 
+import dev.liveset.tools.lab.LibvirtLog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -32,6 +33,7 @@ class LibvirtLabIT {
             assumeTrue(exit != 2, refusal);
             assertEquals(0, exit, lab::output);
             assertTrue(lab.output().contains(" checks, 0 failed"), lab::output);
+            new LibvirtLog(directory.resolve("lab/machines")).assertOnly("");
         }
     }
 }

@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Judges the errors in the logs of the libvirt daemons h1 and h2. */
-final class LibvirtLog {
+/** Judges the errors in the logs of the libvirt daemons whose machines are in one directory. */
+public final class LibvirtLog {
     /** A machine of the lab has no KVM, D-Bus, control groups or hardware of its own. */
     private static final Pattern OF_THE_LAB = Pattern.compile(
             "^(dnsmasq|udev|virGDBus|virHostCPU|virCgroup|virNetDevSendEthtool|virFirewall|virPCI)|dmidecode");
@@ -31,19 +31,21 @@ final class LibvirtLog {
     private final Path directory;
     private final Map<String, Integer> judgedLines = new HashMap<>();
 
-    LibvirtLog(Path directory) {
+    public LibvirtLog(Path directory) {
         this.directory = directory;
     }
 
     /** @param provoked matches the errors that the test has caused on purpose; empty for none */
-    void assertOnly(String provoked) {
+    public void assertOnly(String provoked) {
         assertEquals(
                 List.of(), unexpected(Pattern.compile(provoked).asPredicate().and(error -> !provoked.isEmpty())));
     }
 
     /** Returns the other errors since the last call. */
     List<String> unexpected(Predicate<String> isProvoked) {
-        List<String> errors = LibvirtPair.NAMES.stream()
+        String[] hosts = directory.toFile().list((parent, name) -> Files.exists(logOf(name)));
+        List<String> errors = Stream.of(hosts)
+                .sorted()
                 .flatMap(this::newLines)
                 .filter(line -> line.contains(": error : "))
                 .map(line -> line.split(": error : ", 2)[1])
@@ -55,10 +57,13 @@ final class LibvirtLog {
                 .toList();
     }
 
+    private Path logOf(String host) {
+        return directory.resolve(host).resolve("libvirtd.log");
+    }
+
     private Stream<String> newLines(String host) {
-        Path log = directory.resolve(host).resolve("libvirtd.log");
         try {
-            List<String> lines = Files.exists(log) ? Files.readAllLines(log, StandardCharsets.ISO_8859_1) : List.of();
+            List<String> lines = Files.readAllLines(logOf(host), StandardCharsets.ISO_8859_1);
             return lines.stream().skip(Objects.requireNonNullElse(judgedLines.put(host, lines.size()), 0));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
