@@ -1,5 +1,6 @@
 package dev.liveset.examples.pool;
 
+import dev.liveset.tools.lab.LibvirtLog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -143,5 +144,6 @@ class StorageFailoverIT {
         assertEquals(0, guest.clashes(), "another instance wrote to the disk");
         assertEquals(2, guest.boots());
         assertTrue(wrote <= statedSeconds, times);
+        new LibvirtLog(directory).assertOnly("");
     }
 }
