@@ -20,7 +20,7 @@ class ReadmeExampleE2E {
 
     @Test
     @Tag("short")
-    void shouldRestartItsVmAfterAPowerCut() throws Exception {
+    void shouldKeepItsVmThroughAPowerCutAStopAndAShutdown() throws Exception {
         survive(ReadmeImage.withBuiltJar(), "readme-built", Fault.POWER_CUT);
     }
 
@@ -121,15 +121,40 @@ class ReadmeExampleE2E {
                         Locale.ROOT, "%s, %s; VM elsewhere after %.1f s", name, fault, restarted.seconds() - struck));
                 fault.clear(victim);
             }
+            stopAndShutDown(pool);
             assertEquals(List.of(), pool.record().overlaps(), "the VM ran on two hosts at once");
         }
+    }
+
+    private static void stopAndShutDown(MachinePool pool) throws InterruptedException {
+        Timeline timeline = pool.timeline();
+        timeline.awaitThat("all hosts are armed", JOIN_SECONDS, () -> isArmed(pool));
+        Machine home = pool.machine(pool.whereIs(VM).orElseThrow());
+
+        double stopped = timeline.note("test", "SIGTERM on " + home.name());
+        home.signalHost("TERM");
+        Entry ended = timeline.await(
+                "the example ends", stopped, JOIN_SECONDS, entry -> entry.is(home.name(), "the example ended"));
+        timeline.awaitNone("a reset", ended.seconds(), RESTART_SECONDS, entry -> entry.is(home.name(), "BOOT h"));
+        home.run("touch /run/start");
+        timeline.awaitThat("the next process is armed", JOIN_SECONDS, () -> isArmed(pool));
+        awaitShown(pool, home, "live=3 ha=true target=1 vm=RUNNING memory=4096");
+        assertEquals(List.of(), timeline.all(stopped, entry -> entry.what().contains(", life ")));
+
+        double shutDown = timeline.note("test", "poweroff on " + home.name());
+        home.run("touch /run/stopping");
+        home.signalHost("TERM");
+        assertTrue(home.awaitOff((int) JOIN_SECONDS), timeline::transcript);
+        pool.awaitElsewhere(VM, home, shutDown, RESTART_SECONDS);
+        assertEquals(Set.of(), pool.resetSince(stopped), timeline::transcript);
+        assertEquals(List.of(), timeline.all(stopped, entry -> entry.what().contains("could not leave the pool")));
     }
 
     private static boolean isArmed(MachinePool pool) {
         Timeline timeline = pool.timeline();
         assertEquals(
                 List.of(),
-                timeline.all(0, entry -> entry.what().matches(".*(Exception in thread|the example ended).*")),
+                timeline.all(0, entry -> entry.what().matches(".*(Exception in thread|the example ended with (?!143)).*")),
                 timeline::transcript);
         return pool.machines().stream()
                 .allMatch(machine -> lastLine(timeline, machine.name(), "Phase ")
