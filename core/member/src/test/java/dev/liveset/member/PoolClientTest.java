@@ -145,6 +145,7 @@ class PoolClientTest {
                 .join()
                 .join();
         BlockingQueue<JournalEvent> events = new LinkedBlockingQueue<>();
+        List<JournalEvent> seen = new ArrayList<>();
         List<SocketChannel> silent = new ArrayList<>();
         try (PoolClient pool = PoolClient.connect(root.resolve("h1"))) {
             pool.journal().addListener(events::add, Runnable::run, 0);
@@ -159,12 +160,15 @@ class PoolClientTest {
                         .join()
                         .orThrow();
                 pool.operations().start(VM).done().join().orThrow();
+                // The journal omits a run that begins and ends between two of the master's looks.
+                do {
+                    seen.add(events.take());
+                } while (seen.get(seen.size() - 1).type() != JournalEvent.Type.VM_STARTED);
             }
             assertEquals(Fate.Kind.UNKNOWN, pool.fate(HOST).kind());
             assertFalse(machine.armed);
             try (Member member = start.get()) {
                 pool.operations().stop(VM).done().join().orThrow();
-                List<JournalEvent> seen = new ArrayList<>();
                 do {
                     seen.add(events.take());
                 } while (seen.get(seen.size() - 1).type() != JournalEvent.Type.VM_STOPPED);
