@@ -13,6 +13,7 @@ public final class ParkingThread implements DiskThread {
     private volatile Thread caller;
     private volatile Runnable next;
     private volatile Runnable last;
+private volatile BooleanSupplier isIdle = () -> true;
 
     public ParkingThread(String name) {
         thread = DaemonThreads.start(name, this::serve);
@@ -21,7 +22,8 @@ public final class ParkingThread implements DiskThread {
     @Override
     public void run(Runnable call, BooleanSupplier hasReturned, long deadlineNanos) throws InterruptedIOException {
         caller = Thread.currentThread();
-        next = call;
+        isIdle = hasReturned;
+next = call;
         LockSupport.unpark(thread);
         if (last != null) { // The thread may have ended just before it could see this call.
             throw new InterruptedIOException("the disk is closed");
@@ -57,6 +59,7 @@ public final class ParkingThread implements DiskThread {
     public void end(Runnable task) {
         last = task;
         LockSupport.unpark(thread);
-        DaemonThreads.awaitEnd(thread, END_MILLIS);
+        // A dead disk may hold many of these threads, and the next cycle must not wait for each.
+if (isIdle.getAsBoolean()) { DaemonThreads.awaitEnd(thread, END_MILLIS); }
     }
 }

@@ -5,7 +5,7 @@ import dev.liveset.agent.Event;
 import dev.liveset.codec.StatefileStore;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
-import java.util.function.Function;
+
 import java.util.function.Supplier;
 
 /**
@@ -21,14 +21,15 @@ public final class RegionLanes {
     /** The readers' buffers may take this much, which is enough for all of them up to 10,000 VMs. */
     private static final int READER_BYTES = 64 << 20;
 
-    private final int self;
+    interface Work { Event through(StatefileStore store, Effect effect, long askedNanos); }
+
+private final int self;
     private final LaneGate gate;
     private final Consumer<Access> runner;
 
-    /** The idle stores. The last one used is taken first, because it has the records of the last table. */
-    private final ArrayDeque<StatefileStore> ofOthers = new ArrayDeque<>();
-
-    private final ArrayDeque<StatefileStore> ofSelf = new ArrayDeque<>();
+    /** The idle lanes. The last one used is taken first, because its store has the records of the last table. */
+private final ArrayDeque<Access> ofOthers = new ArrayDeque<>();
+private final ArrayDeque<Access> ofSelf = new ArrayDeque<>();
     private Supplier<StatefileStore> stores;
 
     /** What runs when the last access has ended, or null while the work goes on. */
@@ -42,24 +43,30 @@ public final class RegionLanes {
     }
 
     /** Called after a successful read of the store. Returns how many readers the agent may use. */
-    synchronized int follow(StatefileStore store) {
-        if (gate.isClosed()) {
-            dropStores();
-            stores = store.siblings();
-            if (stores != null) { gate.open(); }
-        }
-        return gate.isOpen() ? Math.min(MOST_READERS, READER_BYTES / store.regionBytes()) : 0;
+    int follow(StatefileStore store) {
+if (gate.isClosed()) {
+// This asks the embedder's disk, so it stays outside the lock that the agent's thread takes.
+use(store.siblings());
+}
+return gate.isOpen() ? Math.min(MOST_READERS, READER_BYTES / store.regionBytes()) : 0;
     }
 
-    /**
-     * Starts an access, or returns false if the statefile thread must run it.
+    private synchronized void use(Supplier<StatefileStore> siblings) { dropStores(); stores = siblings; if (siblings != null) { gate.open(); } }
+
+/**
+ * Starts an access, or returns false if the statefile thread must run it.
      *
      * @param effect null for a read of the runtime
+     * @param answers gets the result of the work, or null if that has thrown
      */
-    synchronized boolean start(Effect effect, Function<StatefileStore, Event> work, Consumer<Event> answers) {
-        boolean isAdmitted = gate.enter();
-        if (isAdmitted) { runner.accept(new Access(effect, work, answers)); }
-        return isAdmitted;
+    synchronized boolean start(Effect effect, long nowNanos, Work work, Consumer<Event> answers) {
+if (!gate.enter()) { return false; }
+ArrayDeque<Access> idle = effect == null || effect instanceof Effect.ReadRegion read && read.host() != self ? ofOthers : ofSelf;
+try { Access access = idle.isEmpty() ? new Access(idle) : idle.pop();
+access.effect = effect; access.askedNanos = nowNanos; access.work = work; access.answers = answers;
+runner.accept(access); return true; } catch (OutOfMemoryError e) {
+gate.leave(); // The machine has no room for another thread.
+return false; }
     }
 
     /** Runs the task when no access is in progress, and starts no more. */
@@ -73,48 +80,44 @@ public final class RegionLanes {
     }
 
     private void dropStores() {
-        while (!ofOthers.isEmpty() || !ofSelf.isEmpty()) { (ofSelf.isEmpty() ? ofOthers : ofSelf).pop().close(); }
+        while (!ofOthers.isEmpty() || !ofSelf.isEmpty()) { (ofSelf.isEmpty() ? ofOthers : ofSelf).pop().store.close(); }
     }
 
-    /** One access. The simulator lets time pass before and after {@link #carryOut}. */
-    public final class Access implements Runnable {
-        private final Effect effect;
-        private final Function<StatefileStore, Event> work;
-        private final Consumer<Event> answers;
-        private final ArrayDeque<StatefileStore> idle;
-        private StatefileStore store;
-        private Event answer;
+    /**
+ * One access. The simulator lets time pass before and after {@link #carryOut}. The object is used again after its
+ * end, because even an idle host checks its regions, and the agent's thread must not allocate for that.
+ */
+public final class Access implements Runnable {
+private final ArrayDeque<Access> idle;
+private StatefileStore store;
+private Effect effect;
+private long askedNanos;
+private Work work;
+private Consumer<Event> answers;
+private Event answer;
 
-        private Access(Effect effect, Function<StatefileStore, Event> work, Consumer<Event> answers) {
-            this.effect = effect;
-            this.work = work;
-            this.answers = answers;
-            idle = effect == null || effect instanceof Effect.ReadRegion read && read.host() != self ? ofOthers : ofSelf;
-            store = idle.poll();
-        }
+private Access(ArrayDeque<Access> idle) { this.idle = idle; }
 
-        public Effect effect() { return effect; }
+public Effect effect() { return effect; }
 
         public void carryOut() {
-            store = store == null ? stores.get() : store;
-            answer = work.apply(store);
+            
+store = store == null ? stores.get() : store;
+            answer = work.through(store, effect, askedNanos);
         }
 
-        public void end() {
-            leave();
-            answers.accept(answer);
-        }
+        public void end() { Consumer<Event> receiver = answers; Event told = answer; leave(); receiver.accept(told); }
 
         /** After an internal error the agent gets no answer, as if the disk hung. */
         @Override
         public void run() {
-            try { carryOut(); } finally { leave(); }
-            answers.accept(answer);
+            try { carryOut(); } finally { end(); }
         }
 
         private void leave() {
             synchronized (RegionLanes.this) {
-                if (store != null) { idle.push(store); }
+                effect = null; answer = null;
+if (store != null) { idle.push(this); }
                 gate.leave();
                 if (last == null || !gate.close()) { return; }
                 dropStores();

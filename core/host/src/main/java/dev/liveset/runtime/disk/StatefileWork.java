@@ -1,6 +1,6 @@
 package dev.liveset.runtime.disk;
 
-import java.util.function.Function;
+
 import dev.liveset.HostSet;
 import dev.liveset.IoReason;
 import dev.liveset.agent.Effect;
@@ -77,6 +77,8 @@ private static final int CAPACITY = 16 + RegionLanes.MOST_LANES;
 
 /** Null if all I/O runs on one thread. */
 private RegionLanes lanes;
+private final RegionLanes.Work laneWork = this::accessInLane;
+private final Consumer<Event> laneAnswers = this::deliver;
 
 /** The wish that a lane is reading, or null. */
 private volatile Wish wishInLane;
@@ -149,13 +151,18 @@ public void guardWith(DiskTrial guard) {
     private static boolean isForRegion(Effect effect) { return effect instanceof Effect.ReadRegion || effect instanceof Effect.WriteManifest || effect instanceof Effect.WriteTable; }
 
 private boolean startsInLane(Effect effect) {
-long nowNanos = clock.getAsLong();
-return lanes != null && lanes.start(effect, lane -> accessRegion(lane, effect, nowNanos), this::deliver); }
+return lanes != null && lanes.start(effect, clock.getAsLong(), laneWork, laneAnswers); }
+
+private Event accessInLane(StatefileStore lane, Effect effect, long sinceNanos) {
+try { return accessRegion(lane, effect, sinceNanos); } catch (RuntimeException | Error e) { reportInternalError(e); throw e; } }
+
+/** The cycles stop. Unless the agent is replaced in time, its watchdog fires. */
+private void reportInternalError(Throwable error) { report("This host cannot use the statefile, because of an internal error: " + error + "."); }
 
 private boolean startsInLane(Wish wish) {
 wishInLane = wish;
-Function<StatefileStore, Event> work = lane -> { readRegion(lane, wish); return null; };
-if (lanes != null && lanes.start(null, work, none -> wishInLane = null)) { return true; }
+RegionLanes.Work work = (lane, effect, askedNanos) -> { readRegion(lane, wish); return null; };
+if (lanes != null && lanes.start(null, clock.getAsLong(), work, none -> wishInLane = null)) { return true; }
 wishInLane = null;
 return false; }
 
@@ -214,8 +221,7 @@ return false; }
                 end();
             }
         } catch (RuntimeException | Error e) {
-            // No more writes will complete. Unless the agent is replaced in time, its watchdog fires.
-            report("This host cannot use the statefile, because of an internal error: " + e + ".");
+            reportInternalError(e);
             throw e;
         } finally { if (lanes == null) { release.run(); } else { lanes.close(release); }
         }
