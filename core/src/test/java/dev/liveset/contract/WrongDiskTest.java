@@ -6,7 +6,7 @@ import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.Map;
 import java.util.concurrent.Phaser;
 import org.junit.jupiter.api.Test;
@@ -21,11 +21,10 @@ class WrongDiskTest {
         SHORT_WRITES,
         SKIPS_ZEROS,
         LARGE_BLOCKS,
-        REWINDS,
-        SHORT_READS
+        REWINDS, SHARES_BUFFER, SHORT_READS
     }
 
-    private final Phaser bothHaveRead = new Phaser(2);
+    
 
     @TempDir
     Path directory;
@@ -60,18 +59,22 @@ class WrongDiskTest {
         assertRejected("a read beyond the end", with(Flaw.SHORT_READS)::shouldFailBeyondTheEndAndStillWorkAfterwards);
     }
 
-    private StatefileVdiContract with(Flaw flaw) throws IOException {
+    @Test
+void shouldRejectADiskWhoseConcurrentCallsShareABuffer() throws Exception { assertRejected("mixed up", with(Flaw.SHARES_BUFFER)::shouldKeepConcurrentCallsApartIfItAllowsThem); }
+
+private StatefileVdiContract with(Flaw flaw) throws IOException {
+Phaser writers = new Phaser(flaw == Flaw.SHARES_BUFFER ? StatefileVdiContract.CALLERS : 2);
         FileVdiContractTest contract = new FileVdiContractTest() {
             @Override
             protected StatefileVdi open(int host) {
-                return new Flawed(super.open(host), flaw, bothHaveRead, new HashMap<>());
+                return new Flawed(super.open(host), flaw, writers, new ConcurrentHashMap<>());
             }
         };
         contract.createFile(directory);
         return contract;
     }
 
-    private record Flawed(StatefileVdi disk, Flaw flaw, Phaser bothHaveRead, Map<Long, ByteBuffer> cache)
+    private record Flawed(StatefileVdi disk, Flaw flaw, Phaser writers, Map<Long, ByteBuffer> cache)
             implements StatefileVdi {
         @Override
         public void read(long offset, ByteBuffer into) throws IOException {
@@ -93,12 +96,14 @@ class WrongDiskTest {
                 case LARGE_BLOCKS -> {
                     ByteBuffer large = ByteBuffer.allocate(2 * BLOCK);
                     disk.read(0, large);
-                    bothHaveRead.arriveAndAwaitAdvance();
+                    writers.arriveAndAwaitAdvance();
                     disk.write(0, large.position((int) offset).put(from).clear());
                 }
-                default -> disk.write(offset, from);
-            }
-        }
+                case SHARES_BUFFER -> { cache.put(-1L, from); writers.arriveAndAwaitAdvance(); disk.write(offset, cache.get(-1L).duplicate()); }
+default -> disk.write(offset, from); } }
+
+@Override
+public boolean allowsConcurrentCalls() { return flaw == Flaw.SHARES_BUFFER; }
 
         @Override
         public long sizeBytes() throws IOException {

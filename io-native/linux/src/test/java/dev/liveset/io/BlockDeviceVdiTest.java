@@ -1,5 +1,6 @@
 package dev.liveset.io;
 
+import org.junit.jupiter.api.Timeout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -204,13 +205,15 @@ class BlockDeviceVdiTest {
     }
 
     @Test
-    void shouldKeepMemoryAndFileUntilAHangingReadReturns() throws Exception {
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+void shouldKeepMemoryAndFileUntilAHangingReadReturns() throws Exception {
         PageMemory memory = new PageMemory(64 * SECTOR);
         CountDownLatch hanging = new CountDownLatch(1);
         CountDownLatch cableBack = new CountDownLatch(1);
         AtomicInteger releases = new AtomicInteger();
         Transfer hangs = (address, length, offset) -> {
-            hanging.countDown();
+            if (offset > 0) { return length; }
+hanging.countDown();
             try {
                 cableBack.await();
             } catch (InterruptedException e) {
@@ -230,7 +233,10 @@ class BlockDeviceVdiTest {
         new Thread(reading).start();
         hanging.await();
 
-        assertThrows(IllegalStateException.class, () -> vdi.read(0, ByteBuffer.allocate(SECTOR)));
+        ByteBuffer aligned = ByteBuffer.allocateDirect(2 * SECTOR).alignedSlice(SECTOR);
+vdi.read(SECTOR, aligned);
+vdi.write(SECTOR, aligned.flip());
+assertEquals(aligned.capacity(), aligned.position(), "other calls pass the one that hangs");
         vdi.close();
         assertEquals(0, releases.get());
         assertThrows(ClosedChannelException.class, () -> vdi.read(0, ByteBuffer.allocate(SECTOR)));
