@@ -58,7 +58,8 @@ Path root;
 private final List<Host> hosts = new ArrayList<>();
 
 @AfterEach
-void closeMembers() { hosts.forEach(host -> host.power.complete(null)); hosts.forEach(host -> host.member.close()); }
+void closeMembers() { hosts.forEach(host -> host.power.complete(null)); // One after the other, each would wait for a new master.
+hosts.stream().map(host -> CompletableFuture.runAsync(host.member::close, task -> new Thread(task).start())).toList().forEach(CompletableFuture::join); }
 
 @Test
 void shouldRunTheMastersVmsAgainWithinTheStatedTimeAndResetNobody() throws Exception {
