@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 public final class RegionLanes {
     private static final int MOST_READERS = 16;
 
-    /** The readers, this host's own regions, and one read for the runtime. */
-    static final int MOST_LANES = MOST_READERS + 2;
+    /** The readers, this host's own regions, and two reads for the runtime. */
+    static final int MOST_LANES = MOST_READERS + 3;
 
     /** The readers' buffers may take this much, which is enough for all of them up to 10,000 VMs. */
     private static final int READER_BYTES = 64 << 20;

@@ -127,7 +127,7 @@ private volatile Wish wishInLane;
     }
 
     /** Call this before the work starts. */
-    public void runRegionsIn(RegionLanes beside) { lanes = beside; }
+    public void runRegionsIn(RegionLanes beside) { lanes = beside; store.offerReadsTo(read -> startsInLane(read, () -> {})); }
 
 /** Call this before the work starts. */
 public void guardWith(DiskTrial guard) {
@@ -159,10 +159,13 @@ try { return accessRegion(lane, effect, sinceNanos); } catch (RuntimeException |
 /** The cycles stop. Unless the agent is replaced in time, its watchdog fires. */
 private void reportInternalError(Throwable error) { report("This host cannot use the statefile, because of an internal error: " + error + "."); }
 
+private boolean startsInLane(Consumer<StatefileStore> reading, Runnable ended) {
+RegionLanes.Work work = (lane, effect, askedNanos) -> { reading.accept(lane); return null; };
+return lanes != null && lanes.start(null, clock.getAsLong(), work, none -> ended.run()); }
+
 private boolean startsInLane(Wish wish) {
 wishInLane = wish;
-RegionLanes.Work work = (lane, effect, askedNanos) -> { readRegion(lane, wish); return null; };
-if (lanes != null && lanes.start(null, clock.getAsLong(), work, none -> wishInLane = null)) { return true; }
+if (startsInLane(lane -> readRegion(lane, wish), () -> wishInLane = null)) { return true; }
 wishInLane = null;
 return false; }
 

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.member.FailoverTime;
 import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
 import dev.liveset.ShellWords;
@@ -114,9 +115,8 @@ public final class PoolCreateCommand implements Callable<Integer> {
         out.println("  statefile  " + StatefileDisk.words(file.statefile()) + ", policy "
                 + settings.get("policy").orElse("xenserver") + ", timings "
                 + settings.get("timings").orElse("custom"));
-        out.println("  failover   "
-                + storage.failoverTime(file.pool(), StatefileDisk.addDevice(disk, List.of(shared)))
-                        .sentence());
+        FailoverTime time = storage.failoverTime(file.pool(), StatefileDisk.addDevice(disk, List.of(shared)));
+out.println("  failover   " + (StatefileDisk.isEtcd(disk) ? time.withSerialDisk() : time).sentence());
         if (!StatefileDisk.isEtcd(disk)) {
             storage.examineStatefile(disk, file.pool().timings())
                     .forEach(
