@@ -1,5 +1,6 @@
 package dev.liveset.runtime;
 
+import dev.liveset.answers.Refusal;
 import dev.liveset.HostId;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
@@ -134,7 +135,14 @@ public final class PoolOrders {
                                 .doneOrStuck(LivesetHost.COMMAND_PATIENCE)
                                 .thenCompose(released -> released.status() == CommandResult.Status.DONE
                                         ? remove(vm).thenApply(PoolOrders::afterRelease)
-                                        : submit(unmanaged(vm, false)).thenApply(undone -> released)));
+                                        : submit(unmanaged(vm, false)).thenApply(undone -> calledOff(released))));
+    }
+
+    private static CommandResult calledOff(CommandResult release) {
+        return release.status() != CommandResult.Status.UNKNOWN ? release : new CommandResult(
+                release.status(),
+                release.sentence().replace(Refusal.IN_EFFECT, "")
+                        + " A VM is not released while it starts or moves, or if its host runs an older release. Try again, or stop it first.");
     }
 
     /** The host has let go of the VM by now, so a failed removal does not mean that nothing has changed. */

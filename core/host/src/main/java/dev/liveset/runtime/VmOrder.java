@@ -65,8 +65,8 @@ public final class VmOrder {
      * Like {@link #done(Duration)} with a limit of three minutes. That is enough for a start or a stop, but not for
      * every migration, or for a longer shutdown timeout.
      *
-     * <p>An order of {@code Pool.operations()} answers sooner if something lasting keeps the VM down, such as a lack of
-     * room. The result is then {@code UNKNOWN} if the pool keeps trying.
+     * <p>An order of {@code Pool.operations()} answers sooner if something lasting is in the way, such as a lack of
+     * room or a hypervisor that keeps failing. The result is then {@code UNKNOWN} if the pool keeps trying.
      */
     public CompletableFuture<CommandResult> done() {
         return doneOrStuck(USUAL);

@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import dev.liveset.PoolConfig;
 import dev.liveset.Internal;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.Verdict;
@@ -30,6 +31,8 @@ public record HostFailure(String host, VerdictCode code, long atMillis, String d
 
     /** A host's last words are read right after its removal. This allows for slow storage. */
     private static final long READ_WITHIN_MILLIS = 15_000;
+
+    private static final String RESTORE_STORAGE = "Restore the storage first, then check the other hosts.";
 
     /** Returns the failures that the verdicts about one host describe, newest first. */
     static List<HostFailure> in(String host, List<ToldVerdict> verdicts) {
@@ -114,6 +117,16 @@ public record HostFailure(String host, VerdictCode code, long atMillis, String d
         };
     }
 
+    /** Whether the host has reset itself for a reason that it gave. */
+    boolean isFence() {
+        return isFencing(code) && code != VerdictCode.NO_LAST_WORDS;
+    }
+
+    /** Like {@link #advice()}, but does not recommend the policy that the pool has. */
+    String advice(PoolConfig.Policy policy) {
+        return code == VerdictCode.RULE2_BROKEN && policy == PoolConfig.Policy.MAJORITY ? RESTORE_STORAGE : advice();
+    }
+
     /** What to check, as a sentence. */
     public String advice() {
         return switch (code) {
@@ -121,7 +134,7 @@ public record HostFailure(String host, VerdictCode code, long atMillis, String d
             case NETWORK_LOST -> "Check " + host + "'s network link.";
             case BOTH_LOST, FENCE_REQUESTED -> "Check " + host + "'s network link and its path to the storage.";
             case RULE2_BROKEN ->
-                "Restore the storage first, then check the other hosts. If the storage runs on these hosts, use the"
+                RESTORE_STORAGE + " If the storage runs on these hosts, use the"
                         + " majority policy.";
             case FAULT_HANDLING_STUCK -> "Check the network and the storage of all hosts.";
             case WATCHDOG_STARVED, TIME_JUMPED ->

@@ -103,7 +103,9 @@ final class Notices {
     }
 
     private static boolean isSame(JournalEntry one, JournalEntry other) {
-        return Math.abs(one.millis() - other.millis()) <= SAME_FAILURE_MILLIS
+        // Only the host itself reports its return, so the time is exact.
+        boolean isReturn = one.get(Field.CAUSE).equals(VerdictCode.NO_LAST_WORDS.name());
+        return Math.abs(one.millis() - other.millis()) <= (isReturn ? 0 : SAME_FAILURE_MILLIS)
                 && one.get(Field.CAUSE).equals(other.get(Field.CAUSE))
                 && one.get(Field.HOST).equals(other.get(Field.HOST));
     }

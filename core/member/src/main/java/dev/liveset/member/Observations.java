@@ -1,5 +1,11 @@
 package dev.liveset.member;
 
+import dev.liveset.fencing.VerdictCode;
+import dev.liveset.HostConfig;
+import java.util.function.Supplier;
+import java.util.Optional;
+import dev.liveset.member.journal.JournalEntry.Field;
+import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
@@ -29,6 +35,9 @@ import java.util.stream.Stream;
 final class Observations {
     private static final long FIRST_START_MILLIS = TimeUnit.MINUTES.toMillis(3);
 
+    /** Two hosts date one failure within this time. */
+    private static final long SAME_FAILURE_MILLIS = 5_000;
+
     enum Change {
         MASTER,
         STATEFILE,
@@ -43,8 +52,13 @@ final class Observations {
      * @param isExpected whether it is new, and still has time for its first start
      * @param failure why it is out of the liveset; null if unknown
      * @param failover what has become of its VMs, as sentences; may be empty
+     * @param recorded what the journal says of its failure
+     * @param isJoining whether it has been heard again since it dropped out
      */
-    record Host(long sinceMillis, boolean isExpected, HostFailure failure, String failover) {}
+    record Host(long sinceMillis, boolean isExpected, HostFailure failure, String failover, Optional<String> recorded, boolean isJoining) {}
+
+    /** @param states the journal's newest entry of each topic */
+    record Past(Map<String, JournalEntry> states, ProblemTimes times) {}
 
     /** An immutable copy for one view. All times are wall-clock times. */
     record Snapshot(
@@ -52,7 +66,7 @@ final class Observations {
             Map<Change, Long> changes,
             Map<Integer, Host> hosts,
             Map<VmId, Long> failedStarts,
-            List<Problem> local) {
+            List<Problem> local, Past past) {
         /** Returns 0 if it has not happened. */
         long millis(Change change) {
             return changes.getOrDefault(change, 0L);
@@ -67,6 +81,11 @@ final class Observations {
     private final LocalProblems local;
     private final Map<Change, Long> changes = new EnumMap<>(Change.class);
     private final Map<HostId, Long> hostMillis = new HashMap<>();
+    private final ProblemTimes times = new ProblemTimes();
+
+    /** The latest time at which each host may have joined. What was decided earlier is about another absence. */
+    private final Map<HostId, Long> joinMillis = new HashMap<>();
+
     private final Map<VmId, Long> failedStarts = new HashMap<>();
 
     /** The hosts that were seen before their first start, and have not joined since. */
@@ -76,13 +95,15 @@ final class Observations {
     private PoolStatus former;
 
     private Function<UUID, String> failovers = host -> "";
+    private Supplier<Map<String, JournalEntry>> journal = Map::of;
 
     Observations(LongSupplier wallClockMillis) {
         this.wallClockMillis = wallClockMillis;
         local = new LocalProblems(wallClockMillis);
     }
 
-    synchronized void explainWith(Function<UUID, String> summaries) {
+    synchronized void explainWith(Function<UUID, String> summaries, Supplier<Map<String, JournalEntry>> states) {
+        journal = states;
         failovers = summaries;
     }
 
@@ -93,6 +114,7 @@ final class Observations {
         List<HostId> hosts = List.copyOf(pool.idsOf(pool.countedHosts()));
         hostMillis.keySet().retainAll(hosts);
         newcomers.retainAll(hosts);
+        joinMillis.keySet().retainAll(hosts);
         hosts.forEach(host -> hostMillis.putIfAbsent(host, wallClockMillis.getAsLong()));
         return new PoolListener() {
             @Override
@@ -123,6 +145,8 @@ final class Observations {
                 hostMillis.put(host, now);
                 newcomers.remove(host);
             }
+            long joined = former == null ? pool.countedHosts() : moved & status.liveset() & pool.allHosts();
+            pool.idsOf(joined).forEach(host -> joinMillis.put(host, now));
             if (former == null || former.master() != status.master()) {
                 changes.put(Change.MASTER, now);
             }
@@ -167,8 +191,9 @@ final class Observations {
             PoolPicture picture, Function<HostId, List<ToldVerdict>> verdicts, List<Problem> others) {
         long now = wallClockMillis.getAsLong();
         Map<Integer, Host> hosts = new HashMap<>();
+        Map<String, JournalEntry> states = picture == null ? Map.of() : journal.get();
         if (picture != null && picture.status().online()) {
-            picture.hosts().forEach(host -> hosts.put(host, host(picture, host, verdicts, now)));
+            picture.hosts().forEach(host -> hosts.put(host, host(picture, host, verdicts, states, now)));
             forgetStartedVms(picture);
         }
         return new Snapshot(
@@ -179,27 +204,39 @@ final class Observations {
                 Stream.concat(
                                 local.now().stream()
                                         .filter(problem -> !MeasuredProblems.explains(others, problem.code())),
-                                others.stream())
-                        .toList());
+                                others.stream()).toList(), new Past(states, times));
     }
 
-    private Host host(PoolPicture picture, int host, Function<HostId, List<ToldVerdict>> verdicts, long now) {
+    private Host host(PoolPicture picture, int host, Function<HostId, List<ToldVerdict>> verdicts, Map<String, JournalEntry> states, long now) {
         HostId id = picture.pool().idOf(host);
         long since = hostMillis.getOrDefault(id, now);
         if (picture.isIn(host)) {
-            return new Host(since, false, null, "");
+            return new Host(since, false, null, "", Optional.empty(), false);
         }
         Manifest manifest = picture.manifest(host);
         if (manifest != null && manifest.incarnation() == 0) {
             newcomers.add(id);
         }
         long limitMillis = FIRST_START_MILLIS + 3 * picture.pool().timings().bootJoinTimeoutNanos() / 1_000_000;
-        List<HostFailure> failures = HostFailure.in(picture.name(host), verdicts.apply(id));
+        Optional<JournalEntry> recorded = Optional.ofNullable(states.get("host " + id.uuid())).filter(state -> state.type() == JournalEvent.Type.HOST_FAILED);
         return new Host(
                 since,
                 newcomers.contains(id) && now - since < limitMillis,
-                failures.isEmpty() ? null : failures.get(0),
-                failovers.apply(id.uuid()));
+                failure(picture.pool().host(host), verdicts.apply(id), recorded).orElse(null),
+                failovers.apply(id.uuid()),
+                recorded.map(entry -> entry.get(Field.MESSAGE)),
+                picture.isJoining(host) && picture.heartbeatAgeMillis(host) < now - since);
+    }
+
+    /** For the time before this host was online, only the journal knows which failure is the host's last. */
+    private Optional<HostFailure> failure(HostConfig host, List<ToldVerdict> verdicts, Optional<JournalEntry> recorded) {
+        long joined = joinMillis.getOrDefault(host.id(), 0L);
+        List<ToldVerdict> current = verdicts.stream().filter(told -> told.wallClockMillis() >= joined).toList();
+        return HostFailure.in(host.name(), current).stream().findFirst().or(() -> recorded.flatMap(entry -> entry.constant(Field.CAUSE, VerdictCode.values())
+                .map(cause -> HostFailure.in(host.name(), verdicts).stream()
+                        .filter(own -> own.code() != VerdictCode.LEFT && Math.abs(own.atMillis() - entry.millis()) <= SAME_FAILURE_MILLIS)
+                        .findFirst()
+                        .orElse(new HostFailure(host.name(), cause, entry.millis(), "")))));
     }
 
     private void forgetStartedVms(PoolPicture picture) {

@@ -1,7 +1,7 @@
 package dev.liveset.member;
 
 import dev.liveset.VmId;
-import dev.liveset.answers.Refusal;
+
 import dev.liveset.member.support.Tasks;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Follows a VM's order, and has a verdict once two views in turn give the same reason why the VM is not running. */
+/** Follows a VM's order, and has a verdict once two views in turn show that it is stuck. */
 final class OrderWatch {
     private static final long FIRST_LOOK_NANOS = 1_000_000_000L;
 
@@ -42,6 +42,27 @@ final class OrderWatch {
         Order order = new Order(vm, wait, world.nanoTime() + limit.toNanos(), endsWait);
         order.await(FIRST_LOOK_NANOS);
         return new Tasks(world).publish(order.result);
+    }
+
+    /** Lets the view say why, if a wait ends without an outcome. */
+    CompletableFuture<CommandResult> explain(VmId vm, CompletableFuture<CommandResult> wait) {
+        return new Tasks(world).publish(wait.thenCompose(result -> explained(vm, result)));
+    }
+
+    private CompletableFuture<CommandResult> explained(VmId vm, CommandResult result) {
+        return result.status() != Status.UNKNOWN ? CompletableFuture.completedFuture(result) : ask(
+                now -> now.vm(vm.uuid()).filter(any -> now.isOnline()).map(shown -> Obstacles.atLimit(shown, now)).orElse(result), result);
+    }
+
+    /** Returns what the hypervisor has against emptying a host; see {@link Obstacles#ofDrain}. */
+    CompletableFuture<String> explainDrain(int host) {
+        return ask(now -> Obstacles.ofDrain(host, now), "");
+    }
+
+    /** An answer that is due does not wait long for its explanation. */
+    private <T> CompletableFuture<T> ask(Function<PoolView, T> question, T otherwise) {
+        Tasks tasks = new Tasks(world);
+        return tasks.within(tasks.begin(this::sharedView).thenApply(question), FIRST_LOOK_NANOS, otherwise);
     }
 
     private final class Order {
@@ -75,7 +96,7 @@ final class OrderWatch {
                                 && world.nanoTime() - deadlineNanos < 0;
                         return goesOn
                                 ? sharedView().thenApply(now -> now.isOnline() ? verdict(now) : Optional.of(sofar))
-                                : CompletableFuture.completedFuture(Optional.of(explained(sofar)));
+                                : explained(vm, withLastVerdict(sofar)).thenApply(Optional::of);
                     })
                     .thenAccept(verdict -> verdict.ifPresentOrElse(result::complete, this::awaitAgain))
                     .exceptionally(failure -> {
@@ -95,53 +116,20 @@ final class OrderWatch {
 
         private Optional<CommandResult> verdict(PoolView now) {
             Optional<CommandResult> verdict = now.vm(vm.uuid())
-                    .filter(any -> !now.isStale())
-                    .flatMap(shown ->
-                            shown.whyNotRunning().map(why -> answer(why, now)).or(() -> waitsForSuspended(shown, now)));
-            boolean isRepeated = verdict.equals(lastVerdict);
+                    .flatMap(shown -> Obstacles.lasting(shown, now));
+            // A hypervisor may word each failure differently.
+            boolean isRepeated = verdict.map(CommandResult::status).equals(lastVerdict.map(CommandResult::status));
             lastVerdict = verdict;
             return verdict.filter(any -> isRepeated).filter(endsWait);
         }
 
-        /** The view knows more about a VM that is still down at the limit. */
-        private CommandResult explained(CommandResult last) {
+        /** An earlier view explains the VM if the next one takes too long. */
+        private CommandResult withLastVerdict(CommandResult last) {
             boolean isAtLimit = world.nanoTime() - deadlineNanos >= 0;
             return lastVerdict
                     .filter(verdict -> isAtLimit && verdict.status() == last.status())
                     .orElse(last);
         }
-    }
-
-    /** Returns null if the reason may pass by itself soon. */
-    private static CommandResult answer(Problem why, PoolView view) {
-        String reason = why.message() + " " + why.advice();
-        return switch (why.code()) {
-            case VM_NO_ROOM, VM_NO_ALLOWED_HOST, VM_ANTI_AFFINITY, VM_NEEDS_CLOSED_HOST, VM_NEEDS_ABSENT_HOST ->
-                view.vms().stream().anyMatch(OrderWatch::isLeaving)
-                        ? null
-                        : new CommandResult(Status.UNKNOWN, Refusal.WAITS_FOR_PLACE.of(reason));
-            case VM_START_FAILING, VM_KEEPS_ENDING, VM_ON_UNFENCED_HOST, VM_HELD ->
-                new CommandResult(Status.UNKNOWN, reason + " The command remains in effect.");
-            case VM_START_FAILED, VM_NOT_RESTARTED, VM_HA_OFF -> CommandResult.refused(reason);
-            default -> null;
-        };
-    }
-
-    /** A VM on a suspended host, or on its way there, waits for as long as that host is away. */
-    private static Optional<CommandResult> waitsForSuspended(VmView vm, PoolView view) {
-        return view.hosts().stream()
-                .filter(host -> host.state() == HostView.State.SUSPENDED)
-                .filter(host -> vm.state() == VmView.State.UNKNOWN
-                        || vm.assignedHost().map(HostView::id).equals(Optional.of(host.id())))
-                .findFirst()
-                .map(host -> new CommandResult(
-                        Status.UNKNOWN,
-                        "VM " + vm.name() + " may be on " + host.name() + ", which is suspended. The command remains in"
-                                + " effect until that host is back."));
-    }
-
-    private static boolean isLeaving(VmView vm) {
-        return vm.state() == VmView.State.STOPPING || vm.state() == VmView.State.MIGRATING;
     }
 
     private synchronized CompletableFuture<PoolView> sharedView() {

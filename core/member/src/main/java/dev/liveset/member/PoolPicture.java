@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import dev.liveset.recovery.CallError;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
@@ -270,6 +271,21 @@ final class PoolPicture {
         return manifest == null ? Manifest.Fitness.FIT : manifest.fitness();
     }
 
+    /** What a member's hypervisor says, without a final full stop, if that call keeps failing. */
+    Optional<String> error(CallError call, int host) {
+        return call.wordsIn(fitness(host)).map(words -> words.replaceFirst("\\.$", ""));
+    }
+
+    /** Whether a host has stopped writing to a statefile that works. */
+    boolean cannotRecord(int host) {
+        return status.statefileAccess() && !HostSet.contains(status.sfdomain(), host);
+    }
+
+    /** Whether a host outside the liveset is sending heartbeats now. */
+    boolean isJoining(int host) {
+        return !isIn(host) && state(host) == HostState.STARTING && !isLate(heartbeatAgeMillis(host), pool.timings().heartbeatIntervalNanos());
+    }
+
     /** Whether the host takes no new VMs because it is cordoned, unresponsive, or degraded while another is not. */
     boolean refusesVms(int host) {
         return isClosed(host)
@@ -366,8 +382,13 @@ final class PoolPicture {
         boolean isAwaited = claim.state() == ClaimState.UNKNOWN
                 && (claim.problem() == Claim.Problem.KEEPS_ENDING || claim.problem() == Claim.Problem.DISK_LOCKED);
         VmState here = !isIn(host) ? VmState.UNCLEAR : isAwaited ? VmState.STARTS : stateOf(vm.record, claim.state());
-        if (here == VmState.MOVES && status.statefileAccess() && !HostSet.contains(status.sfdomain(), host)) {
-            here = VmState.UNCLEAR; // The source could not record that the VM has left.
+        if (here == VmState.MOVES && vm.record.move() == null && vm.record.isAssignedTo(host)) {
+            // This stop leads to no other host.
+            here = error(CallError.ofStart(claim.vm()), host).isPresent() ? VmState.STARTS
+                    : error(CallError.ofStop(claim.vm()), host).isPresent() ? VmState.STOPS : here;
+        }
+        if (here != VmState.RUNS && cannotRecord(host)) {
+            here = VmState.UNCLEAR; // The start, stop or move may be over.
         }
         // If only its destination claims a VM, that host has not recorded yet whether it has arrived.
         boolean isFirst = vm.host == NOWHERE || vm.claim.state() == ClaimState.INCOMING;

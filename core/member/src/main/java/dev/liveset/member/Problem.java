@@ -170,7 +170,13 @@ public final class Problem {
         /** A VM was running when its host was suspended. Only {@link VmView#whyNotRunning} reports this. */
         VM_ON_SUSPENDED_HOST(VM_STOPPED),
         /** A long outage of the storage would reset hosts, because another one is out of the pool. */
-        OUTAGE_NOT_TOLERATED("outage", Severity.WARNING, Scope.POOL, "LIVESET");
+        OUTAGE_NOT_TOLERATED("outage", Severity.WARNING, Scope.POOL, "LIVESET"),
+        /** The hypervisor keeps failing to stop a VM, and the pool keeps trying. */
+        VM_STOP_FAILING("stop", Severity.WARNING, Scope.POOL, "LIVESET"),
+        /** A host that was out is running again, but is not in the liveset yet. */
+        HOST_JOINING("joining", Severity.WARNING, Scope.POOL, "LIVESET"),
+        /** No host was in the pool from {@link Problem#since} until a moment ago. */
+        POOL_WAS_DOWN("down", Severity.WARNING, Scope.POOL, "LIVESET");
 
         private final String kind;
         private final Severity severity;
@@ -328,7 +334,7 @@ public final class Problem {
         return Optional.ofNullable(subject.vm);
     }
 
-    /** Returns when the problem began, if the observer knows. */
+    /** Returns when the problem began. Every problem of a view has a time, which outlasts the master. */
     public Optional<Instant> since() {
         return origin.sinceMillis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(origin.sinceMillis));
     }
@@ -375,7 +381,8 @@ public final class Problem {
                 && subject.equals(that.subject)
                 && message.equals(that.message)
                 && advice.equals(that.advice)
-                && origin.equals(that.origin);
+                // An application finds its own problem in a view, which has dated it.
+                && (code == Code.APPLICATION || origin.equals(that.origin));
     }
 
     @Override

@@ -83,8 +83,20 @@ final class RecordedCommands {
     }
 
     /** Returns the route of {@link Member#orders}, whose commands complete as soon as they are durable. */
-    PoolOrders.Route untilDurable() {
-        return new Route();
+    PoolOrders.Route untilDurable(OrderWatch watch) {
+        return new Route() {
+            @Override
+            public CompletableFuture<CommandResult> await(
+                    VmId vm, BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+                return awaitInFull(vm, wait, limit);
+            }
+
+            @Override
+            public CompletableFuture<CommandResult> awaitInFull(
+                    VmId vm, BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+                return watch.explain(vm, await(wait, limit));
+            }
+        };
     }
 
     /** Returns the route of {@link PoolOperations}, which keeps warnings and lets the watch end a wait. */

@@ -61,11 +61,11 @@ final class StateChanges {
     static List<JournalEntry> between(
             JournalLog log,
             PoolPicture picture,
-            SeenMoves moves,
-            IntFunction<List<HostFailure>> failures,
+            SeenMoves moves, Optional<PoolOutage> outage, IntFunction<List<HostFailure>> failures,
             long nowMillis) {
         StateChanges changes = new StateChanges(picture, moves, log.states(), nowMillis);
-        picture.hosts().forEach(host -> changes.host(host, failures.apply(host)));
+        outage.ifPresent(changes::outage);
+        picture.hosts().forEach(host -> changes.host(host, failures.apply(host), outage));
         changes.removed("host ", JournalEvent.Type.HOST_REMOVED, Field.HOST_NAME);
         int afterHosts = changes.found.size();
         if (showsVms(picture)) {
@@ -104,7 +104,12 @@ final class StateChanges {
         }
     }
 
-    private void host(int host, List<HostFailure> known) {
+    private void outage(PoolOutage outage) {
+        long lastJoin = states.values().stream().filter(state -> state.type() == JournalEvent.Type.HOST_JOINED).mapToLong(JournalEntry::stamp).max().orElse(0);
+        found.add(ProblemChanges.raised(outage.problem(lastJoin), null, nowMillis));
+    }
+
+    private void host(int host, List<HostFailure> known, Optional<PoolOutage> outage) {
         String id = picture.pool().idOf(host).uuid().toString();
         indexes.put(id, host);
         JournalEntry last = states.remove("host " + id);
@@ -116,19 +121,14 @@ final class StateChanges {
         } else if (was == JournalEvent.Type.HOST_FAILED) {
             failures.put(id, last);
         }
-        Optional<HostFailure> end = known.stream()
-                .filter(failure ->
-                        was == JournalEvent.Type.HOST_JOINED && failure.atMillis() >= last.millis() - LOOK_MILLIS)
-                .filter(failure ->
-                        failure.code() != VerdictCode.START_REFUSED && failure.code() != VerdictCode.NO_LAST_WORDS)
-                .findFirst();
+        Optional<JournalEntry> end = was == JournalEvent.Type.HOST_JOINED ? end(host, last, known, outage) : Optional.empty();
         if (picture.isIn(host)) {
             JournalEntry joined = ofHost(JournalEvent.Type.HOST_JOINED, host, "is online.")
                     .with(Field.RUN, manifest == null ? null : manifest.incarnation());
             if (picture.hasDisk()
                     && !joined.repeats(last)
                     && (manifest != null || was != JournalEvent.Type.HOST_JOINED)) {
-                end.ifPresent(failure -> ended(ofFailure(host, failure)));
+                end.ifPresent(this::ended);
                 found.add(joined);
             }
             return;
@@ -138,8 +138,7 @@ final class StateChanges {
             found.add(ofHost(JournalEvent.Type.HOST_LEFT, host, "was suspended. Its VMs keep running."));
         } else if (was == JournalEvent.Type.HOST_JOINED
                 && !HostSet.contains(picture.status().excluded(), host)) {
-            ended(end.map(failure -> ofFailure(host, failure))
-                    .orElse(ofHost(JournalEvent.Type.HOST_FAILED, host, "is offline.")));
+            ended(end.orElse(ofHost(JournalEvent.Type.HOST_FAILED, host, "is offline.")));
             Stream.ofNullable(manifest)
                     .flatMap(left -> left.claims().stream())
                     .filter(claim -> claim.state() == ClaimState.RUNNING)
@@ -150,6 +149,18 @@ final class StateChanges {
         if (isInMaintenance && was != JournalEvent.Type.HOST_MAINTENANCE) {
             found.add(ofHost(JournalEvent.Type.HOST_MAINTENANCE, host, "was put into maintenance."));
         }
+    }
+
+    /** Returns how the stay that began with {@code joined} has ended, if it has. */
+    private Optional<JournalEntry> end(int host, JournalEntry joined, List<HostFailure> known, Optional<PoolOutage> outage) {
+        return known.stream()
+                .filter(failure -> failure.code() != VerdictCode.START_REFUSED && failure.code() != VerdictCode.NO_LAST_WORDS)
+                // Only a failure is dated back, to the host's last sign of life.
+                .filter(failure -> failure.atMillis() >= joined.millis() - (failure.code() == VerdictCode.LEFT || outage.isPresent() ? 0 : LOOK_MILLIS))
+                .map(failure -> outage.isEmpty() ? failure : new HostFailure(failure.host(), failure.code(), Math.min(failure.atMillis(), outage.get().fromMillis()), failure.detail()))
+                .map(failure -> ofFailure(host, failure))
+                .findFirst()
+                .or(() -> outage.map(down -> JournalEntry.of(JournalEvent.Type.HOST_FAILED, down.fromMillis(), picture.name(host) + " went down with the whole pool.").about(picture.pool().host(host))));
     }
 
     private void ended(JournalEntry end) {

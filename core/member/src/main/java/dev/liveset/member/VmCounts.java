@@ -21,7 +21,8 @@ final class VmCounts {
 
     private static String word(VmView vm) {
         return switch (vm.state()) {
-            case RUNNING, MIGRATING -> "runs";
+            case RUNNING, MIGRATING, STOPPING -> "runs";
+            case UNKNOWN -> vm.shouldRun() ? "waits" : "runs";
             default -> vm.shouldRun() ? "waits" : "down";
         };
     }

@@ -114,7 +114,7 @@ public final class VmView {
         return record.shouldRun();
     }
 
-    /** Returns why the VM is stopped, down or not working. Empty if it works, or is starting or stopping normally. */
+    /** Returns why the VM is stopped, down or not working, or why it does not stop. Empty if it works, or is starting or stopping normally. */
     public Optional<Problem> whyNotRunning() {
         return pool.explanations().whyNotRunning(this);
     }

@@ -93,7 +93,7 @@ class StateChangesTest {
         picture = new PoolPicture(POOL, status, manifests);
         moves.onTable(table);
         List<JournalEntry> changes =
-                StateChanges.between(log, picture, moves, host -> HostFailure.in("h3", verdicts), now);
+                StateChanges.between(log, picture, moves, Optional.empty(), host -> HostFailure.in("h3", verdicts), now);
         changes.forEach(entry -> log.record(0, entry, now));
         return !changes.isEmpty();
     }

@@ -1,5 +1,7 @@
 package dev.liveset.agent;
 
+import dev.liveset.recovery.VmState;
+import java.util.List;
 import dev.liveset.Internal;
 import dev.liveset.VmId;
 import dev.liveset.fencing.PowerReport;
@@ -295,9 +297,22 @@ public sealed interface Event extends Input {
      */
     @Internal
     record VmsListed(Set<VmId> running, Collection<VmSight> sights) implements Event {
+        private static final VmId NO_VM = new VmId(0, 0);
+
         /** Creates a listing that says only which VMs are running. */
         public VmsListed(Set<VmId> running) {
             this(running, null);
+        }
+
+        /** Creates a listing that threw. Its only sight is of no VM, and has the hypervisor's message. */
+        public static VmsListed failed(String why) {
+            return new VmsListed(null, List.of(new VmSight(NO_VM, VmState.GONE, why)));
+        }
+
+        /** Returns the message of a listing that {@link #failed}, or else null. */
+        public String failure() {
+            VmSight first = running != null || sights == null || sights.isEmpty() ? null : sights.iterator().next();
+            return first != null && first.vm().equals(NO_VM) ? first.words() : null;
         }
 
         @Override

@@ -253,7 +253,9 @@ private void onRequestDone() {
 
     @Override
     public void take(Event.VmsListed listed) {
-        if (listed.sights() == null) {
+        if (listed.failure() != null) {
+            recovery.onListingFailed(listed.failure());
+        } else if (listed.sights() == null) {
             recovery.onVmsListed(listed.running());
         } else {
             recovery.onVmsSeen(listed.sights());

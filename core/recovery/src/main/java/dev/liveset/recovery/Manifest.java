@@ -64,7 +64,8 @@ public record Manifest(
      *
      * @param unresponsive whether its hypervisor does not answer; such a host gets no VMs
      * @param degraded whether its health check fails; such a host gets VMs only if no host is healthy
-     * @param reason the health check's message for the operator; may be empty
+     * @param reason the health check's message for the operator, which may be empty, and a further line for each
+     *     hypervisor call that keeps failing
      */
     public record Fitness(boolean unresponsive, boolean degraded, String reason) {
         public static final Fitness FIT = new Fitness(false, false, "");

@@ -226,7 +226,14 @@ public final class TableRecovery implements VmRecovery {
         onListing(VmSight.here(sights), sights);
     }
 
+    @Override
+    public void onListingFailed(String why) {
+        onVmsListed(null);
+        own.noteListingError(why);
+    }
+
     private void onListing(Set<VmId> running, Collection<VmSight> sights) {
+        own.noteListingError("");
         touched = true;
         if (!gate.isOpen()) {
             gate.onVmsListed(running);

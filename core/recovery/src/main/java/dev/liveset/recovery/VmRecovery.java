@@ -49,6 +49,11 @@ public interface VmRecovery {
     /** Called with the VMs that the hypervisor lists as running, or with null if the hypervisor could not list them. */
     void onVmsListed(@Nullable Set<VmId> running);
 
+    /** Like {@link #onVmsListed} with null, for a listing that threw with this message. */
+    default void onListingFailed(String why) {
+        onVmsListed(null);
+    }
+
     /**
      * Called with the state of each VM that the hypervisor knows. The default passes the VMs that are present on this
      * host to {@link #onVmsListed}.

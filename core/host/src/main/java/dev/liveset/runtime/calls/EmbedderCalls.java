@@ -397,7 +397,11 @@ public final class EmbedderCalls {
     private void listed(Collection<VmSight> sights, Throwable trouble) {
         Event.VmsListed seen = UNKNOWN_VMS;
         try {
-            seen = sights == null ? seen : seen(List.copyOf(sights));
+            if (sights != null) {
+                seen = seen(List.copyOf(sights));
+            } else if (trouble != null) {
+                seen = Event.VmsListed.failed(words(trouble));
+            }
         } catch (RuntimeException | Error e) {
             // A list with null entries, or a full heap, also means that the VMs are unknown.
         }

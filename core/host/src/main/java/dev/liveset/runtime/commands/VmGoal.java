@@ -1,5 +1,7 @@
 package dev.liveset.runtime.commands;
 
+import dev.liveset.recovery.CallError;
+import java.util.Optional;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
@@ -34,15 +36,14 @@ public record VmGoal(VmId vm, Kind kind, int to) {
      *
      * @param isReached whether the VM has reached the goal
      * @param isOver whether the goal can no longer be reached without a new command
-     * @param why why the goal has not been reached, worded to follow a colon; for a stop that had to cut the
+     * @param why why the command is over, worded to follow a colon; for a stop that had to cut the
      *     power, a sentence that says so
      */
     record Judgement(boolean isReached, boolean isOver, String why) {
         private static final Judgement REACHED = new Judgement(true, false, "");
 
-        private static Judgement notYet(String why) {
-            return new Judgement(false, false, why);
-        }
+        /** What keeps the VM is for the view to explain. */
+        static final Judgement NOT_YET = new Judgement(false, false, "");
 
         private static Judgement over(String why) {
             return new Judgement(false, true, why);
@@ -64,13 +65,12 @@ public record VmGoal(VmId vm, Kind kind, int to) {
     Judgement judge(PoolStatus status, Manifest manifest, Manifest destination, PoolConfig pool) {
         VmRecord record = status.table().find(vm);
         if (kind == Kind.STOPPED) {
-            return stopped(record, status, manifest, pool);
+            return stopped(record, status, manifest);
         }
         if (kind == Kind.RELEASED) {
             return record == null || !record.desiredRunning()
                     ? Judgement.REACHED
-                    : Judgement.notYet(
-                            "it is starting, moving or waiting to start, or its host runs an older release; try again, or stop it first");
+                    : Judgement.NOT_YET;
         }
         if (record == null) {
             return Judgement.over("the pool does not know it any more");
@@ -86,9 +86,27 @@ public record VmGoal(VmId vm, Kind kind, int to) {
             String where = given == null ? "nowhere" : "on " + name(given.host(), pool);
             return record.move() == null
                     ? Judgement.over("the move failed, and it is " + where + whyNotMoved(manifest, destination))
-                    : Judgement.notYet("it is still " + where);
+                    : Judgement.NOT_YET;
         }
-        return running(record, status, manifest, pool);
+        Claim claim = claim(manifest, vm);
+        boolean runs = claim != null
+                && record.isToRunNow()
+                && claim.state() == ClaimState.RUNNING
+                && claim.permit().equals(given)
+                && HostSet.contains(status.liveset(), given.host());
+        return runs ? Judgement.REACHED : Judgement.NOT_YET;
+    }
+
+    /** Returns what the hypervisor of the VM's host has against the goal. */
+    Optional<String> error(VmRecord record, Manifest manifest) {
+        if (record == null || manifest == null) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(answer(manifest, vm, record.assignment()))
+                .filter(answer -> answer.kind() == Answer.Kind.FAILED)
+                .map(Answer::words)
+                .or(() -> CallError.ofStart(vm).wordsIn(manifest.fitness()))
+                .or(() -> CallError.ofStop(vm).wordsIn(manifest.fitness()));
     }
 
     /** The source reports a live migration that has failed, and the destination a start. */
@@ -104,31 +122,7 @@ public record VmGoal(VmId vm, Kind kind, int to) {
                 .orElse("");
     }
 
-    private static Judgement running(VmRecord record, PoolStatus status, Manifest manifest, PoolConfig pool) {
-        Permit given = record.assignment();
-        if (given == null) {
-            return Judgement.notYet("no host has been found for it yet");
-        }
-        String host = name(given.host(), pool);
-        if (!HostSet.contains(status.liveset(), given.host())) {
-            return Judgement.notYet("its host " + host + " is out");
-        }
-        Claim claim = claim(manifest, record.vm());
-        if (claim != null
-                && record.isToRunNow()
-                && claim.state() == ClaimState.RUNNING
-                && claim.permit().equals(given)) {
-            return Judgement.REACHED;
-        }
-        Answer answer = answer(manifest, record.vm(), given);
-        if (answer != null && answer.kind() == Answer.Kind.FAILED) {
-            String words = answer.words().isBlank() ? "" : ": " + answer.words();
-            return Judgement.notYet("its start failed on " + host + words);
-        }
-        return Judgement.notYet("it is starting on " + host);
-    }
-
-    private static Judgement stopped(VmRecord record, PoolStatus status, Manifest manifest, PoolConfig pool) {
+    private static Judgement stopped(VmRecord record, PoolStatus status, Manifest manifest) {
         if (record == null || !record.desiredRunning() && record.assignment() == null) {
             return Judgement.REACHED;
         }
@@ -136,9 +130,8 @@ public record VmGoal(VmId vm, Kind kind, int to) {
             return Judgement.over("it was started again meanwhile");
         }
         Permit given = record.assignment();
-        String host = name(given.host(), pool);
         if (manifest == null) {
-            return Judgement.notYet("what " + host + " says of it is not known yet");
+            return Judgement.NOT_YET;
         }
         boolean isOut = !HostSet.contains(status.liveset(), given.host());
         if (isOut && claim(manifest, record.vm()) != null) {
@@ -146,7 +139,7 @@ public record VmGoal(VmId vm, Kind kind, int to) {
                     || status.table().confirmedDead().stream().anyMatch(dead -> dead.host() == given.host());
             return isReset
                     ? Judgement.REACHED
-                    : Judgement.notYet("its host " + host + " is out, had no armed watchdog, and may still run it");
+                    : Judgement.NOT_YET;
         }
         boolean hasEnded = claim(manifest, record.vm()) == null
                 && (answer(manifest, record.vm(), given) != null || manifest.incarnation() > given.incarnation());
@@ -154,7 +147,7 @@ public record VmGoal(VmId vm, Kind kind, int to) {
         String powerCut = answer != null && answer.kind() == Answer.Kind.STOPPED ? answer.words() : "";
         return hasEnded
                 ? new Judgement(true, false, powerCut)
-                : Judgement.notYet("it is still shutting down on " + host);
+                : Judgement.NOT_YET;
     }
 
     private static Claim claim(Manifest manifest, VmId vm) {

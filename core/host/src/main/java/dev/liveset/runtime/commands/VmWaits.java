@@ -127,7 +127,7 @@ public final class VmWaits {
 
     private VmGoal.Judgement judge(Wait wait, PoolStatus now) {
         if (now.table().sequence() <= wait.newerThan && clock.getAsLong() - wait.beganNanos < SURE_NANOS) {
-            return new VmGoal.Judgement(false, false, "this host has not read the order yet");
+            return VmGoal.Judgement.NOT_YET;
         }
         return wait.goal.judge(now, fresh(wait.goal.host(now), wait), fresh(wait.goal.to(), wait), pool);
     }
@@ -156,7 +156,7 @@ public final class VmWaits {
         last.isAsked = false;
     }
 
-    private static String sentence(Wait wait, PoolStatus now, VmGoal.Judgement judgement) {
+    private String sentence(Wait wait, PoolStatus now, VmGoal.Judgement judgement) {
         VmRecord record = now.table().find(wait.goal.vm());
         String name = record == null ? wait.goal.vm().toString() : record.name();
         String end = switch (wait.goal.kind()) {
@@ -165,6 +165,14 @@ public final class VmWaits {
             case RELEASED -> " is not released";
             case MOVED -> " has not moved";
         };
-        return "VM " + name + end + (judgement.isOver() ? ": " : " yet: ") + judgement.why() + ".";
+        if (judgement.isOver()) {
+            return "VM " + name + end + ": " + judgement.why() + ".";
+        }
+        // A member replaces this with what its view says.
+        int host = wait.goal.host(now);
+        String why = wait.goal.error(record, seen.containsKey(host) ? seen.get(host).manifest : null)
+                .map(words -> "the hypervisor said: " + words)
+                .orElse("it is assigned to " + (host < 0 ? "no host" : pool.host(host).name()));
+        return "VM " + name + end + " yet: " + why + ".";
     }
 }

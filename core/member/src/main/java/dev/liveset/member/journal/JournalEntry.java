@@ -116,9 +116,13 @@ public record JournalEntry(
             case HOST_ADDED, HOST_JOINED, HOST_FAILED, HOST_LEFT, HOST_MAINTENANCE, HOST_REMOVED ->
                 "host " + get(Field.HOST);
             case MASTER_CHANGED -> MASTER;
-            case PROBLEM_RAISED, PROBLEM_ENDED -> "problem " + get(Field.OWNER) + "/" + get(Field.KEY);
+            case PROBLEM_RAISED, PROBLEM_ENDED -> problemTopic(get(Field.OWNER), get(Field.KEY));
             case VM_NOTICE, HOST_NOTICE, COMMAND_BEGUN, COMMAND, GAP, OTHER -> "";
         };
+    }
+
+    public static String problemTopic(String owner, String key) {
+        return "problem " + owner + "/" + key;
     }
 
     boolean endsTopic() {

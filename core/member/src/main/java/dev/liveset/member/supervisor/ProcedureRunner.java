@@ -46,7 +46,12 @@ public final class ProcedureRunner {
 
     /** Returns the application's future. */
     public <T> CompletableFuture<T> run(Procedure procedure, Supplier<T> result) {
-        Run<T> run = new Run<>(procedure, result);
+        return run(procedure, result, () -> CompletableFuture.completedFuture(""));
+    }
+
+    /** @param cause finds what to add to the sentence of a procedure that is stuck */
+    public <T> CompletableFuture<T> run(Procedure procedure, Supplier<T> result, Supplier<CompletableFuture<String>> cause) {
+        Run<T> run = new Run<>(procedure, result, cause);
         lifecycle.begin(procedure);
         run.advanceAfter(0, CommandResult.OK);
         return run.call;
@@ -55,11 +60,13 @@ public final class ProcedureRunner {
     private final class Run<T> {
         private final Procedure procedure;
         private final Supplier<T> result;
+        private final Supplier<CompletableFuture<String>> cause;
         private final Call<T> call = new Call<>();
         /** Whether the scheduler has thrown or hung. It may then have VMs, and is not asked again. */
         private volatile boolean hasSchedulerFailed;
 
-        Run(Procedure procedure, Supplier<T> result) {
+        Run(Procedure procedure, Supplier<T> result, Supplier<CompletableFuture<String>> cause) {
+            this.cause = cause;
             this.procedure = procedure;
             this.result = result;
         }
@@ -135,7 +142,9 @@ public final class ProcedureRunner {
         private void complete(CommandResult outcome) {
             switch (outcome.status()) {
                 case DONE -> call.complete(result.get());
-                case UNKNOWN -> call.completeExceptionally(LivesetException.outcomeUnknown(outcome.sentence()));
+                case UNKNOWN -> {
+                    var unused = cause.get().exceptionally(failure -> "").thenAccept(why -> call.completeExceptionally(LivesetException.outcomeUnknown(outcome.sentence() + why)));
+                }
                 case REFUSED, NOT_MASTER ->
                     call.completeExceptionally(
                             new LivesetException(LivesetException.Code.INVALID_LOCALHOST_STATE, outcome.sentence()));

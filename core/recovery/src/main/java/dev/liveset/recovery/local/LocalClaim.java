@@ -1,5 +1,6 @@
 package dev.liveset.recovery.local;
 
+import dev.liveset.recovery.CallError;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Claim;
@@ -49,6 +50,11 @@ public final class LocalClaim {
     private boolean wasWanted;
     private Claim.Problem problem = Claim.Problem.NONE;
     private int largerMib;
+
+    /** The call that keeps failing, or null. */
+    private CallError error;
+
+    private String errorWords = "";
 
     private LocalClaim(OwnManifest own, VmId vm, Permit permit, ClaimState state, Inheritance inheritance) {
         this.own = own;
@@ -204,7 +210,28 @@ public final class LocalClaim {
         onRunning();
     }
 
+    void onCallKeepsFailing(CallError failing, String words) {
+        if (error == null || !errorWords.equals(words)) {
+            own.touch();
+        }
+        error = failing;
+        errorWords = words;
+    }
+
+    void forgetError() {
+        if (error != null) {
+            error = null;
+            own.touch();
+        }
+    }
+
+    /** Empty unless a call keeps failing. */
+    String errorLine() {
+        return error == null ? "" : OwnManifest.shortened(error.line(errorWords));
+    }
+
     private void onRunning() {
+        forgetError();
         start = start.ran();
         presence.onRunning();
         call.forgetFailures();
@@ -226,6 +253,9 @@ public final class LocalClaim {
 
     void beginStop(VmStop.Reason reason, int nextHost) {
         if (!stop.hasBegun() || state != ClaimState.STOPPING && state != ClaimState.UNKNOWN) {
+            if (!stop.hasBegun()) {
+                forgetError(); // The start is no longer wanted.
+            }
             stop.begin(reason, nextHost);
             call.forgetFailures();
             become(ClaimState.STOPPING);
@@ -341,6 +371,7 @@ public final class LocalClaim {
         listing.onAbsent();
         if (hasLeftBeforeItsStop(end)) {
             stop.onMigratedAway();
+            forgetError();
             miss(end);
         } else if (presence.isMissing() && end != null && presence.isOfThisRun(end)) {
             correctEnding(end);

@@ -1,5 +1,6 @@
 package dev.liveset.recovery.local;
 
+import dev.liveset.recovery.CallError;
 import dev.liveset.RuleBranch;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Answer;
@@ -41,6 +42,7 @@ public final class OwnManifest {
     private int foreign;
     private long foreignMib;
     private Manifest.Fitness fitness = Manifest.Fitness.FIT;
+    private String listingError = "";
     private long rolledBack;
     private long promisedEpoch;
     private int watchdogTimeoutMillis;
@@ -149,6 +151,11 @@ public final class OwnManifest {
             fitness = new Manifest.Fitness(unresponsive, degraded, reason);
             touch();
         }
+    }
+
+    /** Keeps why the last listing has failed. The write that calls the hypervisor unresponsive takes it along. */
+    public void noteListingError(String words) {
+        listingError = words;
     }
 
     /** Records how many VMs the statefile has room for. Foreign domains are omitted first. */
@@ -413,8 +420,13 @@ public final class OwnManifest {
     private Manifest build(long withSequence) {
         List<Claim> claimed = new ArrayList<>(claims.size());
         List<Claim> others = new ArrayList<>();
+        StringBuilder reason = new StringBuilder(fitness.reason().replace('\n', ' '));
+        if (fitness.unresponsive() && !listingError.isEmpty()) {
+            reason.append(shortened(CallError.LISTING.line(listingError)));
+        }
         for (LocalClaim claim : claims.values()) {
             if (!claim.isForeign()) {
+                reason.append(claim.errorLine());
                 claimed.add(claim.claim());
             } else if (claims.size() - foreign + others.size() < room) {
                 others.add(claim.claim());
@@ -439,6 +451,6 @@ public final class OwnManifest {
                 rolledBack,
                 followed,
                 true,
-                suspends ? Manifest.Fitness.SUSPENDED : fitness);
+                suspends ? Manifest.Fitness.SUSPENDED : new Manifest.Fitness(fitness.unresponsive(), fitness.degraded(), reason.toString()));
     }
 }

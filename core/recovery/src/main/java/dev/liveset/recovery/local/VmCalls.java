@@ -1,5 +1,6 @@
 package dev.liveset.recovery.local;
 
+import dev.liveset.recovery.CallError;
 import dev.liveset.RuleBranch;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Answer;
@@ -199,12 +200,21 @@ public final class VmCalls {
         }
     }
 
+    /** A call whose outcome is unknown takes much longer, so two of those are enough. */
+    private static boolean keepsFailing(LocalClaim claim, CallOutcome outcome) {
+        int before = claim.call.failures();
+        return outcome == CallOutcome.TIMED_OUT ? before > 0 : outcome == CallOutcome.FAILED && before + 1 >= MAX_FAILURES;
+    }
+
     public RuleBranch onVmStarted(VmId vm, long callId, CallOutcome outcome, String why) {
         LocalClaim claim = own.claim(vm);
         if (claim == null || claim.call.id() != callId) {
             return null;
         }
         keepWords(vm, outcome, -1, "could not be started: ", why);
+        if (keepsFailing(claim, outcome)) {
+            claim.onCallKeepsFailing(CallError.ofStart(vm), why);
+        }
         claim.call.explain(why);
         claim.call.onUnlocked();
         return switch (outcome) {
@@ -232,6 +242,7 @@ public final class VmCalls {
             keepWords(vm, CallOutcome.FAILED, -1, what, why);
         }
         claim.call.onLocked();
+        claim.forgetError();
         claim.shortRuns.onNotStarted();
         claim.onNotStarted(list.lists());
     }
@@ -264,6 +275,10 @@ public final class VmCalls {
             return onMoved(claim, outcome);
         }
         keepWords(vm, outcome, -1, "could not be stopped: ", why);
+        // The stop after a failed start only waits until that start can no longer take effect.
+        if (keepsFailing(claim, outcome) && (outcome == CallOutcome.FAILED || claim.stop.answer() != Answer.Kind.FAILED)) {
+            claim.onCallKeepsFailing(CallError.ofStop(vm), why);
+        }
         switch (outcome) {
             case DONE -> {
                 claim.call.onReturned();

@@ -1,5 +1,6 @@
 package dev.liveset.recovery.master;
 
+import dev.liveset.recovery.CallError;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.answers.Refusal;
@@ -371,7 +372,7 @@ final class TableEditor {
         Manifest.Fitness fitness = assignmentFacts.fitness(toHost, view);
         if (fitness.unresponsive() || fitness.degraded()) {
             return Refusal.HOST_UNWELL.of(
-                    where, fitness.unresponsive() ? "its hypervisor does not respond" : "its health check fails");
+                    where, fitness.unresponsive() ? "its hypervisor does not respond" + CallError.LISTING.wordsIn(fitness).map(words -> ": " + words).orElse("") : "its health check fails");
         }
         if (!restarts.takeRoom(record, toHost, view)) {
             return Refusal.HOST_FULL.of(where, record.name(), record.memoryMib());

@@ -28,6 +28,7 @@ abstract class SmallPool {
     static final UUID WEB = new UUID(7, 2);
 
     boolean startsFail;
+    boolean stopsFail;
 
     /** Live migrations are tried, and always fail. */
     boolean movesLive;
@@ -99,6 +100,9 @@ abstract class SmallPool {
 
         @Override
         public void stop(VmId vm, Permit permit) throws Exception {
+            if (stopsFail) {
+                throw new IOException("the device is busy");
+            }
             real.stop(vm, permit);
         }
 

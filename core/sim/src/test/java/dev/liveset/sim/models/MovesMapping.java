@@ -71,7 +71,7 @@ final class MovesMapping implements Mapping {
             if (event instanceof Event.VmStopped end && vm.equals(end.vm()) && end.outcome() != CallOutcome.TIMED_OUT) {
                 lines.add("migration-returned", end.outcome() == CallOutcome.DONE);
                 departedNanos = departedNanos == 0 && end.outcome() == CallOutcome.DONE ? nowNanos : departedNanos;
-            } else if (event instanceof Event.VmsListed listed && listed.sights() != null) {
+            } else if (event instanceof Event.VmsListed listed && listed.failure() == null && listed.sights() != null) {
                 VmState state = listed.sights().stream()
                         .filter(sight -> sight.vm().equals(vm))
                         .map(VmSight::state)

@@ -58,11 +58,11 @@ public final class ProblemText {
                 "liveset ha tolerate " + view.failuresTolerated().orElse(0);
             case RACK_NOT_TOLERATED -> "liveset ha tolerate-rack no";
             case NO_RACKS -> "liveset host set HOST rack=NAME";
-            case HOST_FAILED -> problem.cause().map(ProblemText::command).orElse("liveset status");
-            case HOST_NEVER_JOINED, OBSERVER_OFFLINE -> "liveset status";
+            case HOST_FAILED -> problem.cause().map(cause -> command(cause, problem.advice())).orElse("liveset status");
+            case HOST_NEVER_JOINED, HOST_JOINING, OBSERVER_OFFLINE -> "liveset status";
             case HOST_NOT_FENCED, VM_ON_UNFENCED_HOST -> ShellWords.command("confirm-dead", host);
             case HOST_CANNOT_DRAIN, VM_NEEDS_ABSENT_HOST -> ShellWords.command("host", "on", host);
-            case VM_NEEDS_CLOSED_HOST -> ShellWords.command("host", "uncordon", host);
+            case VM_NEEDS_CLOSED_HOST -> problem.host().flatMap(view::host).filter(HostView::isCordoned).isPresent() ? ShellWords.command("host", "uncordon", host) : "";
             case VM_STOPPED, VM_NOT_RESTARTED, VM_HA_OFF, VM_START_FAILED, VM_GONE, VM_UNMANAGED ->
                 ShellWords.command("vm", "start", vm);
             case VM_HUNG, VM_PAUSED -> ShellWords.command("vm", "stop", vm);
@@ -70,14 +70,14 @@ public final class ProblemText {
             case VM_ANTI_AFFINITY -> ShellWords.command("vm", "set", vm, "apart=if-possible");
             case VM_HELD -> "liveset vm start --anyway " + ShellWords.quote(vm);
             case VM_CANNOT_RESTART, VM_UNFIT_HOSTS -> "liveset doctor";
-            case VM_MISPLACED -> "liveset rebalance";
+            case VM_MISPLACED -> problem.advice().startsWith("Rebalance") ? "liveset rebalance" : "";
             default -> "";
         };
     }
 
-    private static String command(VerdictCode cause) {
+    private static String command(VerdictCode cause, String advice) {
         return switch (cause) {
-            case RULE2_BROKEN -> "liveset ha policy majority";
+            case RULE2_BROKEN -> advice.contains("majority") ? "liveset ha policy majority" : "";
             case AGENT_FAILED -> "journalctl -u liveset";
             case OPERATOR, LEFT -> "systemctl start liveset";
             case START_REFUSED -> "liveset status";

@@ -232,6 +232,7 @@ public final class StatusFormatter {
     private Map<String, Object> problemMap(Problem problem) {
         Map<String, Object> one = new LinkedHashMap<>();
         one.put("code", problem.alertName());
+        one.put("problem", problem.code().name());
         one.put("since_ms", problem.since().map(Instant::toEpochMilli).orElse(null));
         one.put("what", problem.message());
         one.put("to_do", ProblemText.toDo(problem, view));

@@ -181,7 +181,9 @@ final class InputLog {
     }
 
     private String vms(Event.VmsListed listed) {
-        if (listed.sights() != null) {
+        if (listed.failure() != null) {
+            return "cannot be listed" + detail(listed.failure());
+        } else if (listed.sights() != null) {
             return list(listed.sights(), sight -> vm(sight.vm()) + " " + word(sight.state()) + detail(sight.words()));
         }
         return listed.running() == null ? "cannot be listed" : list(listed.running(), this::vm);

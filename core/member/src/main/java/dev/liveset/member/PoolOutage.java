@@ -1,0 +1,97 @@
+package dev.liveset.member;
+
+import java.util.function.IntToLongFunction;
+import java.util.function.Function;
+import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalEntry.Field;
+import dev.liveset.HostSet;
+import dev.liveset.Words;
+
+import dev.liveset.recovery.Manifest;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * An unplanned time in which no host was in the pool, so that none could record a failure. The next master finds it. Pure.
+ *
+ * @param fromMillis when a host was last known to be in the pool
+ */
+record PoolOutage(long fromMillis, long untilMillis) {
+    /** The outage is over when it is found, so it is a problem only for a moment. */
+    private static final long SHOWN_MILLIS = 60_000;
+
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    /**
+     * Whether the liveset was formed anew since the journal was last written, for whatever reason.
+     *
+     * @param incarnations the newest one of each host that the agent knows, since a manifest may follow a join late
+     */
+    static boolean hasFormedAnew(Function<String, JournalEntry> states, PoolPicture picture, Attendance.Stay stay, IntToLongFunction incarnations) {
+        return states.apply(JournalEntry.MASTER) != null && picture.hosts().stream().noneMatch(host -> {
+            Manifest manifest = picture.manifest(host);
+            return HostSet.contains(stay.met(), host) && join(states, picture, host)
+                    .filter(joined -> manifest == null || joined.get(Field.RUN).isEmpty() || joined.get(Field.RUN).equals(Long.toString(Math.max(manifest.incarnation(), incarnations.applyAsLong(host)))))
+                    .isPresent();
+        });
+    }
+
+    /** Returns the host's last event, if the journal takes it for a member. */
+    static Optional<JournalEntry> join(Function<String, JournalEntry> states, PoolPicture picture, int host) {
+        return Optional.ofNullable(states.apply("host " + picture.pool().idOf(host).uuid())).filter(state -> state.type() == JournalEvent.Type.HOST_JOINED);
+    }
+
+    /**
+     * Returns the outage before a liveset that {@link #hasFormedAnew}, unless its former members have all left cleanly.
+     *
+     * @param history has what the members say of their own failures
+     */
+    static Optional<PoolOutage> find(Map<String, JournalEntry> states, List<JournalEvent> history, PoolPicture picture, Attendance.Stay stay) {
+        List<JournalEntry> ownWords = picture.hosts().stream()
+                .flatMap(host -> join(states::get, picture, host).stream())
+                .flatMap(joined -> history.stream().map(event -> event.entry).filter(entry -> isFailureAfter(entry, joined)))
+                .toList();
+        boolean isAnyLost = picture.hosts().stream().anyMatch(host -> join(states::get, picture, host).isPresent()
+                && !picture.isIn(host) && !picture.isOff(host) && !picture.isSuspended(host));
+        if (ownWords.isEmpty() && !isAnyLost) {
+            return Optional.empty();
+        }
+        long from = Stream.concat(
+                        ownWords.stream().map(entry -> Long.parseLong(entry.get(Field.SINCE))),
+                        states.values().stream().filter(state -> state.get(Field.OWNER).isEmpty()).map(JournalEntry::millis))
+                .reduce(stay.formerMillis(), Math::max);
+        return Optional.of(new PoolOutage(Math.min(from, stay.begunMillis()), stay.begunMillis()));
+    }
+
+    private static boolean isFailureAfter(JournalEntry entry, JournalEntry joined) {
+        return entry.type() == JournalEvent.Type.HOST_NOTICE
+                && entry.stamp() > joined.stamp()
+                && entry.millis() > joined.millis()
+                && entry.get(Field.HOST).equals(joined.get(Field.HOST))
+                && !entry.get(Field.SINCE).isEmpty();
+    }
+
+    /** @param lastJoin tells outages apart, and is the same for two masters that find one in turn */
+    Problem problem(long lastJoin) {
+        return Problem.of(Problem.Code.POOL_WAS_DOWN,
+                        "The whole pool was down for up to " + Words.duration(untilMillis - fromMillis) + ", from "
+                                + TIME.format(Instant.ofEpochMilli(fromMillis)) + " to " + TIME.format(Instant.ofEpochMilli(untilMillis)) + " UTC.",
+                        "Check the power, the network and the storage that the hosts share.")
+                .about("down " + lastJoin, "", null, null)
+                .withSince(fromMillis);
+    }
+
+    /** Returns the outages that a view still shows. */
+    static List<Problem> recent(Map<String, JournalEntry> states, long nowMillis) {
+        return states.values().stream()
+                .filter(state -> state.get(Field.CODE).equals(Problem.Code.POOL_WAS_DOWN.name()) && Math.abs(nowMillis - state.millis()) < SHOWN_MILLIS)
+                .map(JournalEvent::problemIn)
+                .toList();
+    }
+}

@@ -1,0 +1,133 @@
+package dev.liveset.sim.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import dev.liveset.member.Problem;
+import dev.liveset.member.JournalEvent;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Answers and problems give the real cause, and the time at which it began. */
+class ExplanationsTest extends SmallPool {
+    private Problem problem(String host, Problem.Code code) {
+        List<Problem> all = view(host).problems();
+        return all.stream().filter(problem -> problem.code() == code).findFirst().orElseThrow(() -> new AssertionError(all));
+    }
+
+    private List<Problem> outages() {
+        return pool.journal().history().stream()
+                .filter(event -> event.type() == JournalEvent.Type.PROBLEM_RAISED)
+                .map(event -> ((JournalEvent.ProblemEvent) event).problem())
+                .filter(problem -> problem.code() == Problem.Code.POOL_WAS_DOWN)
+                .toList();
+    }
+
+    private void play(String verb, String... hosts) {
+        for (String host : hosts) {
+            pool.play(verb + " " + host);
+        }
+    }
+
+    private static void assertBeganAt(Instant time, Problem problem) {
+        assertTrue(Duration.between(time, problem.since().orElseThrow()).abs().toSeconds() <= 6, time + ": " + problem);
+    }
+
+    @Test
+    void shouldKeepAFailingStopAndItsTimeUnderANewMaster() {
+        run(db(64), "h3");
+        stopsFail = true;
+        String answer = pool.await(operations().stop(DB).done()).sentence();
+        pass(20);
+        Problem before = problem("h1", Problem.Code.VM_STOP_FAILING);
+        assertTrue(answer.startsWith(before.message()) && answer.contains("still on h3") && answer.contains("busy"), answer);
+
+        play("power-off", "h1");
+        pass(40);
+        assertEquals(before, problem("h2", Problem.Code.VM_STOP_FAILING));
+
+        stopsFail = false;
+        pass(5);
+        assertEquals(List.of(Problem.Code.HOST_FAILED), view("h2").problems().stream().map(Problem::code).toList());
+    }
+
+    @Test
+    void shouldNameTheSourceOfAMoveWhoseStopFails() {
+        run(db(64), "h3");
+        stopsFail = true;
+        String answer = pool.await(operations().migrate(DB, id("h1")).done(Duration.ofSeconds(8))).sentence();
+        assertTrue(answer.contains("still on h3") && answer.contains("busy"), answer);
+    }
+
+    @Test
+    void shouldDateAPowerCutAndForgetAnEarlierReboot() {
+        pool.await(pool.member("h3").leaveForReboot());
+        play("power-off", "h3");
+        play("power-on", "h3");
+        pass(20);
+        run(db(64), "h3");
+        pass(30);
+        Instant cut = view("h1").time();
+        play("power-off", "h1", "h2", "h3");
+        pass(150);
+        play("power-on", "h1", "h2");
+        pool.runUntil(() -> !hostOf(DB).isEmpty());
+        pass(5);
+
+        Problem failure = problem("h2", Problem.Code.HOST_FAILED);
+        assertTrue(failure.message().matches("h3 went down with the whole pool. 1 VM restarted on h. in [23] min."), failure::message);
+        assertBeganAt(cut, failure);
+        assertBeganAt(cut, problem("h2", Problem.Code.POOL_WAS_DOWN));
+        play("power-on", "h3");
+        pass(70);
+        assertEquals(1, outages().size());
+        assertEquals(List.of(), view("h2").problems());
+    }
+
+    @Test
+    void shouldDateAPowerCutThatTheNextMasterHasMissed() {
+        run(db(64), "h3");
+        play("power-off", "h1");
+        pass(70);
+        Instant cut = view("h2").time();
+        play("power-off", "h2", "h3");
+        pass(60);
+        play("power-on", "h1", "h2", "h3");
+        pass(40);
+        assertEquals(1, outages().size());
+        assertBeganAt(cut, outages().get(0));
+    }
+
+    @Test
+    void shouldNotAlertAfterAPlannedShutdown() {
+        pass(10);
+        for (String host : List.of("h3", "h2", "h1")) {
+            pool.await(pool.member(host).leaveForReboot());
+            play("power-off", host);
+        }
+        pass(30);
+        play("power-on", "h1", "h2", "h3");
+        pass(30);
+        assertEquals(List.of(), outages());
+    }
+
+    @Test
+    void shouldNotCallARejoiningHostDead() {
+        run(db(64), "h3");
+        play("power-off", "h3");
+        pass(30);
+        pool.play("cut-link h2 h3 for 60");
+        play("power-on", "h3");
+        pass(12);
+        assertFalse(problem("h1", Problem.Code.HOST_JOINING).toString().contains("power"));
+        assertEquals(1, view("h1").problems().size(), view("h1").problems()::toString);
+    }
+
+    @Test
+    void shouldNotAdviseMakingRoomForAVmThatFitsOnNoHost() {
+        done(operations().protect(db(9000).build()));
+        assertEquals("Shrink it, or let it use a host with more memory.", problem("h2", Problem.Code.VM_NO_ROOM).advice());
+    }
+}
