@@ -113,6 +113,11 @@ class PairMatrixTest {
                 // One end of a migration cannot record how it ended.
                 "2/majority/pool/migrate:h1/storage-path:h2/+15.867",
                 "2/majority/pool/migrate:h2/storage-path:h2/+2",
+                "2/majority/pool/migrate:h1/storage-path:h2/+20.5",
+                // One kind of call keeps throwing.
+                "2/xenserver/pool/start-vm:h2/start-throws:h2/-2",
+                "2/xenserver/pool/pool-off/stop-throws:h2/-2",
+                "2/xenserver/pool/maintenance:h2/migrate-throws:h2/-2",
                 // A command has taken effect, although its last step has failed or is late.
                 "2/majority/pool/release-vm:h2/switch-down/+0.144",
                 "3/xenserver/pool/pool-off/slow-storage/-3.188",

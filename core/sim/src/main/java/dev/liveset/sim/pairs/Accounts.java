@@ -1,5 +1,9 @@
 package dev.liveset.sim.pairs;
 
+import dev.liveset.sim.world.SimHypervisor.CallKind;
+import dev.liveset.Timings;
+import java.time.Instant;
+import java.time.Duration;
 import dev.liveset.VmId;
 import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
@@ -49,6 +53,7 @@ final class Accounts extends Checker {
     /** These can be true of a pool in which everything works. */
     private static final Set<Problem.Code> LAYOUT = EnumSet.of(
             Problem.Code.POOL_OFF,
+            Problem.Code.POOL_WAS_DOWN,
             Problem.Code.POOL_CHANGING,
             Problem.Code.OVERCOMMITTED,
             Problem.Code.HOST_CANNOT_DRAIN,
@@ -61,10 +66,12 @@ final class Accounts extends Checker {
     private final Wishes wishes;
     private final Map<UUID, Integer> starts = new HashMap<>();
     private final Map<UUID, Integer> moves = new HashMap<>();
-    private final Map<UUID, Integer> ends = new HashMap<>();
+    private final Ends ends;
+    private int blackouts;
 
-    Accounts(SimPool pool, Stack stack, Wishes wishes) {
+    Accounts(SimPool pool, Stack stack, Wishes wishes, Timings timings) {
         super(pool);
+        ends = new Ends(pool, timings);
         this.stack = stack;
         this.wishes = wishes;
     }
@@ -86,7 +93,12 @@ final class Accounts extends Checker {
 
     @Override
     public void onAgentGone(SimHost host) {
-        ends.merge(id(host), 1, Integer::sum);
+        ends.add(host);
+    }
+
+    /** Call this just before all hosts lose power. */
+    void onBlackout() {
+        blackouts += pool.hosts().stream().anyMatch(host -> host.isOnline() && wishes.wants(host)) ? 1 : 0;
     }
 
     /**
@@ -183,7 +195,9 @@ final class Accounts extends Checker {
                     .filter(vm -> hostOf(vm.id()).isPresent())
                     .count();
             checkSample("liveset_vms{", "state=\"runs\"", running);
+            view.problems().forEach(this::checkSince);
             if (isHealed) {
+                checkOutages();
                 view.problems().forEach(problem -> checkCause("view", problem));
                 member.journal().openProblems().forEach(problem -> checkCause("journal", problem));
             }
@@ -207,8 +221,43 @@ final class Accounts extends Checker {
         private void checkPast(SimHost host) {
             long failures = count(JournalEvent.Type.HOST_FAILED, id(host));
             require(
-                    failures <= ends.getOrDefault(id(host), 0),
+                    failures <= ends.count(host),
                     "its journal has " + failures + " failures of " + host.name() + ", more than it had");
+            history.stream()
+                    .filter(event -> event.type() == JournalEvent.Type.HOST_FAILED && isAbout(event, id(host)))
+                    .forEach(event -> require(ends.hasEnded(host, ago(event.time())), "its journal misdates " + event));
+        }
+
+        private Duration ago(Instant time) {
+            return Duration.between(time, view.time());
+        }
+
+        private void checkOutages() {
+            List<Problem> told = history.stream()
+                    .filter(event -> event.type() == JournalEvent.Type.PROBLEM_RAISED)
+                    .map(event -> ((JournalEvent.ProblemEvent) event).problem())
+                    .filter(problem -> problem.code() == Problem.Code.POOL_WAS_DOWN)
+                    .toList();
+            require(blackouts == 0 || told.size() == blackouts, "its journal has " + told.size() + " outages of the pool");
+            told.forEach(outage -> require(outage.since().map(this::ago).filter(ends::hasPoolEnded).isPresent(), "its journal has " + outage));
+        }
+
+        /** The journal is the same on all hosts, so a time that agrees with it outlasts the master. */
+        private void checkSince(Problem problem) {
+            require(problem.since().isPresent(), "its view has no time for " + problem.code());
+            require(problem.isLocal() || member.journal().openProblems().stream()
+                            .filter(open -> open.key().equals(problem.key()))
+                            .allMatch(open -> open.since().equals(problem.since())),
+                    "its view and its journal have different times for " + problem.code());
+        }
+
+        /** A call that keeps throwing is a problem as soon as the pool depends on it. */
+        private void checkHypervisor(SimHost host, HostView shown) {
+            boolean isNeeded = host.hypervisor().keepsThrowing(CallKind.LIST)
+                    || shown.vms().stream().anyMatch(vm -> vm.state() != VmView.State.RUNNING || shown.state() == HostView.State.ENTERING_MAINTENANCE);
+            Answers.errorOn(host).filter(any -> isNeeded && host.isOnline()).ifPresent(error -> require(
+                    view.problems().stream().anyMatch(problem -> problem.message().contains(error)),
+                    "its view has no problem with '" + error + "'"));
         }
 
         private long count(JournalEvent.Type type, UUID subject) {
@@ -234,6 +283,7 @@ final class Accounts extends Checker {
 
         private void checkHost(SimHost host, HostView shown, boolean isHealed) {
             require(shown.isLive() == host.isOnline(), "its view has " + shown);
+            checkHypervisor(host, shown);
             Optional<JournalEvent.Type> last = last(HOST_STATES, id(host)).map(JournalEvent::type);
             require(
                     !hasJournal(isHealed) || last.equals(Optional.of(JournalEvent.Type.HOST_JOINED)) == host.isOnline(),
@@ -277,7 +327,7 @@ final class Accounts extends Checker {
 
         private void checkSample(String family, String label, long truth) {
             if (view.vms().stream()
-                    .noneMatch(vm -> vm.state() == VmView.State.UNKNOWN || vm.state() == VmView.State.STOPPING)) {
+                    .noneMatch(vm -> vm.state() == VmView.State.UNKNOWN)) {
                 Optional<String> sample = metrics.lines()
                         .filter(line -> line.startsWith(family) && line.contains(label))
                         .findFirst();

@@ -55,12 +55,15 @@ final class Console {
     private static CompletableFuture<CommandResult> submit(
             Member member, Function<Member, CompletableFuture<?>> command) {
         try {
-            return command.apply(member)
-                    .thenApply(value -> value instanceof CommandResult result ? result : CommandResult.OK)
-                    .exceptionally(Console::failed);
+            return resultOf(command.apply(member));
         } catch (LivesetException e) {
             return CompletableFuture.completedFuture(CommandResult.refused(e.getMessage()));
         }
+    }
+
+    static CompletableFuture<CommandResult> resultOf(CompletableFuture<?> command) {
+        return command.thenApply(value -> value instanceof CommandResult result ? result : CommandResult.OK)
+                .exceptionally(Console::failed);
     }
 
     private static CommandResult failed(Throwable failure) {

@@ -1,5 +1,7 @@
 package dev.liveset.sim.pairs;
 
+import dev.liveset.sim.world.SimHypervisor.CallKind;
+import java.util.EnumSet;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.recovery.VmState;
@@ -32,6 +34,11 @@ enum Fault implements Happening {
     PAUSE(Target.ONE_HOST, Cost.NOTHING, 0),
     LOCAL_DISK_FULL(Target.ONE_HOST, Cost.DELAY, 30),
     HYPERVISOR_DOWN(Target.ONE_HOST, Cost.DELAY, 30),
+    /** One kind of call to the hypervisor keeps throwing. */
+    START_THROWS(Target.ONE_HOST, Cost.DELAY, 80),
+    STOP_THROWS(Target.ONE_HOST, Cost.DELAY, 80),
+    MIGRATE_THROWS(Target.ONE_HOST, Cost.DELAY, 80),
+    LIST_THROWS(Target.ONE_HOST, Cost.DELAY, 80),
     VM_CRASH(Target.ONE_HOST, Cost.VM, 0),
     VM_DISK_LOST(Target.ONE_HOST, Cost.VM, Fault.UNTIL_RECOVERED),
     PACKET_LOSS(Target.POOL, Cost.NOTHING, 30),
@@ -90,7 +97,7 @@ enum Fault implements Happening {
 
     @Override
     public boolean needsPoolVms() {
-        return cost == Cost.VM || this == HYPERVISOR_DOWN;
+        return cost == Cost.VM || EnumSet.range(HYPERVISOR_DOWN, LIST_THROWS).contains(this);
     }
 
     @Override
@@ -134,6 +141,10 @@ enum Fault implements Happening {
             case PAUSE -> once(() -> host.freeze(timings.pauseBudgetNanos() * 9 / 10, false));
             case LOCAL_DISK_FULL -> lasting(pool, host, Verb.FILL_LOCAL_DISK);
             case HYPERVISOR_DOWN -> lasting(pool, host, Verb.FAIL_CALLS);
+            case START_THROWS -> lasting(change -> host.hypervisor().fail(CallKind.START, change));
+            case STOP_THROWS -> lasting(change -> host.hypervisor().fail(CallKind.STOP, change));
+            case MIGRATE_THROWS -> lasting(change -> host.hypervisor().fail(CallKind.MIGRATE, change));
+            case LIST_THROWS -> lasting(change -> host.hypervisor().fail(CallKind.LIST, change));
             case VM_CRASH ->
                 once(() -> List.copyOf(host.hypervisor().running())
                         .forEach(instance -> host.hypervisor().end(instance.vm(), VmState.FAILED)));

@@ -14,7 +14,7 @@ public enum Harm {
     VM_DOWN,
     /** A host did not return, an operation got no answer, or the pool takes no commands. */
     STUCK,
-    /** A member's view, journal or metrics say something false about a settled pool. */
+    /** A member's view, journal or metrics say something false about a settled pool, or an answer does. */
     MISREPORTED;
 
     public String word() {

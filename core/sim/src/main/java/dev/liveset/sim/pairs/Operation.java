@@ -66,6 +66,10 @@ enum Operation implements Happening {
         return needs;
     }
 
+    boolean callsHypervisor() {
+        return needsPoolVms() || this == MAINTENANCE || this == REBOOT || this == SHUT_DOWN;
+    }
+
     List<Double> moments() {
         return moments;
     }

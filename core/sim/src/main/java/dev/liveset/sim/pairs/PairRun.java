@@ -27,6 +27,7 @@ public final class PairRun {
     private final Procedures procedures;
     private final Judge judge;
     private final Accounts accounts;
+    private final Answers answers;
     private final Timings timings;
     private final long limitNanos;
     private final List<CompletableFuture<Boolean>> operations = new ArrayList<>();
@@ -37,10 +38,11 @@ public final class PairRun {
         this.pair = pair;
         this.pool = pool;
         wishes = new Wishes(pool);
-        procedures = new Procedures(pool, stack, wishes);
         timings = Pace.slowest(pair, pool.config().timings());
         judge = new Judge(pool, wishes, Pace.recoveryNanos(timings));
-        accounts = new Accounts(pool, stack, wishes);
+        answers = new Answers(pool, wishes, judge);
+        procedures = new Procedures(pool, stack, wishes, answers);
+        accounts = new Accounts(pool, stack, wishes, timings);
         limitNanos = Pace.BOOT_NANOS + Pace.recoveryNanos(timings);
     }
 
@@ -67,6 +69,8 @@ public final class PairRun {
                 .toList());
         try {
             pass(pair.has(Fault.LATE_OUTAGE) ? AGE_NANOS : 0);
+            // The members have only just begun their journals, and cannot report what ends before that.
+            pass(pair.has(Fault.BLACKOUT) ? REST_NANOS : 0);
             if (enterStates()) {
                 meet();
                 recover();
@@ -125,6 +129,9 @@ public final class PairRun {
         } else if (half.what() instanceof Fault fault) {
             judge.onFault(half, fault.cost());
             faultBeganNanos = pool.queue().now();
+            if (fault == Fault.BLACKOUT) {
+                accounts.onBlackout();
+            }
             repair = fault.begin(pool, half.on(pool), wishes);
             if (!fault.awaitsRecovery()) {
                 pool.queue().after(fault.seconds() * Pace.SECOND, this::repair);
@@ -227,6 +234,7 @@ public final class PairRun {
             }
             pool.runUntil(pool.queue().now() + Pace.LOOK_NANOS);
             judge.look(Pace.LOOK_NANOS);
+            answers.look();
         }
         return true;
     }

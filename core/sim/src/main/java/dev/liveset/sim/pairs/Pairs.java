@@ -67,6 +67,10 @@ public final class Pairs {
                 && List.of(first.what(), second.what()).contains(Operation.MIGRATE_BY_HAND)) {
             return false; // The fault model does not cover another tool that races with an operation.
         }
+        if (List.of(Fault.START_THROWS, Fault.STOP_THROWS, Fault.MIGRATE_THROWS).contains(second.what())
+                && !(first.what() instanceof Operation operation && operation.callsHypervisor())) {
+            return false;
+        }
         if (first.what().equals(State.IDLE)) {
             return isTypical(second);
         }

@@ -1,5 +1,9 @@
 package dev.liveset.sim.pairs;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import dev.liveset.sim.pairs.Answers.Goal;
+import dev.liveset.runtime.VmOrder;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
 import dev.liveset.VmId;
@@ -35,10 +39,12 @@ final class Procedures {
     private final Stack stack;
     private final Wishes wishes;
     private final Console console;
+    private final Answers answers;
     private boolean hasBegunKeyChange;
     private int probes;
 
-    Procedures(SimPool pool, Stack stack, Wishes wishes) {
+    Procedures(SimPool pool, Stack stack, Wishes wishes, Answers answers) {
+        this.answers = answers;
         this.pool = pool;
         this.stack = stack;
         this.wishes = wishes;
@@ -61,8 +67,7 @@ final class Procedures {
         return then(
                 then(
                         order(operations -> define(operations, vm, "new")),
-                        () -> order(operations ->
-                                operations.start(vm.uuid(), id(host)).written())),
+                        () -> isDone(console.ask(member -> written(member, member.operations().start(vm.uuid(), id(host)), new Goal("start", () -> instanceOf(vm) != null, host::equals))))),
                 () -> now(() -> wishes.set(vm, true)));
     }
 
@@ -71,7 +76,7 @@ final class Procedures {
         return giveUp(
                 !wishes.keeps(vm),
                 off -> wishes.set(vm, !off),
-                member -> member.operations().stop(vm.uuid()).written());
+                member -> written(member, member.operations().stop(vm.uuid()), new Goal("stop", () -> instanceOf(vm) == null, runs(vm))));
     }
 
     /** The VM may stay stopped only if the member that restarts it fails before the order is written. */
@@ -80,7 +85,9 @@ final class Procedures {
         SimHost asked = console.usualHost();
         Member member = stack.member(asked);
         wishes.allowStop(vm);
-        return console.ask(asked, one -> one.operations().restart(vm.uuid()).written())
+        VmInstance before = instanceOf(vm);
+        Goal goal = new Goal("restart", () -> instanceOf(vm) != null && !instanceOf(vm).equals(before), host::equals);
+        return console.ask(asked, one -> written(one, one.operations().restart(vm.uuid()), goal))
                 .thenApply(status -> {
                     if (status == Status.UNKNOWN && stack.member(asked) != member) {
                         wishes.set(vm, false);
@@ -98,8 +105,36 @@ final class Procedures {
     }
 
     CompletableFuture<Boolean> migrateFrom(SimHost host) {
-        return order(operations ->
-                operations.migrate(vmOn(host).uuid(), id(other(host))).done());
+        VmId vm = vmOn(host);
+        SimHost to = other(host);
+        Goal goal = new Goal("migrate", () -> runs(vm).test(to), runs(vm).or(to::equals));
+        return isDone(console.ask(member -> done(member, member.operations().migrate(vm.uuid(), id(to)), goal)));
+    }
+
+    private CompletableFuture<CommandResult> done(Member member, VmOrder order, Goal goal) {
+        return answers.follow(order, goal, () -> pool.hosts().stream().anyMatch(host -> stack.member(host) == member));
+    }
+
+    /** The operator does not wait for the end of the order, but it is judged. */
+    private CompletableFuture<CommandResult> written(Member member, VmOrder order, Goal goal) {
+        var unused = done(member, order, goal);
+        return order.written();
+    }
+
+    private static Predicate<SimHost> runs(VmId vm) {
+        return host -> host.hypervisor().runs(vm);
+    }
+
+    private VmInstance instanceOf(VmId vm) {
+        return pool.hosts().stream().filter(runs(vm)).map(host -> host.hypervisor().instance(vm)).findFirst().orElse(null);
+    }
+
+    private boolean hasVms(SimHost host) {
+        return host.hypervisor().running().stream().anyMatch(instance -> !wishes.isReleased(instance.vm()));
+    }
+
+    private Goal leaving(String command, SimHost host) {
+        return new Goal(command, () -> !hasVms(host), host::equals);
     }
 
     CompletableFuture<Boolean> migrateByHandTo(SimHost host) {
@@ -107,7 +142,9 @@ final class Procedures {
     }
 
     CompletableFuture<Boolean> evacuate(SimHost host) {
-        return order(operations -> operations.evacuate(id(host)));
+        List<VmInstance> before = List.copyOf(host.hypervisor().running());
+        BooleanSupplier haveLeft = () -> before.stream().map(VmInstance::vm).noneMatch(vm -> wishes.wants(vm) && runs(vm).test(host));
+        return order(operations -> answers.follow(operations.evacuate(id(host)), new Goal("evacuate", haveLeft, host::equals)));
     }
 
     private SimHost other(SimHost host) {
@@ -132,7 +169,7 @@ final class Procedures {
         return giveUp(
                 wishes.isPoolOff(),
                 wishes::setPoolOff,
-                member -> member.operations().poolOff());
+                member -> answers.follow(member.operations().poolOff(), new Goal("pool-off", () -> pool.hosts().stream().noneMatch(this::hasVms), this::hasVms)));
     }
 
     CompletableFuture<Boolean> poolOn() {
@@ -143,7 +180,7 @@ final class Procedures {
         wishes.set(host, Absence.SHUTTING_DOWN, pool.births().hasOwnScheduler());
         return emptyFirst(host).thenCompose(any -> {
             wishes.set(host, Absence.SHUTTING_DOWN, false);
-            return takeOut(host, Absence.MAINTENANCE, member -> member.enterMaintenance(id(host)));
+            return takeOut(host, Absence.MAINTENANCE, member -> answers.follow(member.enterMaintenance(id(host)), leaving("maintenance", host)));
         });
     }
 
@@ -169,7 +206,7 @@ final class Procedures {
     private CompletableFuture<Boolean> leave(SimHost host) {
         CompletableFuture<?> empty = emptyFirst(host);
         int life = host.life();
-        return empty.thenCompose(any -> console.ask(host, Member::leaveForReboot))
+        return empty.thenCompose(any -> console.ask(host, member -> answers.follow(member.leaveForReboot(), leaving("shut-down", host))))
                 .thenApply(status -> {
                     if (status == Status.UNKNOWN) {
                         // The next process may finish the command. Only a clean end in the same boot counts as that.
@@ -222,7 +259,8 @@ final class Procedures {
         int life = host.life();
         boolean before = wishes.is(host, Absence.SUSPENDED);
         wishes.set(host, Absence.SUSPENDED, host.isUp());
-        return console.ask(host, Member::suspend).thenApply(status -> {
+        Goal goal = new Goal("suspend", () -> !host.watchdog().armed(), any -> false);
+        return console.ask(host, member -> answers.follow(member.suspend(), goal)).thenApply(status -> {
             // The simulator ends the process with its member, which may be just before the answer.
             boolean hasEnded = status != Status.REFUSED && host.life() == life && !host.isMeantToRun();
             wishes.set(host, Absence.SUSPENDED, hasEnded || before && host.life() == life);
