@@ -37,7 +37,10 @@ final class StatefileWatch {
         return watched;
     }
 
-    /** @param usualNanos how long an I/O has lately taken, so that slow storage is not reported as hanging */
+    /** False while no disk is open. */
+boolean allowsConcurrentCalls() { return !open.isEmpty() && open.stream().allMatch(Watched::allowsConcurrentCalls); }
+
+/** @param usualNanos how long an I/O has lately taken, so that slow storage is not reported as hanging */
     List<Problem> problems(long usualNanos) {
         List<Problem> problems = new ArrayList<>();
         long now = clock.getAsLong();

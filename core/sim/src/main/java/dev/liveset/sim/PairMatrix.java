@@ -140,7 +140,7 @@ public final class PairMatrix {
     }
 
     /**
-     * Plays one pair, and includes the pool's log in the report. It may have any offset, and up to eight hosts.
+     * Plays one pair, and includes the pool's log in the report. It may have any offset, and up to 64 hosts.
      *
      * @param name such as {@code 3/xenserver/pool/reboot:h2/storage-stall/+24}
      * @throws LivesetException if the name is invalid; the message lists the choices
@@ -203,10 +203,9 @@ public final class PairMatrix {
     }
 
     private Stack stack(TestPool pool, Pair.Shape shape) {
-        if (setUp == null) {
-            return new PoolStack(pool.hosts(), new StandardStack(pool, shape.managesVms())::evacuate);
+        if (setUp == null) { pool.checkFailoverTimes(); return new PoolStack(pool.hosts(), new StandardStack(pool, shape.managesVms())::evacuate);
         }
-        start(pool, setUp);
+        start(pool.roomFor(TestPool.USUAL_ROOM), setUp);
         if (pool.managesVms() != shape.managesVms()) {
             throw invalid("For this set-up, the scheduler in a pair's name is '"
                     + (pool.managesVms() ? "pool" : "outside") + "'.");

@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import dev.liveset.TimingPresets;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -42,6 +43,14 @@ void shouldKeepEveryRuleWithFullHostsAndWithSerialDisks() {
 Simulation usual = new Simulation(SimPools.fast(3), SimSettings.rough());
 Campaign.play(100, usual.withFullHosts(), "evictions");
 Campaign.play(100, usual.withSerialDisks(), "failovers within the stated time"); }
+
+@Test
+void shouldStateALongerTimeForADiskThatTakesOneCallAtATime() { try (TestPool usual = TestPool.of(4); TestPool serial = TestPool.of(4).serialDisks()) {
+assertEquals(usual.member("h1").failoverTime().limit().orElseThrow().plusSeconds(3), serial.member("h1").failoverTime().limit().orElseThrow()); } }
+
+@Tag("slow")
+@Test
+void shouldPlayAPairInALargePool() { PairMatrix.of(TimingPresets.balanced()).play("16/xenserver/pool/maintenance:h2/crash:h1/+10").check(); }
 
 @Tag("slow")
 @Test

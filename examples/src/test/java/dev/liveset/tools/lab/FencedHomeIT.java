@@ -31,6 +31,7 @@ class FencedHomeIT {
                 order(pair, "vm add " + name);
                 order(pair, "--wait vm start " + name + " h2");
             }
+            failAStartOnH2(pair, "tied");
             pair.machines.virsh("h2", "snapshot-create-as stopped kept");
             order(pair, "--wait vm stop stopped");
             order(pair, "vm set tied hosts=h2");
@@ -60,8 +61,23 @@ class FencedHomeIT {
                                             .virsh("h1", "dumpxml broken")
                                             .replace("images/broken", "images/mended")));
             order(pair, "--wait vm start broken");
-            new LibvirtLog(directory).assertOnly("images/broken");
+            new LibvirtLog(directory).assertOnly("images/broken|qemu.d/refuse");
         }
+    }
+
+    /** These hosts have no watchdog, so the VM goes to another one only by a command. It ends up on h2 again. */
+    private void failAStartOnH2(DaemonPair pair, String vm) throws Exception {
+        order(pair, "--wait vm stop " + vm);
+        Path hook = directory.resolve("h2/etc/hooks/qemu.d/refuse");
+        Files.writeString(hook, "#!/bin/sh\ncat >/dev/null\n[ $2 != prepare ]\n");
+        LibvirtPair.run("chmod", "+x", hook.toString());
+        order(pair, "vm start " + vm + " h2");
+        DaemonPair.await("the advice names h2", () -> pair.ask("h1", "why " + vm).text().contains("only on h2"));
+
+        order(pair, "--wait vm stop " + vm);
+        order(pair, "--wait vm start " + vm + " h1");
+        Files.delete(hook);
+        order(pair, "--wait vm migrate " + vm + " h2");
     }
 
     private static void order(DaemonPair pair, String words) throws Exception {

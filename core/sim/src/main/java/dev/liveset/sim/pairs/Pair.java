@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /** One run of the matrix. Its name, such as {@code 3/xenserver/pool/reboot:h2/storage-stall/+24}, determines it. */
 public final class Pair {
     private static final Pattern NAME = Pattern.compile(
-            "([2-8])/(xenserver|majority)/(pool|outside)/([^/]+)/([^/]+)/([+-]?[0-9]{1,4}(?:\\.[0-9]{1,3})?)");
+            "([2-9]|[1-5][0-9]|6[0-4])/(xenserver|majority)/(pool|outside)/([^/]+)/([^/]+)/([+-]?[0-9]{1,4}(?:\\.[0-9]{1,3})?)");
 
     /**
      * The kind of pool.
@@ -48,7 +48,7 @@ public final class Pair {
         Matcher parts = NAME.matcher(name);
         if (!parts.matches()) {
             throw invalid("'" + name + "' is not the name of a pair. Write HOSTS/POLICY/SCHEDULER/FIRST/SECOND/SECONDS,"
-                    + " such as 3/xenserver/pool/reboot:h2/storage-stall/+24. HOSTS is 2 to 8, POLICY is xenserver or"
+                    + " such as 3/xenserver/pool/reboot:h2/storage-stall/+24. HOSTS is 2 to 64, POLICY is xenserver or"
                     + " majority, and SCHEDULER is pool or outside.");
         }
         Shape shape = new Shape(

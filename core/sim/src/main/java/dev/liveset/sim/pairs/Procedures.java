@@ -318,7 +318,7 @@ final class Procedures {
     }
 
     CompletableFuture<Boolean> moveStatefile() {
-        StatefilePlace place = pool.editions().format(SimPool.MAX_VMS);
+        StatefilePlace place = pool.editions().format(pool.statefileSwap().room());
         return change(config -> config.withStatefile(place));
     }
 

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.page;
 
+import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
@@ -93,7 +94,8 @@ final class PageJson {
                 "news",
                 news.stream().map(item -> List.of(item.atMillis, item.sentence)).toList());
         boolean restarts = view.isOnline() && view.haEnabled() && !view.isLivesetOnly();
-        all.put("failoverTime", restarts ? FailoverTime.of(pool).sentence() + LOCKS : "");
+        FailoverTime time = StatefileDisk.isEtcd(statefile) ? FailoverTime.of(pool).withSerialDisk() : FailoverTime.of(pool);
+all.put("failoverTime", restarts ? time.sentence() + LOCKS : "");
         all.put("table", version);
         withoutVms = JsonText.of(all);
     }
