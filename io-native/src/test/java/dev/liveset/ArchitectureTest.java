@@ -212,7 +212,7 @@ class ArchitectureTest {
             Map.entry("sim.parts", A_HOST),
             Map.entry("sim.world", and(A_HOST, "member", "sim.xhad", "sim.parts")),
             Map.entry("sim.faults", Set.of("", "sim.parts")),
-            Map.entry("sim.checkers", and(A_HOST, "sim.parts", "sim.world", "sim.faults")),
+            Map.entry("sim.checkers", and(A_HOST, "member", "sim.parts", "sim.world", "sim.faults")),
             Map.entry(
                     "sim.stories",
                     and(A_HOST, "member", "sim.xhad", "sim.parts", "sim.world", "sim.faults", "sim.checkers")),
