@@ -1,5 +1,6 @@
 package dev.liveset.member.lifecycle;
 
+import dev.liveset.recovery.CallError;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.VmId;
@@ -105,6 +106,9 @@ final class DrainProgress {
         } else if (wasMarked && !isMarked) {
             return Step.unknown("Another command has brought " + name + " back in the meantime.");
         }
+        if (!forReboot && cannotStopAny(now.manifest())) {
+            return Step.unknown(name + " stays in the pool, which keeps trying until you cancel the maintenance.");
+        }
         boolean isMoving = table.vms().stream().anyMatch(vm -> vm.hold().isMoving());
         boolean isStuck = !isMoving && !isEmpty() && guests.stream().allMatch(Guest::isStuck);
         if (isStuck && !forReboot && now.nowNanos() - orderedNanos > FIRST_TRY_NANOS) {
@@ -127,6 +131,15 @@ final class DrainProgress {
                         ? name + " has no VMs left, but is still in the pool. The command remains in effect."
                         : "These VMs should be stopped, but are running on " + name + ": " + names(guests)
                                 + ". The host leaves once you have stopped them.");
+    }
+
+    /** Whether the hypervisor keeps failing to stop every VM that is leaving. The others wait for their turn. */
+    private boolean cannotStopAny(Manifest manifest) {
+        List<Guest> leaving = guests.stream().filter(guest -> !guest.runs).toList();
+        return manifest != null
+                && manifest.host() == host
+                && !leaving.isEmpty()
+                && leaving.stream().allMatch(guest -> CallError.ofStop(guest.vm.vm()).wordsIn(manifest.fitness()).isPresent());
     }
 
     /** A host that is out may still run VMs, unless it has left without any, was reset, or is confirmed off. */

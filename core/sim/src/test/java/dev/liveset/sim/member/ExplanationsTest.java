@@ -62,6 +62,15 @@ class ExplanationsTest extends SmallPool {
     }
 
     @Test
+    void shouldSaySoonWhyAMaintenanceIsStuck() {
+        run(db(64), "h3");
+        stopsFail = true;
+        var answer = pool.member("h2").enterMaintenance(id("h3")).handle((left, failure) -> String.valueOf(failure));
+        pass(20);
+        assertTrue(answer.getNow("").contains("the device is busy"), answer.getNow("no answer"));
+    }
+
+    @Test
     void shouldDateAPowerCutAndForgetAnEarlierReboot() {
         pool.await(pool.member("h3").leaveForReboot());
         play("power-off", "h3");
