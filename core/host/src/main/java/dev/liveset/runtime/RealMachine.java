@@ -137,7 +137,12 @@ final class RealMachine implements Machine {
     }
 
     @Override
-public Consumer<RegionLanes.Access> lanes(String name) { return own(DaemonThreads.growing(name, this::onFailure))::execute; }
+public Consumer<RegionLanes.Access> lanes(String name) { ExecutorService readers = own(DaemonThreads.growing(name, this::onFailure));
+// An idle host checks its own regions every few seconds. That must neither start a thread nor allocate.
+ThreadPoolExecutor single = DaemonThreads.pool(name, 1, 1, this::onFailure);
+single.setKeepAliveTime(1, TimeUnit.MINUTES);
+ExecutorService ofSelf = own(single);
+return access -> (access.isOwn() ? ofSelf : readers).execute(access); }
 
 @Override
     public void start(String name, StatefileWork work) {

@@ -174,7 +174,7 @@ final class EventIntake implements Event.Taker {
         }
     }
 
-    private void onRegionDone(int host, RegionKind kind) { if (!statefile.onDoneBesideCycles(host, kind)) { onRequestDone(); } }
+    private void onRegionDone(int host) { if (!statefile.onDoneBesideCycles(host)) { onRequestDone(); } }
 
 private void onRequestDone() {
         statefile.onRequestDone();
@@ -190,7 +190,7 @@ private void onRequestDone() {
     }
 
     @Override
-    public void take(Event.RegionRead read) { onRegionDone(read.host(), read.kind());
+    public void take(Event.RegionRead read) { onRegionDone(read.host());
         if (read.kind() == RegionKind.MANIFEST) {
             if (!parts.fates.onManifest(nowNanos, read)) {
                 recovery.onManifest(read.host(), read.beganNanos(), read.status(), read.manifest());
@@ -201,7 +201,7 @@ private void onRequestDone() {
     }
 
     @Override
-    public void take(Event.RegionWritten written) { onRegionDone(parts.config.self(), written.kind());
+    public void take(Event.RegionWritten written) { onRegionDone(parts.config.self());
         if (written.kind() == RegionKind.MANIFEST) {
             if (!parts.proof.manifest.onWritten(written.ok())) {
                 parts.invariants.onManifestWritten(written.sequence(), written.ok());

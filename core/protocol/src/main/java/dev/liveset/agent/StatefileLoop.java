@@ -1,7 +1,6 @@
 package dev.liveset.agent;
 
 import dev.liveset.statefile.StatefileSnapshot;
-import dev.liveset.recovery.RegionKind;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.quorum.roles.QuorumView;
@@ -168,7 +167,7 @@ requests.allowReaders(0);
     }
 
     /** Takes the end of a region's access. Returns false if that ran between two cycles. */
-boolean onDoneBesideCycles(int host, RegionKind kind) { return requests.onRegionDone(host, kind); }
+boolean onDoneBesideCycles(int host) { return requests.onRegionDone(host); }
 
 void onRequestDone() {
         stage = Stage.IDLE;

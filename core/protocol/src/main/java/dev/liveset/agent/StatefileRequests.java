@@ -1,14 +1,13 @@
 package dev.liveset.agent;
 
 import dev.liveset.HostSet;
-import dev.liveset.recovery.RegionKind;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * The statefile requests that are not part of a cycle. If the disk allows it, those for regions run beside the cycles:
- * several reads of other hosts' regions, and one access to this host's own. Requests for the same region keep their
- * order, and so do all for this host's regions. The {@link StatefileLoop} runs the rest between two cycles.
+ * several reads of other hosts' regions, and one access to this host's own. Requests for one host's regions keep their
+ * order, because a new master trusts a table only if it was read after that host's manifest. The {@link StatefileLoop} runs the rest between two cycles.
  */
 final class StatefileRequests {
     private static final int OWN = -1;
@@ -17,7 +16,7 @@ final class StatefileRequests {
     private final int self;
     private final List<Effect> waiting = new ArrayList<>();
 
-    /** The regions that are being accessed beside the cycles, and since when, the oldest first. */
+    /** The hosts whose regions are being accessed beside the cycles, and since when, the oldest first. */
     private final int[] regions = new int[HostSet.MAX_HOSTS];
 
     private final long[] sinceNanos = new long[regions.length];
@@ -53,8 +52,8 @@ final class StatefileRequests {
     }
 
     /** Takes the end of a region's access, and returns whether it ran beside the cycles. */
-    boolean onRegionDone(int host, RegionKind kind) {
-        int at = indexOf(regionOf(host, kind));
+    boolean onRegionDone(int host) {
+        int at = indexOf(regionOf(host));
         if (at >= 0) {
             running--;
             System.arraycopy(regions, at + 1, regions, at, running - at);
@@ -97,12 +96,12 @@ final class StatefileRequests {
 
     private int regionOf(Effect effect) {
         if (effect instanceof Effect.ReadRegion read) {
-            return regionOf(read.host(), read.kind());
+            return regionOf(read.host());
         }
         return effect instanceof Effect.WriteManifest || effect instanceof Effect.WriteTable ? OWN : NO_REGION;
     }
 
-    private int regionOf(int host, RegionKind kind) {
-        return host == self ? OWN : kind.ordinal() * HostSet.MAX_HOSTS + host;
+    private int regionOf(int host) {
+        return host == self ? OWN : host;
     }
 }

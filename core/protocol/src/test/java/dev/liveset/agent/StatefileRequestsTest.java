@@ -37,7 +37,7 @@ loop.advance(effects);
 loop.advanceBesideCycles(nowNanos, effects);
 return effects; }
 
-private List<Output> after(int host, RegionKind kind) { assertTrue(loop.onDoneBesideCycles(host, kind)); return step(); }
+private List<Output> after(int host) { assertTrue(loop.onDoneBesideCycles(host)); return step(); }
 
 private boolean beginsCycle() { nowNanos += pool.timings().statefileIntervalNanos() * 9 / 8; return step().contains(Effect.ReadStatefile.INSTANCE); }
 
@@ -46,28 +46,34 @@ private boolean cycles() { boolean hasBegun = beginsCycle(); if (hasBegun) { loo
 @Test
 void shouldKeepTheOrderOfOneRegionAndLetOthersPass() {
 assertEquals(List.of(read(1), read(2)), step(read(1), read(1), read(2)));
-assertEquals(List.of(), after(2, RegionKind.MANIFEST));
-assertEquals(List.of(read(1)), after(1, RegionKind.MANIFEST)); }
+assertEquals(List.of(), after(2));
+assertEquals(List.of(read(1)), after(1)); }
+
+@Test
+void shouldReadAHostsTableOnlyAfterTheManifestThatVouchesForIt() {
+Effect table = new Effect.ReadRegion(1, RegionKind.MASTER);
+assertEquals(List.of(read(1)), step(read(1), table));
+assertEquals(List.of(table), after(1)); }
 
 @Test
 void shouldAccessItsOwnRegionsOneAfterTheOther() {
 Effect table = new Effect.WriteTable(PoolTable.EMPTY, 1);
 assertEquals(List.of(table), step(table, WRITE, read(0)));
-assertEquals(List.of(WRITE), after(0, RegionKind.MASTER));
-assertEquals(List.of(read(0)), after(0, RegionKind.MANIFEST)); }
+assertEquals(List.of(WRITE), after(0));
+assertEquals(List.of(read(0)), after(0)); }
 
 @Test
 void shouldLimitTheReadersAndKeepALaneForItsOwnRegions() {
 for (int host = 1; host < 64; host++) { loop.request(read(host)); }
 assertEquals(READERS, step().size());
 assertEquals(List.of(WRITE), step(WRITE));
-assertEquals(List.of(read(READERS + 1)), after(5, RegionKind.MANIFEST));
-assertEquals(List.of(), after(0, RegionKind.MANIFEST)); }
+assertEquals(List.of(read(READERS + 1)), after(5));
+assertEquals(List.of(), after(0)); }
 
 @Test
 void shouldCycleBesideRequestsThatNeverRunOut() {
 step(read(1));
-for (int cycle = 0; cycle < 20; cycle++) { loop.request(read(1)); assertTrue(cycles()); assertEquals(List.of(read(1)), after(1, RegionKind.MANIFEST)); } }
+for (int cycle = 0; cycle < 20; cycle++) { loop.request(read(1)); assertTrue(cycles()); assertEquals(List.of(read(1)), after(1)); } }
 
 @Test
 void shouldStopTheCyclesWhileARegionWriteHangs() {
@@ -77,8 +83,8 @@ for (int cycle = 0; cycle < 20; cycle++) {
 step(read(1));
 boolean hasCycled = cycles();
 assertEquals(nowNanos <= limitNanos, hasCycled);
-after(1, RegionKind.MANIFEST); }
-assertEquals(List.of(Effect.ReadStatefile.INSTANCE), after(0, RegionKind.MANIFEST)); }
+after(1); }
+assertEquals(List.of(Effect.ReadStatefile.INSTANCE), after(0)); }
 
 @Test
 void shouldStartNothingBesideACycleThatHangs() {
@@ -93,6 +99,6 @@ step(WRITE);
 snapshot.regionReaders = 0;
 assertTrue(cycles());
 assertEquals(List.of(), step(read(0), read(1)));
-assertEquals(List.of(read(0)), after(0, RegionKind.MANIFEST));
-assertFalse(loop.onDoneBesideCycles(0, RegionKind.MANIFEST)); }
+assertEquals(List.of(read(0)), after(0));
+assertFalse(loop.onDoneBesideCycles(0)); }
 }

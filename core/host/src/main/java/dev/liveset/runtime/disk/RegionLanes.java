@@ -98,6 +98,10 @@ private Event answer;
 
 private Access(ArrayDeque<Access> idle) { this.idle = idle; }
 
+/** Whether this accesses the host's own regions, which only one access does at a time. */
+@SuppressWarnings("ReferenceEquality")
+public boolean isOwn() { return idle == ofSelf; }
+
 public Effect effect() { return effect; }
 
         public void carryOut() {
