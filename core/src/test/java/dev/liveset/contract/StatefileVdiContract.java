@@ -32,7 +32,7 @@ public abstract class StatefileVdiContract {
     private static final int BLOCK = StatefileVdi.ALIGNMENT_BYTES;
     private static final int ROUNDS = 50;
 /** The most calls that a host makes at once. */
-static final int CALLERS = 20;
+static final int CALLERS = 36;
 
     /**
      * Opens a new handle, which the test closes. All handles of one test lead to the same disk. If you can, give each host

@@ -1,6 +1,6 @@
 package dev.liveset.sim;
 
-import dev.liveset.sim.faults.PoolSizes;
+import dev.liveset.sim.faults.PoolKinds;
 import dev.liveset.PoolConfig;
 import dev.liveset.sim.faults.AgentRestarts;
 import dev.liveset.sim.faults.GuestFaults;
@@ -46,8 +46,8 @@ public final class Simulation {
         REMOUNTS("withRemounts", Remounts::join),
         // After the faults, because it drops the commands that need a pool table.
         OUTSIDE_SCHEDULER("withOutsideScheduler", OutsideScheduling::join),
-FULL_HOSTS("withFullHosts", PoolSizes::withFullHosts),
-SERIAL_DISKS("withSerialDisks", PoolSizes::withSerialDisks);
+FULL_HOSTS("withFullHosts", PoolKinds::withFullHosts),
+SERIAL_DISKS("withSerialDisks", PoolKinds::withSerialDisks);
 
         private final String method;
 

@@ -35,6 +35,7 @@ TestPool kit() { return kit; }
 /** Starts the pool, and then slows each I/O and each start of a VM down. */
 Failovers start(int count, int ioMillis, int startMillis) {
 vms = count;
+world.hosts().forEach(host -> host.hypervisor().slowDownCalls(100_000_000L)); // Starts that end together save writes.
 kit.fill(count).run(Duration.ofSeconds(2)).play("call-time " + startMillis, "migration-time " + MIGRATION_SECONDS * 1_000, "storage-latency " + ioMillis + " all").run(Duration.ofMillis(1_000 + 5L * ioMillis + world.random().below(1_000)));
 return this; }
 

@@ -23,10 +23,10 @@ class ManyHostsLostTest {
         return new Simulation(SimPools.fast(hosts), SimSettings.calm());
     }
 
-    private static List<String> timeline(int hosts, int lost) {
+    private static List<String> timeline(int hosts, int lost, boolean isSerial) {
         String living = "h1-h" + (hosts - lost);
         String dead = "h" + (hosts - lost + 1) + "-h" + hosts;
-        List<String> timeline = new ArrayList<>();
+        List<String> timeline = new ArrayList<>(isSerial ? List.of("0 serial-disks") : List.of());
         for (int host = 1; host <= hosts; host++) {
             timeline.add("0 power-on h" + host);
         }
@@ -41,10 +41,10 @@ class ManyHostsLostTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"64, 40", "64, 18", "8, 5"})
-    void shouldLoseNoSurvivor(int hosts, int lost) {
+    @CsvSource({"64, 40, true", "64, 40, false", "8, 5, false"})
+    void shouldLoseNoSurvivor(int hosts, int lost, boolean isSerial) {
         for (int seed = 1; seed <= SEEDS; seed++) {
-            RunReport report = pool(hosts).play(timeline(hosts, lost), seed);
+            RunReport report = pool(hosts).play(timeline(hosts, lost, isSerial), seed);
             assertNull(report.violation(), () -> String.join("\n", report.story()));
         }
     }
@@ -53,6 +53,6 @@ class ManyHostsLostTest {
     void shouldLoseSurvivorsThatReadAllLastWordsFirst() {
         Simulation planted = pool(64).withBug(PlantedBug.LAST_WORDS_READ_FIRST);
         assertEquals(
-                "Expectations", planted.play(timeline(64, 40), 1).violation().checker());
+                "Expectations", planted.play(timeline(64, 40, true), 1).violation().checker());
     }
 }

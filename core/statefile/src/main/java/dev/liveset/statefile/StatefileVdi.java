@@ -45,7 +45,7 @@ public interface StatefileVdi extends AutoCloseable {
     }
 
     /**
-     * Returns whether several threads may call this object at once. A new master then reads up to 16 hosts' records
+     * Returns whether several threads may call this object at once. A new master then reads up to 32 hosts' records
      * together, and heartbeats do not wait for them. Otherwise a master's failover takes longer with each host. A read
      * that overlaps a write may return any mix of old and new sectors. A wrapper should return its disk's answer.
      */

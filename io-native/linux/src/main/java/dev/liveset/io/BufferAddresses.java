@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 
 /** Remembers the addresses of the last few direct buffers, because JNA allocates to find one. Keeps them alive, too. */
 final class BufferAddresses {
-    private final ByteBuffer[] buffers = new ByteBuffer[32];
+    private final ByteBuffer[] buffers = new ByteBuffer[64];
     private final long[] addresses = new long[buffers.length];
     private int newest;
 

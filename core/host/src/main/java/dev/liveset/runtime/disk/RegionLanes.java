@@ -13,13 +13,13 @@ import java.util.function.Supplier;
  * and orders them. Thread-safe, and never waits for the disk.
  */
 public final class RegionLanes {
-    private static final int MOST_READERS = 16;
+    private static final int MOST_READERS = 32;
 
     /** The readers, this host's own regions, and two reads for the runtime. */
     static final int MOST_LANES = MOST_READERS + 3;
 
-    /** The readers' buffers may take this much, which is enough for all of them up to 10,000 VMs. */
-    private static final int READER_BYTES = 64 << 20;
+    /** The most that the readers' buffers may take, if every region is damaged. It suffices for all up to 10,000 VMs. */
+    private static final int READER_BYTES = 128 << 20;
 
     interface Work { Event through(StatefileStore store, Effect effect, long askedNanos); }
 

@@ -63,7 +63,7 @@ return blank; }
 void start() throws InterruptedException {
 work.runRegionsIn(new RegionLanes(0, gate, access -> runner.accept(access)));
 thread.start();
-assertEquals(16, readersAfterCycle());
+assertEquals(32, readersAfterCycle());
 disk.holdsFrom = FIRST_REGION; }
 
 @AfterEach
@@ -76,7 +76,7 @@ private void hold(Effect request) throws InterruptedException { work.request(req
 @Test
 void shouldCycleWhileRegionsAreAccessed() throws Exception {
 hold(READ); hold(WRITE);
-assertEquals(16, readersAfterCycle());
+assertEquals(32, readersAfterCycle());
 disk.outcome.complete(null);
 for (Event answer : List.of(answers.take(), answers.take())) { assertTrue(answer instanceof Event.RegionRead read ? read.status().isValid() : ((Event.RegionWritten) answer).ok()); } }
 
@@ -95,7 +95,7 @@ store.use(next);
 assertEquals(0, readersAfterCycle(), "its regions have not been found yet");
 work.request(READ);
 answers.take();
-assertEquals(16, readersAfterCycle());
+assertEquals(32, readersAfterCycle());
 next.holdsFrom = FIRST_REGION;
 next.outcome.complete(null);
 work.request(READ);
