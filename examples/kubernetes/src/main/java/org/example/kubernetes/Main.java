@@ -1,5 +1,6 @@
 package org.example.kubernetes;
 
+import java.net.InetSocketAddress;
 import dev.liveset.io.LinuxHost;
 import dev.liveset.member.Member;
 import java.io.IOException;
@@ -75,7 +76,8 @@ public final class Main {
         if (isMaster) {
             settings.hosts().forEach((name, address) -> {
                 if (!member.hosts().contains(Settings.hostId(name))) {
-                    member.admit(Settings.hostId(name), name, address).join();
+                    // The name server may have been down when the settings were read.
+                    member.admit(Settings.hostId(name), name, new InetSocketAddress(address.getHostString(), address.getPort())).join();
                 }
             });
             settings.removed().stream()

@@ -1,5 +1,6 @@
 package org.example.kubernetes;
 
+import org.slf4j.LoggerFactory;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.codec.PoolKeys;
@@ -73,9 +74,7 @@ record Settings(
     private static InetSocketAddress address(String key, String text) {
         Matcher parts = Pattern.compile("(.+):([1-9]\\d{0,4})").matcher(text);
         require(parts.matches(), key + " must be ADDRESS:PORT or 'removed', not '" + text + "'.");
-        InetSocketAddress address = new InetSocketAddress(parts.group(1), Integer.parseInt(parts.group(2)));
-        require(!address.isUnresolved(), "The address of " + key + " cannot be resolved.");
-        return address;
+        return new InetSocketAddress(parts.group(1), Integer.parseInt(parts.group(2)));
     }
 
     private static void require(boolean condition, String otherwise) {
@@ -85,9 +84,13 @@ record Settings(
     }
 
     Member.Builder configure(Member.Builder member) {
-        member.statefile(statefile)
-                .self(hostId(node), node, hosts.get(node))
-                .keys(PoolKeys.read(directory.resolve("key")));
+        member.statefile(statefile).keys(PoolKeys.read(directory.resolve("key")));
+        if (hosts.get(node).isUnresolved()) {
+            // The name server may run on these nodes. An existing pool has the addresses on its statefile.
+            LoggerFactory.getLogger(Settings.class).warn("The address of {}{} cannot be resolved, so this node can only join an existing pool.", HOST, node);
+            return member.self(hostId(node), node);
+        }
+        member.self(hostId(node), node, hosts.get(node));
         return node.equals(founder) ? member.createIfMissing("kubernetes", timings, 1) : member;
     }
 

@@ -1,5 +1,8 @@
 package org.example.kubernetes;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import java.nio.file.attribute.PosixFilePermission;
+import dev.liveset.member.Member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -23,6 +26,16 @@ class DeploymentTest {
     private Settings sampleWith(String line) throws IOException {
         String sample = Files.readString(Path.of("deploy/agent.properties"));
         return Settings.read(Files.writeString(directory.resolve("agent.properties"), sample + line));
+    }
+
+    @Test
+    void shouldAcceptAddressesThatDoNotResolve() throws IOException {
+        // No name server is asked for these.
+        Settings settings = sampleWith("host.alpha = [::x]:21694\nhost.beta = [::y]:21694");
+        Files.setPosixFilePermissions(Files.writeString(directory.resolve("key"), "5a".repeat(32)), Set.of(PosixFilePermission.OWNER_READ));
+
+        assertTrue(settings.hosts().get("alpha").isUnresolved());
+        assertDoesNotThrow(() -> settings.configure(Member.builder()));
     }
 
     @Test
