@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * An unplanned time in which no host was in the pool, so that none could record a failure. The next master finds it. Pure.
  *
- * @param fromMillis when a host was last known to be in the pool
+ * @param fromMillis when a host was last known to be in the pool; {@code untilMillis} if the clocks do not tell
  */
 record PoolOutage(long fromMillis, long untilMillis) {
     /** The outage is over when it is found, so it is a problem only for a moment. */
@@ -59,14 +59,22 @@ record PoolOutage(long fromMillis, long untilMillis) {
                 .toList();
         boolean isAnyLost = picture.hosts().stream().anyMatch(host -> join(states::get, picture, host).isPresent()
                 && !picture.isIn(host) && !picture.isOff(host) && !picture.isSuspended(host));
-        if (ownWords.isEmpty() && !isAnyLost) {
+        if (!isAnyLost && (ownWords.isEmpty() || haveVmsRunOn(states, picture))) {
             return Optional.empty();
         }
         long from = Stream.concat(
                         ownWords.stream().map(entry -> Long.parseLong(entry.get(Field.SINCE))),
                         states.values().stream().filter(state -> state.get(Field.OWNER).isEmpty()).map(JournalEntry::millis))
+                .filter(millis -> millis <= stay.begunMillis()) // Another host's clock may be ahead.
                 .reduce(stay.formerMillis(), Math::max);
-        return Optional.of(new PoolOutage(Math.min(from, stay.begunMillis()), stay.begunMillis()));
+        return Optional.of(new PoolOutage(from == 0 ? stay.begunMillis() : Math.min(from, stay.begunMillis()), stay.begunMillis()));
+    }
+
+    /** Without watchdogs, all processes can restart while their machines keep running. */
+    private static boolean haveVmsRunOn(Map<String, JournalEntry> states, PoolPicture picture) {
+        List<String> boots = picture.hosts().stream().filter(picture::isIn).map(picture::boot).toList();
+        List<String> runs = states.values().stream().filter(state -> StateChanges.RUNNING.contains(state.type())).map(state -> state.get(Field.RUN)).toList();
+        return !picture.table().haEnabled() && !runs.isEmpty() && boots.containsAll(runs);
     }
 
     private static boolean isFailureAfter(JournalEntry entry, JournalEntry joined) {
@@ -79,9 +87,8 @@ record PoolOutage(long fromMillis, long untilMillis) {
 
     /** @param lastJoin tells outages apart, and is the same for two masters that find one in turn */
     Problem problem(long lastJoin) {
-        return Problem.of(Problem.Code.POOL_WAS_DOWN,
-                        "The whole pool was down for up to " + Words.duration(untilMillis - fromMillis) + ", from "
-                                + TIME.format(Instant.ofEpochMilli(fromMillis)) + " to " + TIME.format(Instant.ofEpochMilli(untilMillis)) + " UTC.",
+        String span = fromMillis == untilMillis ? "until " : "for up to " + Words.duration(untilMillis - fromMillis) + ", from " + TIME.format(Instant.ofEpochMilli(fromMillis)) + " to ";
+        return Problem.of(Problem.Code.POOL_WAS_DOWN, "The whole pool was down " + span + TIME.format(Instant.ofEpochMilli(untilMillis)) + " UTC.",
                         "Check the power, the network and the storage that the hosts share.")
                 .about("down " + lastJoin, "", null, null)
                 .withSince(fromMillis);

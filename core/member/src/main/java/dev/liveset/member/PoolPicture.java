@@ -276,6 +276,12 @@ final class PoolPicture {
         return call.wordsIn(fitness(host)).map(words -> words.replaceFirst("\\.$", ""));
     }
 
+    /** Identifies the boot of a host's machine; empty if unknown. */
+    String boot(int host) {
+        Manifest manifest = manifest(host);
+        return manifest == null ? "" : Long.toHexString(manifest.bootIdHigh() ^ manifest.bootIdLow());
+    }
+
     /** Whether a host has stopped writing to a statefile that works. */
     boolean cannotRecord(int host) {
         return status.statefileAccess() && !HostSet.contains(status.sfdomain(), host);

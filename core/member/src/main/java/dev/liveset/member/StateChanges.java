@@ -33,6 +33,8 @@ final class StateChanges {
     static final Set<JournalEvent.Type> RUNNING =
             Set.of(JournalEvent.Type.VM_STARTED, JournalEvent.Type.VM_MIGRATED, JournalEvent.Type.VM_RESTARTED);
 
+    private static final String WITH_THE_POOL = "was stopped with the pool.";
+
     private final PoolPicture picture;
     private final SeenMoves moves;
     private final Map<String, JournalEntry> states;
@@ -105,8 +107,17 @@ final class StateChanges {
     }
 
     private void outage(PoolOutage outage) {
+        if (wasTurnedOff()) {
+            return;
+        }
         long lastJoin = states.values().stream().filter(state -> state.type() == JournalEvent.Type.HOST_JOINED).mapToLong(JournalEntry::stamp).max().orElse(0);
         found.add(ProblemChanges.raised(outage.problem(lastJoin), null, nowMillis));
+    }
+
+    /** A pool is turned off so that the power can go. Only the journal still knows, since a reboot turns it on. */
+    private boolean wasTurnedOff() {
+        return states.values().stream().noneMatch(state -> RUNNING.contains(state.type()))
+                && states.values().stream().anyMatch(state -> state.get(Field.CODE).equals(Problem.Code.POOL_OFF.name()) || state.get(Field.MESSAGE).endsWith(WITH_THE_POOL));
     }
 
     private void host(int host, List<HostFailure> known, Optional<PoolOutage> outage) {
@@ -216,7 +227,7 @@ final class StateChanges {
                 && last.type() != JournalEvent.Type.VM_ADDED) {
             String how = record.gone()
                     ? "was migrated out of the pool by another tool."
-                    : record.hold().isOff() ? "was stopped with the pool." : "was stopped.";
+                    : record.hold().isOff() ? WITH_THE_POOL : "was stopped.";
             add(next(last, JournalEvent.Type.VM_STOPPED, nowMillis, record, how));
         }
     }
@@ -224,7 +235,7 @@ final class StateChanges {
     /** Reports the end of the run that {@code last} began, if it has ended, and returns the VM's state after that. */
     private JournalEntry interruption(PoolPicture.Vm vm, JournalEntry last) {
         int host = hostIn(last);
-        boolean isSameBoot = host >= 0 && last.get(Field.RUN).equals(boot(host));
+        boolean isSameBoot = host >= 0 && last.get(Field.RUN).equals(picture.boot(host));
         if (isSameBoot && vm.host() == host && picture.isIn(host) && vm.state() != PoolPicture.VmState.STARTS) {
             return last;
         }
@@ -253,7 +264,7 @@ final class StateChanges {
         }
         String host = picture.name(vm.host());
         String before = last.get(Field.HOST_NAME);
-        boolean isSameRun = hostIn(last) == vm.host() && last.get(Field.RUN).equals(boot(vm.host()));
+        boolean isSameRun = hostIn(last) == vm.host() && last.get(Field.RUN).equals(picture.boot(vm.host()));
         JournalEntry entry;
         if (wasRunning && hasMoved(vm)) {
             entry = ofVm(JournalEvent.Type.VM_MIGRATED, vm, "migrated from " + before + " to " + host + ".");
@@ -269,7 +280,7 @@ final class StateChanges {
                     JournalEvent.Type.VM_STARTED, vm, (isStartUnseen ? "is running on " : "started on ") + host + ".");
         }
         return add(entry.about(picture.pool().host(vm.host()))
-                .with(Field.RUN, boot(vm.host()))
+                .with(Field.RUN, picture.boot(vm.host()))
                 .with(Field.FROM, entry.type() == JournalEvent.Type.VM_STARTED ? null : last.get(Field.HOST)));
     }
 
@@ -292,11 +303,6 @@ final class StateChanges {
 
     private int hostIn(JournalEntry entry) {
         return indexes.getOrDefault(entry.get(Field.HOST), -1);
-    }
-
-    private String boot(int host) {
-        Manifest manifest = picture.manifest(host);
-        return manifest == null ? "" : Long.toHexString(manifest.bootIdHigh() ^ manifest.bootIdLow());
     }
 
     private JournalEntry ofVm(JournalEvent.Type type, PoolPicture.Vm vm, String what) {

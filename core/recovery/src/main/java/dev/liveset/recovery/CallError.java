@@ -36,7 +36,7 @@ public final class CallError {
 
     /** Returns the text to append to a reason. */
     public String line(String words) {
-        return prefix + words.replace('\n', ' ');
+        return prefix + String.join(" ", words.strip().lines().toList());
     }
 
     /** Returns what the hypervisor has said, if this call keeps failing. */

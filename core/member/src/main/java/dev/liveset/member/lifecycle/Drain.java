@@ -79,7 +79,7 @@ public final class Drain implements Procedure {
         return switch (progress) {
             case OUTSIDE, REJOINING -> absentSelf;
             case ASKING, IN_DOUBT -> master;
-            case ORDERED -> -1;
+            case ORDERED -> forReboot ? -1 : watch.hostWithLeavingVms();
         };
     }
 

@@ -86,6 +86,11 @@ final class DrainProgress {
         return progressNanos;
     }
 
+    /** Returns the host while its manifest may say why a VM does not stop, and otherwise -1. */
+    int hostWithLeavingVms() {
+        return guests.stream().allMatch(Guest::runs) ? -1 : host;
+    }
+
     boolean isEmpty() {
         return guests.isEmpty();
     }

@@ -16,6 +16,7 @@ import dev.liveset.statefile.StatefileSnapshot;
  */
 public final class OutageForecast {
     private static final long SECOND = 1_000_000_000L;
+    private static final String WAIT = "Do not take the storage down until this warning has ended.";
 
     private final PoolConfig pool;
     private final int self;
@@ -34,6 +35,7 @@ public final class OutageForecast {
     private long warnedOf;
     private long absent;
     private long unlisted;
+    private long down;
     private long limitNanos;
     private boolean isInOutage;
 
@@ -92,10 +94,12 @@ public final class OutageForecast {
         boolean wait = isMajority || HostSet.isSubset(out, quorum.leftBehind() | quorum.hbdomain());
         long limit = wait ? timings.diskOutageNanos() : timings.statefileWatchdogTimeoutNanos();
         long open = isMajority ? HostSet.EMPTY : out & ~quorum.listed();
-        if (hosts != warnedOf || out != absent || open != unlisted || limit != limitNanos || inOutage != isInOutage) {
+        long silent = open & ~quorum.hbdomain();
+        if (hosts != warnedOf || silent != down || out != absent || open != unlisted || limit != limitNanos || inOutage != isInOutage) {
             warnedOf = hosts;
             absent = out;
             unlisted = open;
+            down = silent;
             limitNanos = limit;
             isInOutage = inOutage;
             warning = describe(lease.isMajority(members & ~hosts) ? names(hosts) : "every host");
@@ -112,11 +116,15 @@ public final class OutageForecast {
         if (unlisted == HostSet.EMPTY) {
             why = subject(absent) + " out of the pool, and " + names(warnedOf)
                     + " started or had a storage error less than ten minutes ago";
-            advice = "Do not take the storage down until this warning has ended.";
+            advice = WAIT;
+        } else if (down == HostSet.EMPTY) {
+            // A host that is heard is joining, or has only just gone.
+            why = subject(unlisted) + " out of the pool and could form it alone";
+            advice = WAIT;
         } else {
-            why = subject(unlisted) + " down and could form the pool alone";
-            advice = "Before you take the storage down, start " + names(unlisted) + ", or confirm that "
-                    + (HostSet.size(unlisted) == 1 ? "it is" : "they are") + " off.";
+            why = subject(down) + " down and could form the pool alone";
+            advice = "Before you take the storage down, start " + names(down) + ", or confirm that "
+                    + (HostSet.size(down) == 1 ? "it is" : "they are") + " off.";
         }
         return what + ", because " + why + ". " + (isInOutage ? "Restore the storage at once." : advice);
     }

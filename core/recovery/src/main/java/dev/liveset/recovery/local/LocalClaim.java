@@ -211,7 +211,8 @@ public final class LocalClaim {
     }
 
     void onCallKeepsFailing(CallError failing, String words) {
-        if (error == null || !errorWords.equals(words)) {
+        // A hypervisor may word each failure differently, so new words cause a write less and less often.
+        if (error == null || Integer.bitCount(call.failures()) == 1) {
             own.touch();
         }
         error = failing;
@@ -227,7 +228,7 @@ public final class LocalClaim {
 
     /** Empty unless a call keeps failing. */
     String errorLine() {
-        return error == null ? "" : OwnManifest.shortened(error.line(errorWords));
+        return error == null ? "" : OwnManifest.errorLine(error, errorWords);
     }
 
     private void onRunning() {

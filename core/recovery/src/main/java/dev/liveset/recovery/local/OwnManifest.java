@@ -230,6 +230,13 @@ public final class OwnManifest {
         return end > 0 ? words.substring(0, end) + CUT : words;
     }
 
+    /** Words without an early space, as in Japanese, would be left out altogether. The statefile cuts those. */
+    static String errorLine(CallError call, String words) {
+        String line = call.line(words.substring(0, Math.min(words.length(), 2 * MOST_REASON_BYTES)));
+        String shorter = shortened(line);
+        return shorter.equals(call.line("").stripTrailing() + CUT) ? line : shorter;
+    }
+
     /** Drops the answers that the table no longer needs. This does not cause a write by itself. */
     private void forgetAnswers() {
         for (Iterator<Answer> all = answers.values().iterator(); all.hasNext(); ) {
@@ -422,7 +429,7 @@ public final class OwnManifest {
         List<Claim> others = new ArrayList<>();
         StringBuilder reason = new StringBuilder(fitness.reason().replace('\n', ' '));
         if (fitness.unresponsive() && !listingError.isEmpty()) {
-            reason.append(shortened(CallError.LISTING.line(listingError)));
+            reason.append(errorLine(CallError.LISTING, listingError));
         }
         for (LocalClaim claim : claims.values()) {
             if (!claim.isForeign()) {

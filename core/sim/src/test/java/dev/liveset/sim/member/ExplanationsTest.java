@@ -1,5 +1,8 @@
 package dev.liveset.sim.member;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.HashSet;
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -120,6 +123,96 @@ class ExplanationsTest extends SmallPool {
         play("power-on", "h1", "h2", "h3");
         pass(30);
         assertEquals(List.of(), outages());
+    }
+
+    @Test
+    void shouldSaySoonWhyItsOwnMaintenanceIsStuck() {
+        run(db(64), "h3");
+        stopsFail = true;
+        var answer = pool.member("h3").enterMaintenance().handle((left, failure) -> String.valueOf(failure));
+        pass(20);
+        assertTrue(answer.getNow("").contains("the device is busy"), answer.getNow("no answer"));
+        stopsFail = false;
+        pool.runUntil(() -> !pool.member("h1").live().contains(id("h3")) && !hostOf(DB).isEmpty());
+    }
+
+    @Test
+    void shouldNotPublishEveryWordingOfOneFailure() {
+        run(db(64), "h3");
+        AtomicInteger requests = new AtomicInteger();
+        stopError = () -> "request " + requests.incrementAndGet() + " has failed";
+        stopsFail = true;
+        pool.await(operations().stop(DB).done());
+        Set<String> messages = new HashSet<>();
+        for (int second = 0; second < 60; second++) {
+            pass(1);
+            messages.add(problem("h1", Problem.Code.VM_STOP_FAILING).message());
+        }
+        assertTrue(messages.size() > 1 && messages.size() < 6, messages::toString);
+    }
+
+    @Test
+    void shouldKeepTheBeginningOfALongErrorWithoutSpaces() {
+        run(db(64), "h3");
+        stopError = () -> "装置は使用中です。".repeat(30) + "\r\nlist: no";
+        stopsFail = true;
+        String answer = pool.await(operations().stop(DB).done()).sentence();
+        assertTrue(answer.contains("cannot stop it: 装置は使用中です。"), answer);
+    }
+
+    @Test
+    void shouldPutAnErrorOnOneLine() {
+        run(db(64), "h3");
+        stopError = () -> "busy\r\nlist: locked\n";
+        stopsFail = true;
+        String answer = pool.await(operations().stop(DB).done()).sentence();
+        assertTrue(answer.contains("cannot stop it: busy list: locked. Fix"), answer);
+    }
+
+    @Test
+    void shouldNotAlertIfThePowerGoesWhileThePoolIsOff() {
+        run(db(64), "h3");
+        pass(10);
+        done(operations().poolOff());
+        pass(2);
+        pool.play("power-off-together all for 30");
+        pass(60);
+        assertEquals(List.of(), outages());
+    }
+
+    @Test
+    void shouldNotAlertIfOnlyTheProcessesHaveRestarted() {
+        run(db(64), "h3");
+        done(operations().enableHa(false));
+        pass(10);
+        pool.hosts().forEach(host -> pool.play("restart-agent " + host.name() + " for 20"));
+        pass(45);
+        assertEquals(List.of(), outages());
+    }
+
+    @Test
+    void shouldMeasureAPowerCutWithAClockThatIsBehind() {
+        run(db(64), "h3");
+        play("reinstall", "h1");
+        pass(60);
+        pool.play("power-off-together all for 60");
+        pass(85);
+        assertTrue(outages().get(0).message().matches(".* for up to [67]. s,.*"), outages()::toString);
+    }
+
+    @Test
+    void shouldNotAdviseStartingAHostThatIsJoining() {
+        pass(10);
+        play("power-off", "h3");
+        pass(30);
+        play("power-off", "h2");
+        pass(30);
+        done(pool.member("h1").operations().confirmOff(id("h3")));
+        pool.play("cut-one-way h1 h2 for 60");
+        play("power-on", "h2");
+        pass(12);
+        String risk = problem("h1", Problem.Code.OUTAGE_NOT_TOLERATED).toString();
+        assertTrue(risk.contains("h2 is out of the pool and") && !risk.contains("confirm"), risk);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.liveset.sim.member;
 
+import java.util.function.Supplier;
 import dev.liveset.VmId;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.PoolView;
@@ -29,6 +30,7 @@ abstract class SmallPool {
 
     boolean startsFail;
     boolean stopsFail;
+    Supplier<String> stopError = () -> "the device is busy";
 
     /** Live migrations are tried, and always fail. */
     boolean movesLive;
@@ -101,7 +103,7 @@ abstract class SmallPool {
         @Override
         public void stop(VmId vm, Permit permit) throws Exception {
             if (stopsFail) {
-                throw new IOException("the device is busy");
+                throw new IOException(stopError.get());
             }
             real.stop(vm, permit);
         }
