@@ -58,6 +58,7 @@ import org.jspecify.annotations.NullMarked;
 public final class TestPool implements AutoCloseable {
     static final long HOST_MEMORY_MIB = 65_536;
     static final int USUAL_ROOM = 1_000;
+private static final long FILLER_MIB = 256;
 private static final long VM_MEMORY_MIB = 1_024;
     private static final Duration USUAL_LIMIT = Duration.ofMinutes(5);
 
@@ -229,7 +230,7 @@ public TestPool roomFor(int count) { requireNotStarted("roomFor"); run.pool().fo
 public TestPool fill(int count) {
 requireNotStarted("fill");
 if (count < 0) { throw new IllegalArgumentException("a pool cannot have " + count + " VMs"); }
-run.pool().fill(count); fillers = count; return this; }
+run.pool().fill(count, FILLER_MIB); fillers = count; return this; }
 
 /**
      * Makes each host's disk take one call at a time, like a {@code StatefileVdi} that does not allow concurrent calls.

@@ -33,7 +33,10 @@ final class OperatorActions {
     /** The first number used for foreign VMs. */
     private static final int FOREIGN = 2_000;
 
-    private final SimPool pool;
+    /** Any one host has room for 10,000 such VMs, so all must run again after every schedule. */
+private static final long FILLER_MIB = 4;
+
+private final SimPool pool;
     private final SimOperator operator;
     private int edits;
 
@@ -97,7 +100,7 @@ final class OperatorActions {
             case HIDE_MACHINE_IDS -> pool.hosts().forEach(SimHost::hideMachineId);
             case SERIAL_DISKS -> pool.hosts().forEach(each -> each.storage().beSerial());
 case ROOM -> pool.formatFor(action.number());
-case FILL_POOL -> pool.fill(action.number());
+case FILL_POOL -> pool.fill(action.number(), FILLER_MIB);
 case CALL_TIME -> pool.hosts().forEach(each -> each.hypervisor().slowDownCalls(action.number() * 1_000_000L));
 case MIGRATION_TIME -> pool.hosts().forEach(each -> each.hypervisor().slowDownMigrations(action.number() * 1_000_000L));
 case USE_KEY -> pool.keys().use();

@@ -25,7 +25,7 @@ public final class SimPool implements AutoCloseable {
     public static final int MAX_VMS = 32;
 
     private static final long FILLER = 0xF111;
-private static final long FILLER_MIB = 256;
+
 
 private final PoolConfig config;
     private final Conditions settings;
@@ -112,14 +112,14 @@ if (room < statefileSwap.firstVmCount()) { throw new IllegalArgumentException("t
 disk.grow(Math.max(0, StatefileFormat.sizeBytes(config, room) - disk.sizeBytes()));
 statefileSwap.formatFor(room); }
 
-/** Gives the pool this many small, protected VMs, which it starts when it has formed. Call this before any host starts. */
-public void fill(int vms) {
+/** Gives the pool this many protected VMs, which it starts when it has formed. Call this before any host starts. */
+public void fill(int vms, long memoryMib) {
 requireUnused();
 List<VmRecord> records = new ArrayList<>();
 for (int number = 1; number <= vms; number++) {
 VmId vm = new VmId(FILLER, number);
 log.nameVm(vm, "guest" + number);
-records.add(VmRecord.agile(vm, "guest" + number, FILLER_MIB, VmRecord.Protection.RESTART).withDesired(true)); }
+records.add(VmRecord.agile(vm, "guest" + number, memoryMib, VmRecord.Protection.RESTART).withDesired(true)); }
 statefileSwap.beginWith(records);
 formatFor(Math.max(statefileSwap.room(), vms + MAX_VMS)); }
 
