@@ -53,7 +53,10 @@ class PlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugsOfRandomSchedules")
     void shouldBeSeenInRandomSchedules(PlantedBug bug, int hosts, long first, int atMost, String checker) {
-        isSeen(simulation(bug, hosts), bug, first, atMost, checker);
+        // These two need a coincidence that is rare with any disk, and the known seeds have serial ones.
+boolean isSerial = bug == PlantedBug.WAIT_FROM_VERDICT || bug == PlantedBug.MAJORITY_NOT_ASKED;
+Simulation usual = simulation(bug, hosts);
+isSeen(isSerial ? usual.withSerialDisks() : usual, bug, first, atMost, checker);
     }
 
     /** Bugs of version 0.1.0 that routine operations expose: pool size, first failing schedule, and checker. */
@@ -99,7 +102,7 @@ class PlantedBugTest {
     @Test
     void shouldSeeAWrappedTimeoutThatIsTakenForAFailure() {
         PlantedBug bug = PlantedBug.WRAPPED_TIMEOUT_TAKEN_FOR_A_FAILURE;
-        isSeen(simulation(bug, 3).withStrangeHosts(), bug, 43, OPERATION_SEEDS, "AssignedUnclaimed");
+        isSeen(simulation(bug, 3).withStrangeHosts(), bug, 140, OPERATION_SEEDS, "AssignedUnclaimed");
     }
 
     private static Simulation simulation(PlantedBug bug, int hosts) {

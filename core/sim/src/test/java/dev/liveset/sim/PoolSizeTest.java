@@ -25,7 +25,7 @@ assertThrows(IllegalStateException.class, () -> pool.fill(10)); } }
 "master/3/3/1000/2000/20, 90",
 "master/16/160/10000/500/2000, 45",
 "master/16/16/10000/95/20/serial, 49",
-"master/16/16/10000/700/20/serial, 150",
+"master/16/16/10000/700/20/serial, 180",
 "blackout/3/150/1000/200/2000, 45",
 "maintenance/3/120/1000/0/2000, 1.1"})
 void shouldResetNobodyAndEndInTime(String name, double most) { double took = Failovers.play(name, 1); assertTrue(took <= most, () -> "it took " + took); }

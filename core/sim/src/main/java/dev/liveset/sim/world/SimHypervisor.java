@@ -395,7 +395,9 @@ private long callNanos;
         return sights;
     }
 
-    private void begin(Call call) {
+    private void begin(Call call) { if (!host.isUp()) {
+return; // The machine has died within the answer to an earlier call, behind which this one was queued.
+}
         calls.add(call);
         long deadline = settings.callDeadline().toNanos();
         long latency = slow > 0
