@@ -8,6 +8,6 @@ public final class SpareDisk {
     private SpareDisk() {}
 
     public static StatefilePlace formatFor(TestPool pool) {
-        return pool.world().editions().format(SimPool.MAX_VMS);
+        return pool.world().editions().format(pool.world().statefileSwap().room());
     }
 }
