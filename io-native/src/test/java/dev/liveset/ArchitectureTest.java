@@ -216,7 +216,9 @@ class ArchitectureTest {
             Map.entry(
                     "sim.stories",
                     and(A_HOST, "member", "sim.xhad", "sim.parts", "sim.world", "sim.faults", "sim.checkers")),
-            Map.entry("sim.pairs", and(A_HOST, "member", "sim.checkers", "sim.parts", "sim.world", "sim.faults", "sim.stories")),
+            Map.entry(
+                    "sim.pairs",
+                    and(A_HOST, "member", "sim.checkers", "sim.parts", "sim.world", "sim.faults", "sim.stories")),
             Map.entry(
                     "sim",
                     and(

@@ -1,7 +1,5 @@
 package dev.liveset.runtime;
 
-import dev.liveset.runtime.disk.RegionLanes;
-import java.util.function.Consumer;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.agent.AgentConfig;
@@ -16,6 +14,7 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.replay.HostRecorder;
 import dev.liveset.runtime.calls.BlockingHypervisor;
 import dev.liveset.runtime.calls.HypervisorPort;
+import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.ResumeNotes;
@@ -33,6 +32,7 @@ import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** One host of a {@link VirtualPool}, with the machine that it runs on. It counts the CPU time and bytes that it uses. */
 final class MeasuredHost implements Machine {
@@ -231,12 +231,15 @@ final class MeasuredHost implements Machine {
     }
 
     @Override
-public Consumer<RegionLanes.Access> lanes(String name) { return access -> pool.at(nanoTime(), () -> {
-long ioBefore = ioNanos();
-long cpuNanos = measure(access::carryOut);
-pool.at(pool.nowNanos() + cpuNanos + ioNanos() - ioBefore, access::end); }); }
+    public Consumer<RegionLanes.Access> lanes(String name) {
+        return access -> pool.at(nanoTime(), () -> {
+            long ioBefore = ioNanos();
+            long cpuNanos = measure(access::carryOut);
+            pool.at(pool.nowNanos() + cpuNanos + ioNanos() - ioBefore, access::end);
+        });
+    }
 
-@Override
+    @Override
     public void start(String name, StatefileWork work) {
         statefile = work;
     }

@@ -118,9 +118,11 @@ final class VirtualPool {
         }
 
         @Override
-public boolean allowsConcurrentCalls() { return true; }
+        public boolean allowsConcurrentCalls() {
+            return true;
+        }
 
-@Override
+        @Override
         public void close() {}
     }
 }

@@ -1,6 +1,5 @@
 package dev.liveset.contract;
 
-import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -31,8 +31,8 @@ public abstract class StatefileVdiContract {
 
     private static final int BLOCK = StatefileVdi.ALIGNMENT_BYTES;
     private static final int ROUNDS = 50;
-/** The most calls that a host makes at once. */
-static final int CALLERS = 36;
+    /** The most calls that a host makes at once. */
+    static final int CALLERS = 36;
 
     /**
      * Opens a new handle, which the test closes. All handles of one test lead to the same disk. If you can, give each host
@@ -111,27 +111,43 @@ static final int CALLERS = 36;
     }
 
     /** A handle that shares a buffer or a file position between its calls would mix up the hosts' records. */
-@Test
-void shouldKeepConcurrentCallsApartIfItAllowsThem() throws Exception {
-try (StatefileVdi disk = open(0)) {
-int callers = disk.allowsConcurrentCalls() ? CALLERS : 1;
-ExecutorService threads = Executors.newFixedThreadPool(callers);
-CyclicBarrier together = new CyclicBarrier(callers);
-try {
-for (int round = 0; round < 10; round++) {
-List<Callable<Boolean>> calls = new ArrayList<>();
-ByteBuffer image = content(2 * callers, round);
-for (int at = 0; at < image.limit(); at += 2 * BLOCK) { calls.add(readsBack(disk, at, image.slice(at, 2 * BLOCK), together)); }
-for (Future<Boolean> call : threads.invokeAll(calls)) { assertTrue(call.get(), "calls on one handle were mixed up"); }
-assertHolds(image, disk, 0, "writes on one handle were mixed up"); }
-} finally { threads.shutdown(); } } }
+    @Test
+    void shouldKeepConcurrentCallsApartIfItAllowsThem() throws Exception {
+        try (StatefileVdi disk = open(0)) {
+            int callers = disk.allowsConcurrentCalls() ? CALLERS : 1;
+            ExecutorService threads = Executors.newFixedThreadPool(callers);
+            CyclicBarrier together = new CyclicBarrier(callers);
+            try {
+                for (int round = 0; round < 10; round++) {
+                    List<Callable<Boolean>> calls = new ArrayList<>();
+                    ByteBuffer image = content(2 * callers, round);
+                    for (int at = 0; at < image.limit(); at += 2 * BLOCK) {
+                        calls.add(readsBack(disk, at, image.slice(at, 2 * BLOCK), together));
+                    }
+                    for (Future<Boolean> call : threads.invokeAll(calls)) {
+                        assertTrue(call.get(), "calls on one handle were mixed up");
+                    }
+                    assertHolds(image, disk, 0, "writes on one handle were mixed up");
+                }
+            } finally {
+                threads.shutdown();
+            }
+        }
+    }
 
-private static Callable<Boolean> readsBack(StatefileVdi disk, int offset, ByteBuffer bytes, CyclicBarrier together) {
-ByteBuffer found = zeros(bytes.remaining() / BLOCK);
-return () -> { together.await(); disk.write(offset, bytes.duplicate()); disk.read(offset, found); return bytes.equals(found.clear()); }; }
+    private static Callable<Boolean> readsBack(
+            StatefileVdi disk, int offset, ByteBuffer bytes, CyclicBarrier together) {
+        ByteBuffer found = zeros(bytes.remaining() / BLOCK);
+        return () -> {
+            together.await();
+            disk.write(offset, bytes.duplicate());
+            disk.read(offset, found);
+            return bytes.equals(found.clear());
+        };
+    }
 
-@Test
-void shouldUseABufferOnlyFromItsPositionToItsLimit() throws Exception {
+    @Test
+    void shouldUseABufferOnlyFromItsPositionToItsLimit() throws Exception {
         try (StatefileVdi disk = open(0)) {
             disk.write(0, zeros(3));
             ByteBuffer from = content(3, 3);

@@ -6,8 +6,8 @@ import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Phaser;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,10 +21,10 @@ class WrongDiskTest {
         SHORT_WRITES,
         SKIPS_ZEROS,
         LARGE_BLOCKS,
-        REWINDS, SHARES_BUFFER, SHORT_READS
+        REWINDS,
+        SHARES_BUFFER,
+        SHORT_READS
     }
-
-    
 
     @TempDir
     Path directory;
@@ -60,10 +60,12 @@ class WrongDiskTest {
     }
 
     @Test
-void shouldRejectADiskWhoseConcurrentCallsShareABuffer() throws Exception { assertRejected("mixed up", with(Flaw.SHARES_BUFFER)::shouldKeepConcurrentCallsApartIfItAllowsThem); }
+    void shouldRejectADiskWhoseConcurrentCallsShareABuffer() throws Exception {
+        assertRejected("mixed up", with(Flaw.SHARES_BUFFER)::shouldKeepConcurrentCallsApartIfItAllowsThem);
+    }
 
-private StatefileVdiContract with(Flaw flaw) throws IOException {
-Phaser writers = new Phaser(flaw == Flaw.SHARES_BUFFER ? StatefileVdiContract.CALLERS : 2);
+    private StatefileVdiContract with(Flaw flaw) throws IOException {
+        Phaser writers = new Phaser(flaw == Flaw.SHARES_BUFFER ? StatefileVdiContract.CALLERS : 2);
         FileVdiContractTest contract = new FileVdiContractTest() {
             @Override
             protected StatefileVdi open(int host) {
@@ -99,11 +101,19 @@ Phaser writers = new Phaser(flaw == Flaw.SHARES_BUFFER ? StatefileVdiContract.CA
                     writers.arriveAndAwaitAdvance();
                     disk.write(0, large.position((int) offset).put(from).clear());
                 }
-                case SHARES_BUFFER -> { cache.put(-1L, from); writers.arriveAndAwaitAdvance(); disk.write(offset, cache.get(-1L).duplicate()); }
-default -> disk.write(offset, from); } }
+                case SHARES_BUFFER -> {
+                    cache.put(-1L, from);
+                    writers.arriveAndAwaitAdvance();
+                    disk.write(offset, cache.get(-1L).duplicate());
+                }
+                default -> disk.write(offset, from);
+            }
+        }
 
-@Override
-public boolean allowsConcurrentCalls() { return flaw == Flaw.SHARES_BUFFER; }
+        @Override
+        public boolean allowsConcurrentCalls() {
+            return flaw == Flaw.SHARES_BUFFER;
+        }
 
         @Override
         public long sizeBytes() throws IOException {

@@ -1,14 +1,14 @@
 package dev.liveset.io;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import dev.liveset.member.MemberState;
-import dev.liveset.member.HostView;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import dev.liveset.member.HostView;
+import dev.liveset.member.MemberState;
 import dev.liveset.sim.TestPool;
 import java.time.Duration;
 import java.util.UUID;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

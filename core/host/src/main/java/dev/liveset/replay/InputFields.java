@@ -73,11 +73,14 @@ final class InputFields {
 
     static void snapshot(FieldCodec to, StatefileSnapshot disk, int hosts) {
         disk.beganNanos = to.next(disk.beganNanos);
-        int status = to.next(disk.globalStatus.ordinal() | (disk.hasHangingWrite ? 256 : 0) | (disk.hasLargeRegions ? 512 : 0) | disk.regionReaders << 10);
+        int status = to.next(disk.globalStatus.ordinal()
+                | (disk.hasHangingWrite ? 256 : 0)
+                | (disk.hasLargeRegions ? 512 : 0)
+                | disk.regionReaders << 10);
         disk.globalStatus = STATUS[status & 255];
         disk.hasHangingWrite = (status & 256) != 0;
-disk.hasLargeRegions = (status & 512) != 0;
-disk.regionReaders = status >>> 10;
+        disk.hasLargeRegions = (status & 512) != 0;
+        disk.regionReaders = status >>> 10;
         GlobalSection global = disk.global;
         global.poolState = STATES[to.next(global.poolState.ordinal())];
         global.master = to.next(global.master);

@@ -1,6 +1,5 @@
 package dev.liveset.runtime;
 
-import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
@@ -40,6 +39,7 @@ import dev.liveset.runtime.commands.VmWaits;
 import dev.liveset.runtime.disk.CloneWarning;
 import dev.liveset.runtime.disk.DiskTrial;
 import dev.liveset.runtime.disk.HostDisks;
+import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.fate.FateAnswers;
 import dev.liveset.runtime.fate.SchedulerCalls;
@@ -195,7 +195,7 @@ final class Assembly {
                 startOrResume.goesOn(),
                 machine.threads("liveset-regions-" + name, 1, SavedRegions.FILES));
         statefile.keepRegionsIn(kept);
-statefile.runRegionsIn(new RegionLanes(self, disks.gate(), machine.lanes("liveset-lane-" + name)));
+        statefile.runRegionsIn(new RegionLanes(self, disks.gate(), machine.lanes("liveset-lane-" + name)));
         trial = new DiskTrial(spec.ports(), disks, store, this::status);
         if (startOrResume.goesOn()) {
             trial.resume(startOrResume.former().hadStatefile(self));

@@ -201,9 +201,11 @@ public final class FileStatefileVdi implements StatefileVdi, FormatGuard {
     }
 
     @Override
-public boolean allowsConcurrentCalls() { return true; }
+    public boolean allowsConcurrentCalls() {
+        return true;
+    }
 
-@Override
+    @Override
     public void close() throws IOException {
         try (file) {
             if (direct != null) {

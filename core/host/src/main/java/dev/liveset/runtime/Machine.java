@@ -1,7 +1,5 @@
 package dev.liveset.runtime;
 
-import java.util.function.Consumer;
-import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Hypervisor;
@@ -10,6 +8,7 @@ import dev.liveset.runtime.calls.HypervisorPort;
 import dev.liveset.runtime.disk.DiskMachine;
 import dev.liveset.runtime.disk.DiskThread;
 import dev.liveset.runtime.disk.ParkingThread;
+import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.ResumeNotes;
@@ -22,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * The time, threads and files that a host gets from its machine. The simulator supplies its own implementation, so
@@ -103,8 +103,8 @@ interface Machine extends DiskMachine {
     /** Starts the statefile I/O, which runs until {@code work} is closed. */
     void start(String name, StatefileWork work);
 
-/** Returns what runs accesses to regions beside that work. */
-Consumer<RegionLanes.Access> lanes(String name);
+    /** Returns what runs accesses to regions beside that work. */
+    Consumer<RegionLanes.Access> lanes(String name);
 
     /** Adapts the embedder's hypervisor. */
     HypervisorPort hypervisor(Hypervisor given);

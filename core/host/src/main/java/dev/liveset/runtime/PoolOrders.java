@@ -1,11 +1,11 @@
 package dev.liveset.runtime;
 
-import dev.liveset.answers.Refusal;
 import dev.liveset.HostId;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.answers.Refusal;
 import dev.liveset.answers.Unchanged;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
@@ -139,10 +139,12 @@ public final class PoolOrders {
     }
 
     private static CommandResult calledOff(CommandResult release) {
-        return release.status() != CommandResult.Status.UNKNOWN ? release : new CommandResult(
-                release.status(),
-                release.sentence().replace(Refusal.IN_EFFECT, "")
-                        + " A VM is not released while it starts or moves, or if its host runs an older release. Try again, or stop it first.");
+        return release.status() != CommandResult.Status.UNKNOWN
+                ? release
+                : new CommandResult(
+                        release.status(),
+                        release.sentence().replace(Refusal.IN_EFFECT, "")
+                                + " A VM is not released while it starts or moves, or if its host runs an older release. Try again, or stop it first.");
     }
 
     /** The host has let go of the VM by now, so a failed removal does not mean that nothing has changed. */

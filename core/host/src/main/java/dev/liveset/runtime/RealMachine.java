@@ -1,7 +1,5 @@
 package dev.liveset.runtime;
 
-import java.util.function.Consumer;
-import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
@@ -16,6 +14,7 @@ import dev.liveset.recovery.VmRecovery;
 import dev.liveset.replay.HostRecorder;
 import dev.liveset.runtime.calls.BlockingHypervisor;
 import dev.liveset.runtime.calls.HypervisorPort;
+import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.state.BootFile;
 import dev.liveset.runtime.state.HostFiles;
@@ -35,6 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /** The machine that this JVM runs on. */
 final class RealMachine implements Machine {
@@ -137,14 +137,16 @@ final class RealMachine implements Machine {
     }
 
     @Override
-public Consumer<RegionLanes.Access> lanes(String name) { ExecutorService readers = own(DaemonThreads.growing(name, this::onFailure));
-// An idle host checks its own regions every few seconds. That must neither start a thread nor allocate.
-ThreadPoolExecutor single = DaemonThreads.pool(name, 1, 1, this::onFailure);
-single.setKeepAliveTime(1, TimeUnit.MINUTES);
-ExecutorService ofSelf = own(single);
-return access -> (access.isOwn() ? ofSelf : readers).execute(access); }
+    public Consumer<RegionLanes.Access> lanes(String name) {
+        ExecutorService readers = own(DaemonThreads.growing(name, this::onFailure));
+        // An idle host checks its own regions every few seconds. That must neither start a thread nor allocate.
+        ThreadPoolExecutor single = DaemonThreads.pool(name, 1, 1, this::onFailure);
+        single.setKeepAliveTime(1, TimeUnit.MINUTES);
+        ExecutorService ofSelf = own(single);
+        return access -> (access.isOwn() ? ofSelf : readers).execute(access);
+    }
 
-@Override
+    @Override
     public void start(String name, StatefileWork work) {
         DaemonThreads.startOnce(name, work, this::onFailure);
     }

@@ -1,8 +1,5 @@
 package dev.liveset.runtime;
 
-import java.util.ArrayDeque;
-import java.util.function.Consumer;
-import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentConfig;
@@ -19,6 +16,7 @@ import dev.liveset.runtime.calls.BlockingHypervisor;
 import dev.liveset.runtime.calls.HypervisorPort;
 import dev.liveset.runtime.calls.NoOpHypervisor;
 import dev.liveset.runtime.disk.DiskThread;
+import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.ResumeNotes;
@@ -26,12 +24,14 @@ import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.runtime.support.DaemonThreads;
 import dev.liveset.runtime.support.DirectExecutor;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -173,7 +173,7 @@ public final class VirtualHost {
     private final HostParts parts;
     private final Access access = new Access();
     private final ArrayDeque<StatefileAccess> besideCycles = new ArrayDeque<>();
-private StatefileWork statefile;
+    private StatefileWork statefile;
 
     /**
      * Creates a virtual host.
@@ -237,16 +237,23 @@ private StatefileWork statefile;
     }
 
     private record LaneAccess(RegionLanes.Access lane) implements StatefileAccess {
-@Override
-public Effect effect() { return lane.effect(); }
+        @Override
+        public Effect effect() {
+            return lane.effect();
+        }
 
-@Override
-public void carryOut() { lane.carryOut(); }
+        @Override
+        public void carryOut() {
+            lane.carryOut();
+        }
 
-@Override
-public void end() { lane.end(); } }
+        @Override
+        public void end() {
+            lane.end();
+        }
+    }
 
-private final class Access implements StatefileAccess {
+    private final class Access implements StatefileAccess {
         private boolean underWay;
         /** Whether a statefile request may be queued. */
         private boolean due;
@@ -258,7 +265,10 @@ private final class Access implements StatefileAccess {
                 if (underWay) {
                     world.access(this);
                 }
-            } while (!besideCycles.isEmpty()) { world.access(besideCycles.remove()); }
+            }
+            while (!besideCycles.isEmpty()) {
+                world.access(besideCycles.remove());
+            }
         }
 
         @Override
@@ -334,9 +344,11 @@ private final class Access implements StatefileAccess {
         }
 
         @Override
-public Consumer<RegionLanes.Access> lanes(String name) { return lane -> besideCycles.add(new LaneAccess(lane)); }
+        public Consumer<RegionLanes.Access> lanes(String name) {
+            return lane -> besideCycles.add(new LaneAccess(lane));
+        }
 
-@Override
+        @Override
         public void start(String name, StatefileWork work) {
             statefile = work;
             access.due = true;

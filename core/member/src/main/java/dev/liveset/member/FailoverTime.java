@@ -30,40 +30,52 @@ public final class FailoverTime {
     private static final Duration CEPH_WAIT = Duration.ofSeconds(60);
 
     /** A new master reads each host's table and manifest, and then its promise. */
-private static final int REQUESTS_FOR_A_HOST = 3;
+    private static final int REQUESTS_FOR_A_HOST = 3;
 
-/** The proven bound has time for the requests of this many hosts, one after the other. */
-private static final int SMALL_POOL = 3;
+    /** The proven bound has time for the requests of this many hosts, one after the other. */
+    private static final int SMALL_POOL = 3;
 
-private static final long ENOUGH_SAMPLES = 1_000;
+    private static final long ENOUGH_SAMPLES = 1_000;
 
     private final Timings timings;
     private final PoolConfig.Policy policy;
     private final int hosts;
 
-/** The requests that a new master must make one after the other, beyond those in a small pool. */
-private final int serialRequests;
+    /** The requests that a new master must make one after the other, beyond those in a small pool. */
+    private final int serialRequests;
 
-private final String locks;
+    private final String locks;
     /** Null if the locks never expire. */
     private final @Nullable Duration lease;
 
-    private FailoverTime(Timings timings, PoolConfig.Policy policy, int hosts, int serialRequests, String locks, @Nullable Duration lease) {
+    private FailoverTime(
+            Timings timings,
+            PoolConfig.Policy policy,
+            int hosts,
+            int serialRequests,
+            String locks,
+            @Nullable Duration lease) {
         this.timings = timings;
         this.policy = policy;
-        this.hosts = hosts; this.serialRequests = serialRequests; this.locks = locks;
+        this.hosts = hosts;
+        this.serialRequests = serialRequests;
+        this.locks = locks;
         this.lease = lease;
     }
 
     /** Returns the time for a statefile in a file or on a block device, and VMs whose storage keeps no locks of a dead host. */
     public static FailoverTime of(PoolConfig pool) {
-        return new FailoverTime(pool.timings(), pool.policy(), pool.hostCount(), 0, "", Duration.ZERO); }
+        return new FailoverTime(pool.timings(), pool.policy(), pool.hostCount(), 0, "", Duration.ZERO);
+    }
 
-/**
+    /**
      * Returns the time if the statefile takes one call at a time, like etcd or a {@code StatefileVdi} that does not allow
      * concurrent calls. It grows with the number of hosts.
      */
-public FailoverTime withSerialDisk() { return new FailoverTime(timings, policy, hosts, REQUESTS_FOR_A_HOST * Math.max(0, hosts - SMALL_POOL), locks, lease); }
+    public FailoverTime withSerialDisk() {
+        return new FailoverTime(
+                timings, policy, hosts, REQUESTS_FOR_A_HOST * Math.max(0, hosts - SMALL_POOL), locks, lease);
+    }
 
     /**
      * Returns the time if some disks stay locked for a lease. The longest lease counts. It is added in full although it runs
@@ -72,7 +84,9 @@ public FailoverTime withSerialDisk() { return new FailoverTime(timings, policy, 
      * @param name such as "the NFS lease"
      */
     public FailoverTime withLocks(String name, Duration time) {
-        return lease != null && time.compareTo(lease) > 0 ? new FailoverTime(timings, policy, hosts, serialRequests, name, time) : this;
+        return lease != null && time.compareTo(lease) > 0
+                ? new FailoverTime(timings, policy, hosts, serialRequests, name, time)
+                : this;
     }
 
     /** Returns the time if the statefile or some disks are on Ceph. It lasts until a restarted VM can write. */
@@ -94,10 +108,13 @@ public FailoverTime withSerialDisk() { return new FailoverTime(timings, policy, 
     private long poolNanos(Timings of) {
         // Each request may wait for a cycle's read and write, and the new host notices the table within two cycles.
         long start = REQUESTS_FOR_START * 3 * of.ioBoundNanos() + 2 * of.statefileIntervalNanos();
-        return of.proof().under(policy).failoverOfMaster().nanos() + start + serialNanos(of); }
+        return of.proof().under(policy).failoverOfMaster().nanos() + start + serialNanos(of);
+    }
 
-/** A request takes two I/Os on average in the largest regions, and may wait for a cycle. */
-private long serialNanos(Timings of) { return 4L * serialRequests * of.ioBoundNanos(); }
+    /** A request takes two I/Os on average in the largest regions, and may wait for a cycle. */
+    private long serialNanos(Timings of) {
+        return 4L * serialRequests * of.ioBoundNanos();
+    }
 
     /** Names the longest single wait, such as "the watchdog timeout (16 s)". */
     public String largestPart() {
@@ -106,8 +123,10 @@ private long serialNanos(Timings of) { return 4L * serialRequests * of.ioBoundNa
             return locks;
         }
         Duration reads = Duration.ofNanos(serialNanos(timings));
-if (reads.compareTo(watchdog) > 0 && reads.compareTo(lease) > 0) { return "reading the statefile one call at a time (" + seconds(reads) + ")"; }
-return lease.compareTo(watchdog) > 0
+        if (reads.compareTo(watchdog) > 0 && reads.compareTo(lease) > 0) {
+            return "reading the statefile one call at a time (" + seconds(reads) + ")";
+        }
+        return lease.compareTo(watchdog) > 0
                 ? locks + " (" + seconds(lease) + ")"
                 : "the watchdog timeout (" + seconds(watchdog) + ")";
     }

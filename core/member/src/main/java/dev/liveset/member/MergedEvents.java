@@ -1,12 +1,12 @@
 package dev.liveset.member;
 
-import java.util.Optional;
 import dev.liveset.member.journal.JournalEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Joins the journals of several hosts into one sequence. Hosts learn of events in different orders, but all have those of

@@ -1,11 +1,6 @@
 package dev.liveset.member;
 
-import dev.liveset.fencing.VerdictCode;
 import dev.liveset.HostConfig;
-import java.util.function.Supplier;
-import java.util.Optional;
-import dev.liveset.member.journal.JournalEntry.Field;
-import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
@@ -13,6 +8,9 @@ import dev.liveset.VmId;
 import dev.liveset.agent.LivesetReport;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.fencing.VerdictCode;
+import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.PoolTable;
@@ -23,11 +21,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -55,7 +55,13 @@ final class Observations {
      * @param recorded what the journal says of its failure
      * @param isJoining whether it has been heard again since it dropped out
      */
-    record Host(long sinceMillis, boolean isExpected, HostFailure failure, String failover, Optional<String> recorded, boolean isJoining) {}
+    record Host(
+            long sinceMillis,
+            boolean isExpected,
+            HostFailure failure,
+            String failover,
+            Optional<String> recorded,
+            boolean isJoining) {}
 
     /** @param states the journal's newest entry of each topic */
     record Past(Map<String, JournalEntry> states, ProblemTimes times) {}
@@ -66,7 +72,8 @@ final class Observations {
             Map<Change, Long> changes,
             Map<Integer, Host> hosts,
             Map<VmId, Long> failedStarts,
-            List<Problem> local, Past past) {
+            List<Problem> local,
+            Past past) {
         /** Returns 0 if it has not happened. */
         long millis(Change change) {
             return changes.getOrDefault(change, 0L);
@@ -204,10 +211,17 @@ final class Observations {
                 Stream.concat(
                                 local.now().stream()
                                         .filter(problem -> !MeasuredProblems.explains(others, problem.code())),
-                                others.stream()).toList(), new Past(states, times));
+                                others.stream())
+                        .toList(),
+                new Past(states, times));
     }
 
-    private Host host(PoolPicture picture, int host, Function<HostId, List<ToldVerdict>> verdicts, Map<String, JournalEntry> states, long now) {
+    private Host host(
+            PoolPicture picture,
+            int host,
+            Function<HostId, List<ToldVerdict>> verdicts,
+            Map<String, JournalEntry> states,
+            long now) {
         HostId id = picture.pool().idOf(host);
         long since = hostMillis.getOrDefault(id, now);
         if (picture.isIn(host)) {
@@ -218,7 +232,8 @@ final class Observations {
             newcomers.add(id);
         }
         long limitMillis = FIRST_START_MILLIS + 3 * picture.pool().timings().bootJoinTimeoutNanos() / 1_000_000;
-        Optional<JournalEntry> recorded = Optional.ofNullable(states.get("host " + id.uuid())).filter(state -> state.type() == JournalEvent.Type.HOST_FAILED);
+        Optional<JournalEntry> recorded = Optional.ofNullable(states.get("host " + id.uuid()))
+                .filter(state -> state.type() == JournalEvent.Type.HOST_FAILED);
         return new Host(
                 since,
                 newcomers.contains(id) && now - since < limitMillis,
@@ -229,14 +244,20 @@ final class Observations {
     }
 
     /** For the time before this host was online, only the journal knows which failure is the host's last. */
-    private Optional<HostFailure> failure(HostConfig host, List<ToldVerdict> verdicts, Optional<JournalEntry> recorded) {
+    private Optional<HostFailure> failure(
+            HostConfig host, List<ToldVerdict> verdicts, Optional<JournalEntry> recorded) {
         long joined = joinMillis.getOrDefault(host.id(), 0L);
-        List<ToldVerdict> current = verdicts.stream().filter(told -> told.wallClockMillis() >= joined).toList();
-        return HostFailure.in(host.name(), current).stream().findFirst().or(() -> recorded.flatMap(entry -> entry.constant(Field.CAUSE, VerdictCode.values())
-                .map(cause -> HostFailure.in(host.name(), verdicts).stream()
-                        .filter(own -> own.code() != VerdictCode.LEFT && Math.abs(own.atMillis() - entry.millis()) <= SAME_FAILURE_MILLIS)
-                        .findFirst()
-                        .orElse(new HostFailure(host.name(), cause, entry.millis(), "")))));
+        List<ToldVerdict> current = verdicts.stream()
+                .filter(told -> told.wallClockMillis() >= joined)
+                .toList();
+        return HostFailure.in(host.name(), current).stream()
+                .findFirst()
+                .or(() -> recorded.flatMap(entry -> entry.constant(Field.CAUSE, VerdictCode.values())
+                        .map(cause -> HostFailure.in(host.name(), verdicts).stream()
+                                .filter(own -> own.code() != VerdictCode.LEFT
+                                        && Math.abs(own.atMillis() - entry.millis()) <= SAME_FAILURE_MILLIS)
+                                .findFirst()
+                                .orElse(new HostFailure(host.name(), cause, entry.millis(), "")))));
     }
 
     private void forgetStartedVms(PoolPicture picture) {

@@ -13,16 +13,20 @@ import java.util.stream.Stream;
 /** Finds the problem in a view that keeps a command from its goal. Pure. */
 final class Obstacles {
     private static final Set<Code> LASTING_OF_HOST = Set.of(Code.HOST_SUSPENDED, Code.HOST_HYPERVISOR_SILENT);
-    private static final Set<Code> OF_HOST = Set.of(Code.HOST_NOT_RESPONDING, Code.HOST_FAILED, Code.HOST_NOT_FENCED, Code.HOST_JOINING);
-    private static final Set<Code> OF_POOL = Set.of(Code.POOL_LOST_STATEFILE, Code.HOST_LOST_STATEFILE, Code.POOL_LOST_NETWORK, Code.NO_MASTER);
+    private static final Set<Code> OF_HOST =
+            Set.of(Code.HOST_NOT_RESPONDING, Code.HOST_FAILED, Code.HOST_NOT_FENCED, Code.HOST_JOINING);
+    private static final Set<Code> OF_POOL =
+            Set.of(Code.POOL_LOST_STATEFILE, Code.HOST_LOST_STATEFILE, Code.POOL_LOST_NETWORK, Code.NO_MASTER);
 
     private Obstacles() {}
 
     /** Returns the answer to an order for the VM, unless what is in its way may pass by itself soon. */
     static Optional<CommandResult> lasting(VmView vm, PoolView view) {
-        return view.isStale() ? Optional.empty() : vm.whyNotRunning()
-                .map(why -> answer(why, view))
-                .or(() -> ofHosts(vm, view, LASTING_OF_HOST).map(why -> inEffect(state(vm) + " " + text(why))));
+        return view.isStale()
+                ? Optional.empty()
+                : vm.whyNotRunning()
+                        .map(why -> answer(why, view))
+                        .or(() -> ofHosts(vm, view, LASTING_OF_HOST).map(why -> inEffect(state(vm) + " " + text(why))));
     }
 
     /** Returns the answer to an order for the VM whose time is up. */
@@ -31,17 +35,23 @@ final class Obstacles {
         if (lasting.isPresent()) {
             return new CommandResult(Status.UNKNOWN, lasting.get().sentence());
         }
-        return inEffect(view.problems().stream().filter(problem -> OF_POOL.contains(problem.code())).findFirst()
+        return inEffect(view.problems().stream()
+                .filter(problem -> OF_POOL.contains(problem.code()))
+                .findFirst()
                 .map(Obstacles::text)
                 .or(view::whyStale)
                 .or(() -> vm.whyNotRunning().filter(Problem::isAlert).map(Obstacles::text))
-                .orElseGet(() -> state(vm) + ofHosts(vm, view, OF_HOST).map(why -> " " + text(why)).orElse("")));
+                .orElseGet(() -> state(vm)
+                        + ofHosts(vm, view, OF_HOST).map(why -> " " + text(why)).orElse("")));
     }
 
     /** Returns what the hypervisor has against emptying a host, to follow another sentence; may be empty. */
     static String ofDrain(int host, PoolView view) {
-        return view.hostAt(host).filter(any -> !view.isStale())
-                .flatMap(shown -> shown.vms().stream().flatMap(vm -> lasting(vm, view).stream()).filter(any -> shown.isLive())
+        return view.hostAt(host)
+                .filter(any -> !view.isStale())
+                .flatMap(shown -> shown.vms().stream()
+                        .flatMap(vm -> lasting(vm, view).stream())
+                        .filter(any -> shown.isLive())
                         .map(answer -> " " + answer.sentence().replace(Refusal.IN_EFFECT, ""))
                         .findFirst()
                         .or(() -> ProblemSearch.migrationError(shown, view.picture())))
@@ -55,20 +65,30 @@ final class Obstacles {
                 view.vms().stream().anyMatch(Obstacles::isLeaving)
                         ? null
                         : new CommandResult(Status.UNKNOWN, Refusal.WAITS_FOR_PLACE.of(text(why)));
-            case VM_START_FAILING, VM_STOP_FAILING, VM_KEEPS_ENDING, VM_ON_UNFENCED_HOST, VM_ON_SUSPENDED_HOST, VM_HELD -> inEffect(text(why));
+            case VM_START_FAILING,
+                    VM_STOP_FAILING,
+                    VM_KEEPS_ENDING,
+                    VM_ON_UNFENCED_HOST,
+                    VM_ON_SUSPENDED_HOST,
+                    VM_HELD -> inEffect(text(why));
             case VM_START_FAILED, VM_NOT_RESTARTED, VM_HA_OFF -> CommandResult.refused(text(why));
             default -> null;
         };
     }
 
     private static boolean isLeaving(VmView vm) {
-        return (vm.state() == VmView.State.STOPPING || vm.state() == VmView.State.MIGRATING) && vm.whyNotRunning().isEmpty();
+        return (vm.state() == VmView.State.STOPPING || vm.state() == VmView.State.MIGRATING)
+                && vm.whyNotRunning().isEmpty();
     }
 
     private static Optional<Problem> ofHosts(VmView vm, PoolView view, Set<Code> codes) {
         return view.hosts().stream()
-                .filter(host -> dependsOn(vm, host) && (host.state() != HostView.State.ONLINE || view.picture().fitness(host.index()).unresponsive()))
-                .flatMap(host -> view.problems().stream().filter(problem -> codes.contains(problem.code()) && problem.host().equals(Optional.of(host.id()))))
+                .filter(host -> dependsOn(vm, host)
+                        && (host.state() != HostView.State.ONLINE
+                                || view.picture().fitness(host.index()).unresponsive()))
+                .flatMap(host -> view.problems().stream()
+                        .filter(problem ->
+                                codes.contains(problem.code()) && problem.host().equals(Optional.of(host.id()))))
                 .findFirst();
     }
 
@@ -76,8 +96,11 @@ final class Obstacles {
     private static boolean dependsOn(VmView vm, HostView host) {
         return vm.hostIndex() == host.index()
                 || vm.state() == VmView.State.UNKNOWN && (host.isLive() || host.state() == HostView.State.SUSPENDED)
-                || Stream.concat(Stream.ofNullable(vm.record().assignment()), Stream.ofNullable(vm.record().move()))
-                        .map(Permit::host).anyMatch(index -> index == host.index());
+                || Stream.concat(
+                                Stream.ofNullable(vm.record().assignment()),
+                                Stream.ofNullable(vm.record().move()))
+                        .map(Permit::host)
+                        .anyMatch(index -> index == host.index());
     }
 
     private static String state(VmView vm) {
@@ -86,7 +109,8 @@ final class Obstacles {
             default -> "still " + vm.state().name().toLowerCase(Locale.ROOT);
         };
         String where = vm.state() == VmView.State.MIGRATING ? " from " : " on ";
-        return "VM " + vm.name() + " is " + state + vm.host().map(host -> where + host.name()).orElse("") + ".";
+        return "VM " + vm.name() + " is " + state
+                + vm.host().map(host -> where + host.name()).orElse("") + ".";
     }
 
     private static String text(Problem problem) {

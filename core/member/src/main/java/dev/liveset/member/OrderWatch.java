@@ -1,7 +1,6 @@
 package dev.liveset.member;
 
 import dev.liveset.VmId;
-
 import dev.liveset.member.support.Tasks;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
@@ -50,8 +49,14 @@ final class OrderWatch {
     }
 
     private CompletableFuture<CommandResult> explained(VmId vm, CommandResult result) {
-        return result.status() != Status.UNKNOWN ? CompletableFuture.completedFuture(result) : ask(
-                now -> now.vm(vm.uuid()).filter(any -> now.isOnline()).map(shown -> Obstacles.atLimit(shown, now)).orElse(result), result);
+        return result.status() != Status.UNKNOWN
+                ? CompletableFuture.completedFuture(result)
+                : ask(
+                        now -> now.vm(vm.uuid())
+                                .filter(any -> now.isOnline())
+                                .map(shown -> Obstacles.atLimit(shown, now))
+                                .orElse(result),
+                        result);
     }
 
     /** Returns what the hypervisor has against emptying a host; see {@link Obstacles#ofDrain}. */
@@ -115,8 +120,7 @@ final class OrderWatch {
         }
 
         private Optional<CommandResult> verdict(PoolView now) {
-            Optional<CommandResult> verdict = now.vm(vm.uuid())
-                    .flatMap(shown -> Obstacles.lasting(shown, now));
+            Optional<CommandResult> verdict = now.vm(vm.uuid()).flatMap(shown -> Obstacles.lasting(shown, now));
             // A hypervisor may word each failure differently.
             boolean isRepeated = verdict.map(CommandResult::status).equals(lastVerdict.map(CommandResult::status));
             lastVerdict = verdict;

@@ -1,12 +1,9 @@
 package dev.liveset.member;
 
-import java.util.function.IntToLongFunction;
-import java.util.function.Function;
-import dev.liveset.member.journal.JournalEntry;
-import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.HostSet;
 import dev.liveset.Words;
-
+import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.recovery.Manifest;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -15,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -26,25 +25,38 @@ record PoolOutage(long fromMillis, long untilMillis) {
     /** The outage is over when it is found, so it is a problem only for a moment. */
     private static final long SHOWN_MILLIS = 60_000;
 
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /**
      * Whether the liveset was formed anew since the journal was last written, for whatever reason.
      *
      * @param incarnations the newest one of each host that the agent knows, since a manifest may follow a join late
      */
-    static boolean hasFormedAnew(Function<String, JournalEntry> states, PoolPicture picture, Attendance.Stay stay, IntToLongFunction incarnations) {
-        return states.apply(JournalEntry.MASTER) != null && picture.hosts().stream().noneMatch(host -> {
-            Manifest manifest = picture.manifest(host);
-            return HostSet.contains(stay.met(), host) && join(states, picture, host)
-                    .filter(joined -> manifest == null || joined.get(Field.RUN).isEmpty() || joined.get(Field.RUN).equals(Long.toString(Math.max(manifest.incarnation(), incarnations.applyAsLong(host)))))
-                    .isPresent();
-        });
+    static boolean hasFormedAnew(
+            Function<String, JournalEntry> states,
+            PoolPicture picture,
+            Attendance.Stay stay,
+            IntToLongFunction incarnations) {
+        return states.apply(JournalEntry.MASTER) != null
+                && picture.hosts().stream().noneMatch(host -> {
+                    Manifest manifest = picture.manifest(host);
+                    return HostSet.contains(stay.met(), host)
+                            && join(states, picture, host)
+                                    .filter(joined -> manifest == null
+                                            || joined.get(Field.RUN).isEmpty()
+                                            || joined.get(Field.RUN)
+                                                    .equals(Long.toString(Math.max(
+                                                            manifest.incarnation(), incarnations.applyAsLong(host)))))
+                                    .isPresent();
+                });
     }
 
     /** Returns the host's last event, if the journal takes it for a member. */
     static Optional<JournalEntry> join(Function<String, JournalEntry> states, PoolPicture picture, int host) {
-        return Optional.ofNullable(states.apply("host " + picture.pool().idOf(host).uuid())).filter(state -> state.type() == JournalEvent.Type.HOST_JOINED);
+        return Optional.ofNullable(
+                        states.apply("host " + picture.pool().idOf(host).uuid()))
+                .filter(state -> state.type() == JournalEvent.Type.HOST_JOINED);
     }
 
     /**
@@ -52,28 +64,42 @@ record PoolOutage(long fromMillis, long untilMillis) {
      *
      * @param history has what the members say of their own failures
      */
-    static Optional<PoolOutage> find(Map<String, JournalEntry> states, List<JournalEvent> history, PoolPicture picture, Attendance.Stay stay) {
+    static Optional<PoolOutage> find(
+            Map<String, JournalEntry> states, List<JournalEvent> history, PoolPicture picture, Attendance.Stay stay) {
         List<JournalEntry> ownWords = picture.hosts().stream()
                 .flatMap(host -> join(states::get, picture, host).stream())
-                .flatMap(joined -> history.stream().map(event -> event.entry).filter(entry -> isFailureAfter(entry, joined)))
+                .flatMap(joined ->
+                        history.stream().map(event -> event.entry).filter(entry -> isFailureAfter(entry, joined)))
                 .toList();
-        boolean isAnyLost = picture.hosts().stream().anyMatch(host -> join(states::get, picture, host).isPresent()
-                && !picture.isIn(host) && !picture.isOff(host) && !picture.isSuspended(host));
+        boolean isAnyLost = picture.hosts().stream()
+                .anyMatch(host -> join(states::get, picture, host).isPresent()
+                        && !picture.isIn(host)
+                        && !picture.isOff(host)
+                        && !picture.isSuspended(host));
         if (!isAnyLost && (ownWords.isEmpty() || haveVmsRunOn(states, picture))) {
             return Optional.empty();
         }
         long from = Stream.concat(
                         ownWords.stream().map(entry -> Long.parseLong(entry.get(Field.SINCE))),
-                        states.values().stream().filter(state -> state.get(Field.OWNER).isEmpty()).map(JournalEntry::millis))
+                        states.values().stream()
+                                .filter(state -> state.get(Field.OWNER).isEmpty())
+                                .map(JournalEntry::millis))
                 .filter(millis -> millis <= stay.begunMillis()) // Another host's clock may be ahead.
                 .reduce(stay.formerMillis(), Math::max);
-        return Optional.of(new PoolOutage(from == 0 ? stay.begunMillis() : Math.min(from, stay.begunMillis()), stay.begunMillis()));
+        return Optional.of(new PoolOutage(
+                from == 0 ? stay.begunMillis() : Math.min(from, stay.begunMillis()), stay.begunMillis()));
     }
 
     /** Without watchdogs, all processes can restart while their machines keep running. */
     private static boolean haveVmsRunOn(Map<String, JournalEntry> states, PoolPicture picture) {
-        List<String> boots = picture.hosts().stream().filter(picture::isIn).map(picture::boot).toList();
-        List<String> runs = states.values().stream().filter(state -> StateChanges.RUNNING.contains(state.type())).map(state -> state.get(Field.RUN)).toList();
+        List<String> boots = picture.hosts().stream()
+                .filter(picture::isIn)
+                .map(picture::boot)
+                .toList();
+        List<String> runs = states.values().stream()
+                .filter(state -> StateChanges.RUNNING.contains(state.type()))
+                .map(state -> state.get(Field.RUN))
+                .toList();
         return !picture.table().haEnabled() && !runs.isEmpty() && boots.containsAll(runs);
     }
 
@@ -87,8 +113,13 @@ record PoolOutage(long fromMillis, long untilMillis) {
 
     /** @param lastJoin tells outages apart, and is the same for two masters that find one in turn */
     Problem problem(long lastJoin) {
-        String span = fromMillis == untilMillis ? "until " : "for up to " + Words.duration(untilMillis - fromMillis) + ", from " + TIME.format(Instant.ofEpochMilli(fromMillis)) + " to ";
-        return Problem.of(Problem.Code.POOL_WAS_DOWN, "The whole pool was down " + span + TIME.format(Instant.ofEpochMilli(untilMillis)) + " UTC.",
+        String span = fromMillis == untilMillis
+                ? "until "
+                : "for up to " + Words.duration(untilMillis - fromMillis) + ", from "
+                        + TIME.format(Instant.ofEpochMilli(fromMillis)) + " to ";
+        return Problem.of(
+                        Problem.Code.POOL_WAS_DOWN,
+                        "The whole pool was down " + span + TIME.format(Instant.ofEpochMilli(untilMillis)) + " UTC.",
                         "Check the power, the network and the storage that the hosts share.")
                 .about("down " + lastJoin, "", null, null)
                 .withSince(fromMillis);
@@ -97,7 +128,8 @@ record PoolOutage(long fromMillis, long untilMillis) {
     /** Returns the outages that a view still shows. */
     static List<Problem> recent(Map<String, JournalEntry> states, long nowMillis) {
         return states.values().stream()
-                .filter(state -> state.get(Field.CODE).equals(Problem.Code.POOL_WAS_DOWN.name()) && Math.abs(nowMillis - state.millis()) < SHOWN_MILLIS)
+                .filter(state -> state.get(Field.CODE).equals(Problem.Code.POOL_WAS_DOWN.name())
+                        && Math.abs(nowMillis - state.millis()) < SHOWN_MILLIS)
                 .map(JournalEvent::problemIn)
                 .toList();
     }

@@ -1,6 +1,5 @@
 package dev.liveset.member;
 
-import dev.liveset.recovery.CallError;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
@@ -15,6 +14,7 @@ import dev.liveset.failover.targets.Coverage;
 import dev.liveset.failover.targets.Targets;
 import dev.liveset.member.support.Lazy;
 import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
@@ -289,7 +289,9 @@ final class PoolPicture {
 
     /** Whether a host outside the liveset is sending heartbeats now. */
     boolean isJoining(int host) {
-        return !isIn(host) && state(host) == HostState.STARTING && !isLate(heartbeatAgeMillis(host), pool.timings().heartbeatIntervalNanos());
+        return !isIn(host)
+                && state(host) == HostState.STARTING
+                && !isLate(heartbeatAgeMillis(host), pool.timings().heartbeatIntervalNanos());
     }
 
     /** Whether the host takes no new VMs because it is cordoned, unresponsive, or degraded while another is not. */
@@ -390,7 +392,8 @@ final class PoolPicture {
         VmState here = !isIn(host) ? VmState.UNCLEAR : isAwaited ? VmState.STARTS : stateOf(vm.record, claim.state());
         if (here == VmState.MOVES && vm.record.move() == null && vm.record.isAssignedTo(host)) {
             // This stop leads to no other host.
-            here = error(CallError.ofStart(claim.vm()), host).isPresent() ? VmState.STARTS
+            here = error(CallError.ofStart(claim.vm()), host).isPresent()
+                    ? VmState.STARTS
                     : error(CallError.ofStop(claim.vm()), host).isPresent() ? VmState.STOPS : here;
         }
         if (here != VmState.RUNS && cannotRecord(host)) {

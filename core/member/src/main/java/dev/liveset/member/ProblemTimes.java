@@ -22,10 +22,15 @@ final class ProblemTimes {
     private final Map<String, Seen> seen = new HashMap<>();
 
     /** Dates all problems of a view, and forgets the others. */
-    synchronized List<Problem> dateAll(List<Problem> problems, UUID self, Map<String, JournalEntry> states, long nowMillis) {
-        List<Problem> dated = problems.stream().map(problem -> date(problem, self, states, nowMillis)).toList();
+    synchronized List<Problem> dateAll(
+            List<Problem> problems, UUID self, Map<String, JournalEntry> states, long nowMillis) {
+        List<Problem> dated = problems.stream()
+                .map(problem -> date(problem, self, states, nowMillis))
+                .toList();
         seen.clear();
-        dated.forEach(problem -> seen.put(problem.key(), new Seen(problem.since().map(Instant::toEpochMilli).orElse(nowMillis), nowMillis)));
+        dated.forEach(problem -> seen.put(
+                problem.key(),
+                new Seen(problem.since().map(Instant::toEpochMilli).orElse(nowMillis), nowMillis)));
         return dated;
     }
 
@@ -33,19 +38,29 @@ final class ProblemTimes {
     synchronized Problem date(Problem problem, UUID self, Map<String, JournalEntry> states, long nowMillis) {
         JournalEntry open = states.get(ProblemChanges.topic(problem, self));
         if (open != null && !(problem.isLocal() && problem.since().isPresent())) {
-            return problem.withSince(JournalEvent.problemIn(open).since().map(Instant::toEpochMilli).orElse(nowMillis));
+            return problem.withSince(JournalEvent.problemIn(open)
+                    .since()
+                    .map(Instant::toEpochMilli)
+                    .orElse(nowMillis));
         }
-        return problem.withSince(cause(problem, states).map(JournalEntry::millis)
+        return problem.withSince(cause(problem, states)
+                .map(JournalEntry::millis)
                 .or(() -> problem.since().map(Instant::toEpochMilli))
-                .or(() -> Optional.ofNullable(seen.get(problem.key())).filter(last -> nowMillis - last.lastMillis <= UNBROKEN_MILLIS).map(Seen::sinceMillis))
+                .or(() -> Optional.ofNullable(seen.get(problem.key()))
+                        .filter(last -> nowMillis - last.lastMillis <= UNBROKEN_MILLIS)
+                        .map(Seen::sinceMillis))
                 .orElse(nowMillis));
     }
 
     /** Returns the event with which a host or a VM went down. */
     private static Optional<JournalEntry> cause(Problem problem, Map<String, JournalEntry> states) {
         boolean isDown = problem.kind().equals("vm") || problem.kind().equals("host");
-        return problem.vm().or(problem::host).filter(any -> isDown)
+        return problem.vm()
+                .or(problem::host)
+                .filter(any -> isDown)
                 .map(id -> states.get(problem.kind() + " " + id))
-                .filter(state -> state.type() == JournalEvent.Type.HOST_FAILED || state.type() == JournalEvent.Type.VM_LOST || state.type() == JournalEvent.Type.VM_DOWN);
+                .filter(state -> state.type() == JournalEvent.Type.HOST_FAILED
+                        || state.type() == JournalEvent.Type.VM_LOST
+                        || state.type() == JournalEvent.Type.VM_DOWN);
     }
 }

@@ -63,7 +63,9 @@ final class StateChanges {
     static List<JournalEntry> between(
             JournalLog log,
             PoolPicture picture,
-            SeenMoves moves, Optional<PoolOutage> outage, IntFunction<List<HostFailure>> failures,
+            SeenMoves moves,
+            Optional<PoolOutage> outage,
+            IntFunction<List<HostFailure>> failures,
             long nowMillis) {
         StateChanges changes = new StateChanges(picture, moves, log.states(), nowMillis);
         outage.ifPresent(changes::outage);
@@ -110,14 +112,20 @@ final class StateChanges {
         if (wasTurnedOff()) {
             return;
         }
-        long lastJoin = states.values().stream().filter(state -> state.type() == JournalEvent.Type.HOST_JOINED).mapToLong(JournalEntry::stamp).max().orElse(0);
+        long lastJoin = states.values().stream()
+                .filter(state -> state.type() == JournalEvent.Type.HOST_JOINED)
+                .mapToLong(JournalEntry::stamp)
+                .max()
+                .orElse(0);
         found.add(ProblemChanges.raised(outage.problem(lastJoin), null, nowMillis));
     }
 
     /** A pool is turned off so that the power can go. Only the journal still knows, since a reboot turns it on. */
     private boolean wasTurnedOff() {
         return states.values().stream().noneMatch(state -> RUNNING.contains(state.type()))
-                && states.values().stream().anyMatch(state -> state.get(Field.CODE).equals(Problem.Code.POOL_OFF.name()) || state.get(Field.MESSAGE).endsWith(WITH_THE_POOL));
+                && states.values().stream()
+                        .anyMatch(state -> state.get(Field.CODE).equals(Problem.Code.POOL_OFF.name())
+                                || state.get(Field.MESSAGE).endsWith(WITH_THE_POOL));
     }
 
     private void host(int host, List<HostFailure> known, Optional<PoolOutage> outage) {
@@ -132,7 +140,8 @@ final class StateChanges {
         } else if (was == JournalEvent.Type.HOST_FAILED) {
             failures.put(id, last);
         }
-        Optional<JournalEntry> end = was == JournalEvent.Type.HOST_JOINED ? end(host, last, known, outage) : Optional.empty();
+        Optional<JournalEntry> end =
+                was == JournalEvent.Type.HOST_JOINED ? end(host, last, known, outage) : Optional.empty();
         if (picture.isIn(host)) {
             JournalEntry joined = ofHost(JournalEvent.Type.HOST_JOINED, host, "is online.")
                     .with(Field.RUN, manifest == null ? null : manifest.incarnation());
@@ -163,15 +172,29 @@ final class StateChanges {
     }
 
     /** Returns how the stay that began with {@code joined} has ended, if it has. */
-    private Optional<JournalEntry> end(int host, JournalEntry joined, List<HostFailure> known, Optional<PoolOutage> outage) {
+    private Optional<JournalEntry> end(
+            int host, JournalEntry joined, List<HostFailure> known, Optional<PoolOutage> outage) {
         return known.stream()
-                .filter(failure -> failure.code() != VerdictCode.START_REFUSED && failure.code() != VerdictCode.NO_LAST_WORDS)
+                .filter(failure ->
+                        failure.code() != VerdictCode.START_REFUSED && failure.code() != VerdictCode.NO_LAST_WORDS)
                 // Only a failure is dated back, to the host's last sign of life.
-                .filter(failure -> failure.atMillis() >= joined.millis() - (failure.code() == VerdictCode.LEFT || outage.isPresent() ? 0 : LOOK_MILLIS))
-                .map(failure -> outage.isEmpty() ? failure : new HostFailure(failure.host(), failure.code(), Math.min(failure.atMillis(), outage.get().fromMillis()), failure.detail()))
+                .filter(failure -> failure.atMillis()
+                        >= joined.millis()
+                                - (failure.code() == VerdictCode.LEFT || outage.isPresent() ? 0 : LOOK_MILLIS))
+                .map(failure -> outage.isEmpty()
+                        ? failure
+                        : new HostFailure(
+                                failure.host(),
+                                failure.code(),
+                                Math.min(failure.atMillis(), outage.get().fromMillis()),
+                                failure.detail()))
                 .map(failure -> ofFailure(host, failure))
                 .findFirst()
-                .or(() -> outage.map(down -> JournalEntry.of(JournalEvent.Type.HOST_FAILED, down.fromMillis(), picture.name(host) + " went down with the whole pool.").about(picture.pool().host(host))));
+                .or(() -> outage.map(down -> JournalEntry.of(
+                                JournalEvent.Type.HOST_FAILED,
+                                down.fromMillis(),
+                                picture.name(host) + " went down with the whole pool.")
+                        .about(picture.pool().host(host))));
     }
 
     private void ended(JournalEntry end) {

@@ -38,9 +38,11 @@ final class StatefileWatch {
     }
 
     /** False while no disk is open. */
-boolean allowsConcurrentCalls() { return !open.isEmpty() && open.stream().allMatch(Watched::allowsConcurrentCalls); }
+    boolean allowsConcurrentCalls() {
+        return !open.isEmpty() && open.stream().allMatch(Watched::allowsConcurrentCalls);
+    }
 
-/** @param usualNanos how long an I/O has lately taken, so that slow storage is not reported as hanging */
+    /** @param usualNanos how long an I/O has lately taken, so that slow storage is not reported as hanging */
     List<Problem> problems(long usualNanos) {
         List<Problem> problems = new ArrayList<>();
         long now = clock.getAsLong();
@@ -65,8 +67,9 @@ boolean allowsConcurrentCalls() { return !open.isEmpty() && open.stream().allMat
         private final StatefileVdi disk;
         private volatile int calls;
 
-/** When the disk became busy, or a call last returned. */
-private volatile long beganNanos;
+        /** When the disk became busy, or a call last returned. */
+        private volatile long beganNanos;
+
         private volatile long writesBefore;
         private volatile boolean lastFailed;
         private volatile long failedNanos;
@@ -119,9 +122,17 @@ private volatile long beganNanos;
                 lastFailed = true;
                 throw e;
             } finally {
-                count(-1); } }
+                count(-1);
+            }
+        }
 
-private synchronized void count(int change) { if (calls == 0 || change < 0) { beganNanos = clock.getAsLong(); writesBefore = written.get(); } calls += change; }
+        private synchronized void count(int change) {
+            if (calls == 0 || change < 0) {
+                beganNanos = clock.getAsLong();
+                writesBefore = written.get();
+            }
+            calls += change;
+        }
 
         @Override
         public String warning() {
@@ -131,9 +142,11 @@ private synchronized void count(int change) { if (calls == 0 || change < 0) { be
         }
 
         @Override
-public boolean allowsConcurrentCalls() { return disk.allowsConcurrentCalls(); }
+        public boolean allowsConcurrentCalls() {
+            return disk.allowsConcurrentCalls();
+        }
 
-@Override
+        @Override
         public void close() throws IOException {
             open.remove(this);
             disk.close();

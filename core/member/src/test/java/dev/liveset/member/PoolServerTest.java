@@ -1,11 +1,8 @@
 package dev.liveset.member;
 
-import dev.liveset.runtime.VmOrder;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.time.Duration;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,10 +10,12 @@ import dev.liveset.LivesetException;
 import dev.liveset.member.support.RealWorld;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmSpec;
+import dev.liveset.runtime.VmOrder;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -25,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -185,7 +185,8 @@ class PoolServerTest {
                 MemberWorld.class,
                 (self, method, arguments) ->
                         method.getName().equals("nanoTime") ? clock.get() : method.invoke(real, arguments)));
-        try (PoolClient client = PoolClient.over(request -> server.answer(request).get())) {
+        try (PoolClient client =
+                PoolClient.over(request -> server.answer(request).get())) {
             VmOrder unasked = client.operations().start(ID);
             VmOrder slow = client.operations().start(ID);
             VmOrder ended = client.operations().start(ID);
@@ -219,7 +220,9 @@ class PoolServerTest {
             isSilent.set(true);
             CompletableFuture<CommandResult> waiting = earlier.done();
 
-            assertEquals(CommandResult.OK, client.operations().stop(ID).done(Duration.ofHours(1)).get());
+            assertEquals(
+                    CommandResult.OK,
+                    client.operations().stop(ID).done(Duration.ofHours(1)).get());
             assertFalse(waiting.isDone());
         }
     }

@@ -92,8 +92,8 @@ class StateChangesTest {
                 .toList();
         picture = new PoolPicture(POOL, status, manifests);
         moves.onTable(table);
-        List<JournalEntry> changes =
-                StateChanges.between(log, picture, moves, Optional.empty(), host -> HostFailure.in("h3", verdicts), now);
+        List<JournalEntry> changes = StateChanges.between(
+                log, picture, moves, Optional.empty(), host -> HostFailure.in("h3", verdicts), now);
         changes.forEach(entry -> log.record(0, entry, now));
         return !changes.isEmpty();
     }

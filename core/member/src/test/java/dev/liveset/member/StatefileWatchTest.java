@@ -90,17 +90,22 @@ class StatefileWatchTest {
         assertEquals(List.of(), shown());
     }
 
-@Test
-void shouldShowARequestThatHangsAfterAnotherHasReturned() throws IOException {
-duringRead = () -> { duringRead = () -> {};
-assertDoesNotThrow(() -> disk.read(0, ByteBuffer.allocate(0)));
-nowNanos += TimeUnit.SECONDS.toNanos(6);
-assertEquals(List.of("This host cannot access the statefile: it does not answer."), shown()); };
-disk.read(0, ByteBuffer.allocate(0));
-assertEquals(List.of(), shown()); }
+    @Test
+    void shouldShowARequestThatHangsAfterAnotherHasReturned() throws IOException {
+        duringRead = () -> {
+            duringRead = () -> {};
+            assertDoesNotThrow(() -> disk.read(0, ByteBuffer.allocate(0)));
+            nowNanos += TimeUnit.SECONDS.toNanos(6);
+            assertEquals(List.of("This host cannot access the statefile: it does not answer."), shown());
+        };
+        disk.read(0, ByteBuffer.allocate(0));
+        assertEquals(List.of(), shown());
+    }
 
-@Test
-void shouldAllowConcurrentCallsOnlyIfItsDiskDoes(@TempDir Path directory) throws IOException {
-try (StatefileVdi file = watch.watch(FileStatefileVdi.open(Files.createFile(directory.resolve("statefile"))))) {
-assertEquals(List.of(true, false), List.of(file.allowsConcurrentCalls(), disk.allowsConcurrentCalls())); } }
+    @Test
+    void shouldAllowConcurrentCallsOnlyIfItsDiskDoes(@TempDir Path directory) throws IOException {
+        try (StatefileVdi file = watch.watch(FileStatefileVdi.open(Files.createFile(directory.resolve("statefile"))))) {
+            assertEquals(List.of(true, false), List.of(file.allowsConcurrentCalls(), disk.allowsConcurrentCalls()));
+        }
+    }
 }

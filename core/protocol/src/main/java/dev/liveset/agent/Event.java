@@ -1,7 +1,5 @@
 package dev.liveset.agent;
 
-import dev.liveset.recovery.VmState;
-import java.util.List;
 import dev.liveset.Internal;
 import dev.liveset.VmId;
 import dev.liveset.fencing.PowerReport;
@@ -15,9 +13,11 @@ import dev.liveset.recovery.Probe;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.RegionStatus;
 import dev.liveset.recovery.VmSight;
+import dev.liveset.recovery.VmState;
 import dev.liveset.statefile.BootRecord;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -311,7 +311,9 @@ public sealed interface Event extends Input {
 
         /** Returns the message of a listing that {@link #failed}, or else null. */
         public String failure() {
-            VmSight first = running != null || sights == null || sights.isEmpty() ? null : sights.iterator().next();
+            VmSight first = running != null || sights == null || sights.isEmpty()
+                    ? null
+                    : sights.iterator().next();
             return first != null && first.vm().equals(NO_VM) ? first.words() : null;
         }
 

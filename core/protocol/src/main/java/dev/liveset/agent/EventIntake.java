@@ -174,9 +174,13 @@ final class EventIntake implements Event.Taker {
         }
     }
 
-    private void onRegionDone(int host) { if (!statefile.onDoneBesideCycles(host)) { onRequestDone(); } }
+    private void onRegionDone(int host) {
+        if (!statefile.onDoneBesideCycles(host)) {
+            onRequestDone();
+        }
+    }
 
-private void onRequestDone() {
+    private void onRequestDone() {
         statefile.onRequestDone();
         if (statefile.slowIoNanos() > 0) {
             parts.outages.onCycleDeferred(nowNanos);
@@ -190,7 +194,8 @@ private void onRequestDone() {
     }
 
     @Override
-    public void take(Event.RegionRead read) { onRegionDone(read.host());
+    public void take(Event.RegionRead read) {
+        onRegionDone(read.host());
         if (read.kind() == RegionKind.MANIFEST) {
             if (!parts.fates.onManifest(nowNanos, read)) {
                 recovery.onManifest(read.host(), read.beganNanos(), read.status(), read.manifest());
@@ -201,7 +206,8 @@ private void onRequestDone() {
     }
 
     @Override
-    public void take(Event.RegionWritten written) { onRegionDone(parts.config.self());
+    public void take(Event.RegionWritten written) {
+        onRegionDone(parts.config.self());
         if (written.kind() == RegionKind.MANIFEST) {
             if (!parts.proof.manifest.onWritten(written.ok())) {
                 parts.invariants.onManifestWritten(written.sequence(), written.ok());

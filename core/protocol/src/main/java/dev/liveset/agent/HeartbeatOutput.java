@@ -89,6 +89,6 @@ final class HeartbeatOutput {
             changes.beforeRead();
         }
         statefile.advance(effects);
-statefile.advanceBesideCycles(nowNanos, effects);
+        statefile.advanceBesideCycles(nowNanos, effects);
     }
 }

@@ -1,11 +1,9 @@
 package dev.liveset.agent;
 
-import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.quorum.roles.QuorumView;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import dev.liveset.statefile.StatefileSnapshot;
 import java.util.List;
 
 /**
@@ -37,10 +35,10 @@ final class StatefileLoop {
     private static final long SOON_NANOS = 200_000_000L;
 
     /** The start of each slot, and the rest of the newer one. */
-private static final int IOS_OF_A_LARGE_READ = 3;
+    private static final int IOS_OF_A_LARGE_READ = 3;
 
-/** A write reads the region, and then writes each slot. */
-private static final int SLOTS = 2;
+    /** A write reads the region, and then writes each slot. */
+    private static final int SLOTS = 2;
 
     private static final int MOST_LATE_CYCLES = 2;
 
@@ -71,10 +69,10 @@ private static final int SLOTS = 2;
     private long usualNanos;
     private long rushUntilNanos = Long.MIN_VALUE;
     private long reads;
-private int iosOfARead = 1;
+    private int iosOfARead = 1;
 
-/** When the I/O of the stage {@code BUSY} was issued. */
-private long busyNanos;
+    /** When the I/O of the stage {@code BUSY} was issued. */
+    private long busyNanos;
     /** How long the last section write took, if that was beyond the I/O bound; otherwise 0. */
     private long slowIoNanos;
     /** How many cycles in a row have come late after a request. */
@@ -90,7 +88,7 @@ private long busyNanos;
         acceleratedNanos = accelerated(pool);
         addsCycles = acceleratedNanos > SOON_NANOS && pool.mode() == PoolConfig.Mode.STRICT;
         requests = new StatefileRequests(self);
-this.seed = incarnation * 0x9E3779B97F4A7C15L + self;
+        this.seed = incarnation * 0x9E3779B97F4A7C15L + self;
         this.cycleNanos = Long.MIN_VALUE / 4;
     }
 
@@ -127,14 +125,14 @@ this.seed = incarnation * 0x9E3779B97F4A7C15L + self;
     }
 
     void onRead(StatefileSnapshot snapshot) {
-onRead(true);
-requests.allowReaders(snapshot.regionReaders);
-iosOfARead = snapshot.hasLargeRegions ? IOS_OF_A_LARGE_READ : 1;
-}
+        onRead(true);
+        requests.allowReaders(snapshot.regionReaders);
+        iosOfARead = snapshot.hasLargeRegions ? IOS_OF_A_LARGE_READ : 1;
+    }
 
-void onRead(boolean ok) {
+    void onRead(boolean ok) {
         reads++;
-requests.allowReaders(0);
+        requests.allowReaders(0);
         failed = !ok;
         readable = ok;
         stage = ok && writing && !wroteInCycle ? Stage.WRITE_DUE : Stage.IDLE;
@@ -167,9 +165,11 @@ requests.allowReaders(0);
     }
 
     /** Takes the end of a region's access. Returns false if that ran between two cycles. */
-boolean onDoneBesideCycles(int host) { return requests.onRegionDone(host); }
+    boolean onDoneBesideCycles(int host) {
+        return requests.onRegionDone(host);
+    }
 
-void onRequestDone() {
+    void onRequestDone() {
         stage = Stage.IDLE;
     }
 
@@ -194,8 +194,9 @@ void onRequestDone() {
 
     void beginWhenDue(long nowNanos, boolean accelerate) {
         busyNanos = stage == Stage.BUSY ? busyNanos : nowNanos;
-boolean hangs = requests.longestNanos(nowNanos) > longestGapNanos + (iosOfARead + SLOTS) * slowIoNanos;
-boolean idle = stage == Stage.IDLE && !hangs && (requests.peek() == null || yieldsToCycle(nowNanos, accelerate));
+        boolean hangs = requests.longestNanos(nowNanos) > longestGapNanos + (iosOfARead + SLOTS) * slowIoNanos;
+        boolean idle =
+                stage == Stage.IDLE && !hangs && (requests.peek() == null || yieldsToCycle(nowNanos, accelerate));
         boolean rushes = nowNanos < rushUntilNanos && requests.peek() == null;
         if (idle && (isAwaited || nowNanos - cycleNanos >= (rushes ? intervalNanos / RUSH : interval(accelerate)))) {
             isAwaited = false;
@@ -234,10 +235,13 @@ boolean idle = stage == Stage.IDLE && !hangs && (requests.peek() == null || yiel
     }
 
     /** Issues nothing to a disk that may hang, because it is opened again only when all calls have ended. */
-void advanceBesideCycles(long nowNanos, List<Output> effects) {
-if (nowNanos - busyNanos <= intervalNanos + 2 * slowIoNanos) { requests.issueBesideCycles(nowNanos, effects); } }
+    void advanceBesideCycles(long nowNanos, List<Output> effects) {
+        if (nowNanos - busyNanos <= intervalNanos + 2 * slowIoNanos) {
+            requests.issueBesideCycles(nowNanos, effects);
+        }
+    }
 
-/** Issues the next request if one is due and none is in progress. */
+    /** Issues the next request if one is due and none is in progress. */
     void advance(List<Output> effects) {
         if (stage == Stage.READ_DUE) {
             stage = Stage.BUSY;

@@ -203,7 +203,9 @@ public final class PairMatrix {
     }
 
     private Stack stack(TestPool pool, Pair.Shape shape) {
-        if (setUp == null) { pool.checkFailoverTimes(); return new PoolStack(pool.hosts(), new StandardStack(pool, shape.managesVms())::evacuate);
+        if (setUp == null) {
+            pool.checkFailoverTimes();
+            return new PoolStack(pool.hosts(), new StandardStack(pool, shape.managesVms())::evacuate);
         }
         start(pool.roomFor(TestPool.USUAL_ROOM), setUp);
         if (pool.managesVms() != shape.managesVms()) {

@@ -1,6 +1,5 @@
 package dev.liveset.sim;
 
-import dev.liveset.sim.faults.PoolKinds;
 import dev.liveset.PoolConfig;
 import dev.liveset.sim.faults.AgentRestarts;
 import dev.liveset.sim.faults.GuestFaults;
@@ -10,6 +9,7 @@ import dev.liveset.sim.faults.Operations;
 import dev.liveset.sim.faults.OutsideScheduling;
 import dev.liveset.sim.faults.Plot;
 import dev.liveset.sim.faults.PoolChangeFaults;
+import dev.liveset.sim.faults.PoolKinds;
 import dev.liveset.sim.faults.Remounts;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SickParts;
@@ -46,8 +46,8 @@ public final class Simulation {
         REMOUNTS("withRemounts", Remounts::join),
         // After the faults, because it drops the commands that need a pool table.
         OUTSIDE_SCHEDULER("withOutsideScheduler", OutsideScheduling::join),
-FULL_HOSTS("withFullHosts", PoolKinds::withFullHosts),
-SERIAL_DISKS("withSerialDisks", PoolKinds::withSerialDisks);
+        FULL_HOSTS("withFullHosts", PoolKinds::withFullHosts),
+        SERIAL_DISKS("withSerialDisks", PoolKinds::withSerialDisks);
 
         private final String method;
 
@@ -180,12 +180,16 @@ SERIAL_DISKS("withSerialDisks", PoolKinds::withSerialDisks);
      * Returns a copy with up to 150 VMs on each host, and room for up to 10,000. Migrations share a link, and one kind of
      * hypervisor call keeps throwing for a while.
      */
-public Simulation withFullHosts() { return with(Extra.FULL_HOSTS); }
+    public Simulation withFullHosts() {
+        return with(Extra.FULL_HOSTS);
+    }
 
-/** Returns a copy whose random schedules have disks that take one call at a time, as etcd does. */
-public Simulation withSerialDisks() { return with(Extra.SERIAL_DISKS); }
+    /** Returns a copy whose random schedules have disks that take one call at a time, as etcd does. */
+    public Simulation withSerialDisks() {
+        return with(Extra.SERIAL_DISKS);
+    }
 
-private Simulation with(Extra extra) {
+    private Simulation with(Extra extra) {
         Set<Extra> more = EnumSet.of(extra);
         more.addAll(extras);
         return new Simulation(pool, settings, bug, mixed, more);

@@ -17,11 +17,11 @@ import java.util.concurrent.CompletableFuture;
  */
 final class StandardStack {
     /** A pool of this many hosts has further VMs on each. */
-private static final int LARGE = 16;
+    private static final int LARGE = 16;
 
-private static final int FILLERS = 5;
+    private static final int FILLERS = 5;
 
-private final TestPool pool;
+    private final TestPool pool;
     /** The scheduler's database: the incarnation in which it started each VM. */
     private final Map<UUID, Fate> homes = new LinkedHashMap<>();
 
@@ -34,8 +34,10 @@ private final TestPool pool;
                 member.scheduler(scheduler(host));
             }
         });
-        if (managesVms && pool.hosts().size() >= LARGE) { pool.fill(FILLERS * pool.hosts().size()); }
-for (TestHost host : pool.hosts()) {
+        if (managesVms && pool.hosts().size() >= LARGE) {
+            pool.fill(FILLERS * pool.hosts().size());
+        }
+        for (TestHost host : pool.hosts()) {
             homes.put(pool.startVm("vm" + (homes.size() + 1), host.name()), ownFate(host));
         }
     }

@@ -58,8 +58,8 @@ import org.jspecify.annotations.NullMarked;
 public final class TestPool implements AutoCloseable {
     static final long HOST_MEMORY_MIB = 65_536;
     static final int USUAL_ROOM = 1_000;
-private static final long FILLER_MIB = 256;
-private static final long VM_MEMORY_MIB = 1_024;
+    private static final long FILLER_MIB = 256;
+    private static final long VM_MEMORY_MIB = 1_024;
     private static final Duration USUAL_LIMIT = Duration.ofMinutes(5);
 
     private final TestRun run;
@@ -74,7 +74,7 @@ private static final long VM_MEMORY_MIB = 1_024;
     private Consumer<TestHost> evacuation = host -> {};
     private boolean started;
     private int vms;
-private int fillers;
+    private int fillers;
 
     private TestPool(TestRun run) {
         this.run = run;
@@ -211,35 +211,52 @@ private int fillers;
         return this;
     }
 
-    private void requireNotStarted(String method) { if (started) { throw new IllegalStateException("the pool has started; call " + method + " first"); } }
+    private void requireNotStarted(String method) {
+        if (started) {
+            throw new IllegalStateException("the pool has started; call " + method + " first");
+        }
+    }
 
-/**
+    /**
      * Formats the statefile for this many VMs instead of 1,000. Each host then needs about 2 KiB of the JVM's memory for
      * each of them.
      *
      * @throws IllegalStateException if the pool has started
      */
-public TestPool roomFor(int count) { requireNotStarted("roomFor"); run.pool().formatFor(count); return this; }
+    public TestPool roomFor(int count) {
+        requireNotStarted("roomFor");
+        run.pool().formatFor(count);
+        return this;
+    }
 
-/**
+    /**
      * Gives the pool this many protected VMs of 256 MiB, and the room for them. This is much quicker than
      * {@link #startVm}. The pool spreads them over the hosts, and {@link #start} waits until they run.
      *
      * @throws IllegalStateException if the pool has started
      */
-public TestPool fill(int count) {
-requireNotStarted("fill");
-if (count < 0) { throw new IllegalArgumentException("a pool cannot have " + count + " VMs"); }
-run.pool().fill(count, FILLER_MIB); fillers = count; return this; }
+    public TestPool fill(int count) {
+        requireNotStarted("fill");
+        if (count < 0) {
+            throw new IllegalArgumentException("a pool cannot have " + count + " VMs");
+        }
+        run.pool().fill(count, FILLER_MIB);
+        fillers = count;
+        return this;
+    }
 
-/**
+    /**
      * Makes each host's disk take one call at a time, like a {@code StatefileVdi} that does not allow concurrent calls.
      *
      * @throws IllegalStateException if the pool has started
      */
-public TestPool serialDisks() { requireNotStarted("serialDisks"); run.pool().hosts().forEach(host -> host.storage().beSerial()); return this; }
+    public TestPool serialDisks() {
+        requireNotStarted("serialDisks");
+        run.pool().hosts().forEach(host -> host.storage().beSerial());
+        return this;
+    }
 
-/**
+    /**
      * Sets how your own scheduler moves its VMs off a host. It is called before {@code reboot} and {@code switch-off},
      * also in the {@linkplain #pairs matrix}, because a host that still has VMs refuses to leave.
      */
@@ -265,9 +282,12 @@ public TestPool serialDisks() { requireNotStarted("serialDisks"); run.pool().hos
      * Also checks that a VM starts within the pool's stated failover time after each {@code power-off} that a healthy pool
      * meets alone. Give no command meanwhile that would keep the VMs down.
      */
-public TestPool checkFailoverTimes() { run.checkFailoverTimes(); return this; }
+    public TestPool checkFailoverTimes() {
+        run.checkFailoverTimes();
+        return this;
+    }
 
-/**
+    /**
      * Boots all hosts and runs until they have a master and know each other to be alive. If Liveset manages the VMs, this also turns HA on. Every method
      * that needs a running pool does this first.
      */
@@ -281,14 +301,18 @@ public TestPool checkFailoverTimes() { run.checkFailoverTimes(); return this; }
             }
             run.awaitRest(this::problem);
             run.until(this::knowsAllAlive, USUAL_LIMIT, "not every host is known to be alive");
-run.until(() -> runningCount() >= fillers, USUAL_LIMIT, "not all VMs of fill() are running");
+            run.until(() -> runningCount() >= fillers, USUAL_LIMIT, "not all VMs of fill() are running");
         }
         return this;
     }
 
-    int runningCount() { return run.pool().hosts().stream().mapToInt(host -> host.hypervisor().running().size()).sum(); }
+    int runningCount() {
+        return run.pool().hosts().stream()
+                .mapToInt(host -> host.hypervisor().running().size())
+                .sum();
+    }
 
-private boolean knowsAllAlive() {
+    private boolean knowsAllAlive() {
         return hosts.stream()
                 .allMatch(host -> host.isRunning()
                         && hosts.stream()

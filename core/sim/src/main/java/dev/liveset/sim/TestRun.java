@@ -1,7 +1,5 @@
 package dev.liveset.sim;
 
-import dev.liveset.sim.world.Checker;
-import java.util.stream.Stream;
 import dev.liveset.PoolConfig;
 import dev.liveset.sim.checkers.Checkers;
 import dev.liveset.sim.checkers.Convergence;
@@ -12,11 +10,13 @@ import dev.liveset.sim.faults.Timeline;
 import dev.liveset.sim.parts.Conditions;
 import dev.liveset.sim.stories.ActionRunner;
 import dev.liveset.sim.stories.FinalCheck;
+import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.SimPool;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Advances the simulation of a {@link TestPool} step by step, and turns a violation into an {@link AssertionError}. */
 final class TestRun {
@@ -40,7 +40,7 @@ final class TestRun {
         pool = new SimPool(config, settings, seed, true);
         checkers = Checkers.watch(pool);
         actions = new ActionRunner(pool, checkers, Long.MAX_VALUE);
-drop(checkers.failoverInTime()); // It does not see an application's commands and modules.
+        drop(checkers.failoverInTime()); // It does not see an application's commands and modules.
     }
 
     TestRun(Schedule random) {
@@ -53,11 +53,20 @@ drop(checkers.failoverInTime()); // It does not see an application's commands an
         return pool;
     }
 
-    void allowExtraResets() { drop(checkers.needlessReset()); }
+    void allowExtraResets() {
+        drop(checkers.needlessReset());
+    }
 
-private void drop(Checker unwanted) { pool.showTo(pool.checkers().stream().filter(checker -> !checker.equals(unwanted)).toList()); }
+    private void drop(Checker unwanted) {
+        pool.showTo(pool.checkers().stream()
+                .filter(checker -> !checker.equals(unwanted))
+                .toList());
+    }
 
-void checkFailoverTimes() { pool.showTo(Stream.concat(pool.checkers().stream(), Stream.of(checkers.failoverInTime())).toList()); }
+    void checkFailoverTimes() {
+        pool.showTo(Stream.concat(pool.checkers().stream(), Stream.of(checkers.failoverInTime()))
+                .toList());
+    }
 
     /** Runs until all hosts are online and have a master. The hint is added to the message if they never do. */
     void awaitRest(Supplier<String> hint) {

@@ -53,6 +53,7 @@ class ManyHostsLostTest {
     void shouldLoseSurvivorsThatReadAllLastWordsFirst() {
         Simulation planted = pool(64).withBug(PlantedBug.LAST_WORDS_READ_FIRST);
         assertEquals(
-                "Expectations", planted.play(timeline(64, 40, true), 1).violation().checker());
+                "Expectations",
+                planted.play(timeline(64, 40, true), 1).violation().checker());
     }
 }

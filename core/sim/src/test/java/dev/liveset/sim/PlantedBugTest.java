@@ -54,9 +54,9 @@ class PlantedBugTest {
     @MethodSource("bugsOfRandomSchedules")
     void shouldBeSeenInRandomSchedules(PlantedBug bug, int hosts, long first, int atMost, String checker) {
         // These two need a coincidence that is rare with any disk, and the known seeds have serial ones.
-boolean isSerial = bug == PlantedBug.WAIT_FROM_VERDICT || bug == PlantedBug.MAJORITY_NOT_ASKED;
-Simulation usual = simulation(bug, hosts);
-isSeen(isSerial ? usual.withSerialDisks() : usual, bug, first, atMost, checker);
+        boolean isSerial = bug == PlantedBug.WAIT_FROM_VERDICT || bug == PlantedBug.MAJORITY_NOT_ASKED;
+        Simulation usual = simulation(bug, hosts);
+        isSeen(isSerial ? usual.withSerialDisks() : usual, bug, first, atMost, checker);
     }
 
     /** Bugs of version 0.1.0 that routine operations expose: pool size, first failing schedule, and checker. */

@@ -41,9 +41,11 @@ class ShrunkSchedulesTest {
                 .schedule(Long.parseLong(header.group(1)))
                 .withActions(Timeline.parse(lines, hosts));
 
-        assertNull(new ScheduleRunner(schedule, false, pool -> { pool.otherHands().rememberEnds();
-// Their timing was found with such disks.
-pool.hosts().forEach(host -> host.storage().beSerial()); })
+        assertNull(new ScheduleRunner(schedule, false, pool -> {
+                    pool.otherHands().rememberEnds();
+                    // Their timing was found with such disks.
+                    pool.hosts().forEach(host -> host.storage().beSerial());
+                })
                 .run()
                 .violation());
     }

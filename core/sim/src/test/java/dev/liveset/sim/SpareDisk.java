@@ -1,7 +1,6 @@
 package dev.liveset.sim;
 
 import dev.liveset.StatefilePlace;
-import dev.liveset.sim.world.SimPool;
 
 /** A second disk for tests outside this package, because the test kit offers none. */
 public final class SpareDisk {

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
  */
 record SweepCase(
         int hosts, PoolConfig.Policy policy, String preset, SweepFamily family, int host, double degree, long seed) {
-    private static final Pattern NAME =
-            Pattern.compile("([2-9]|[1-5][0-9]|6[0-4])/(xenserver|majority)/([a-z]+)/([a-z-]+)(?::h([1-9][0-9]?))?/(total|[0-9.]+)/([0-9]+)");
+    private static final Pattern NAME = Pattern.compile(
+            "([2-9]|[1-5][0-9]|6[0-4])/(xenserver|majority)/([a-z]+)/([a-z-]+)(?::h([1-9][0-9]?))?/(total|[0-9.]+)/([0-9]+)");
 
     /** Returns every case for a seed. Any seed but 1 draws each degree from between it and the one before. */
     static List<SweepCase> all(long seed) {

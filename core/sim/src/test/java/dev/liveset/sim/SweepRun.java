@@ -115,7 +115,8 @@ final class SweepRun extends Checker {
 
     private void setUp() {
         new StandardStack(kit, true);
-        pool.hosts().forEach(host -> downNanos.put(SimAction.vm(host.index() + 1).uuid(), 0L));
+        pool.hosts()
+                .forEach(host -> downNanos.put(SimAction.vm(host.index() + 1).uuid(), 0L));
         pool.log().nameVm(VmId.of(PROBE), "probe");
         kit.await(kit.member("h1").operations().add(PROBE, "probe", 1, Map.of()));
         pool.hosts().forEach(host -> host.slowDownBoots(60 * SECOND));

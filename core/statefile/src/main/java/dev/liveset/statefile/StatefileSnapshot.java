@@ -48,11 +48,11 @@ public final class StatefileSnapshot {
     /** Whether the reader has given up a write whose call has still not returned, so that it may land at any time. */
     public boolean hasHangingWrite;
 
-/** How many other hosts' regions the reader can read beside its cycles; 0 if it makes one call at a time. */
-public int regionReaders;
+    /** How many other hosts' regions the reader can read beside its cycles; 0 if it makes one call at a time. */
+    public int regionReaders;
 
-/** Whether reading a region can take several I/Os. */
-public boolean hasLargeRegions;
+    /** Whether reading a region can take several I/Os. */
+    public boolean hasLargeRegions;
 
     /** The host sections, by host index. */
     public final HostSection[] section;

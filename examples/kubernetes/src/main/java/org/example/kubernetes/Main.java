@@ -1,9 +1,9 @@
 package org.example.kubernetes;
 
-import java.net.InetSocketAddress;
 import dev.liveset.io.LinuxHost;
 import dev.liveset.member.Member;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +77,11 @@ public final class Main {
             settings.hosts().forEach((name, address) -> {
                 if (!member.hosts().contains(Settings.hostId(name))) {
                     // The name server may have been down when the settings were read.
-                    member.admit(Settings.hostId(name), name, new InetSocketAddress(address.getHostString(), address.getPort())).join();
+                    member.admit(
+                                    Settings.hostId(name),
+                                    name,
+                                    new InetSocketAddress(address.getHostString(), address.getPort()))
+                            .join();
                 }
             });
             settings.removed().stream()

@@ -1,6 +1,5 @@
 package org.example.kubernetes;
 
-import org.slf4j.LoggerFactory;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.codec.PoolKeys;
@@ -21,6 +20,7 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
 
 /** The agent's configuration; {@code deploy/agent.properties} explains it. The key, token and CA are beside the file. */
 record Settings(
@@ -87,7 +87,11 @@ record Settings(
         member.statefile(statefile).keys(PoolKeys.read(directory.resolve("key")));
         if (hosts.get(node).isUnresolved()) {
             // The name server may run on these nodes. An existing pool has the addresses on its statefile.
-            LoggerFactory.getLogger(Settings.class).warn("The address of {}{} cannot be resolved, so this node can only join an existing pool.", HOST, node);
+            LoggerFactory.getLogger(Settings.class)
+                    .warn(
+                            "The address of {}{} cannot be resolved, so this node can only join an existing pool.",
+                            HOST,
+                            node);
             return member.self(hostId(node), node);
         }
         member.self(hostId(node), node, hosts.get(node));

@@ -1,17 +1,17 @@
 package org.example.kubernetes;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import java.nio.file.attribute.PosixFilePermission;
-import dev.liveset.member.Member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.member.Member;
 import io.fabric8.kubernetes.api.model.Toleration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,8 @@ class DeploymentTest {
     void shouldAcceptAddressesThatDoNotResolve() throws IOException {
         // No name server is asked for these.
         Settings settings = sampleWith("host.alpha = [::x]:21694\nhost.beta = [::y]:21694");
-        Files.setPosixFilePermissions(Files.writeString(directory.resolve("key"), "5a".repeat(32)), Set.of(PosixFilePermission.OWNER_READ));
+        Files.setPosixFilePermissions(
+                Files.writeString(directory.resolve("key"), "5a".repeat(32)), Set.of(PosixFilePermission.OWNER_READ));
 
         assertTrue(settings.hosts().get("alpha").isUnresolved());
         assertDoesNotThrow(() -> settings.configure(Member.builder()));

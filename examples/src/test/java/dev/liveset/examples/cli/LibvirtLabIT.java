@@ -1,11 +1,11 @@
 package dev.liveset.examples.cli;
 
-import dev.liveset.tools.lab.LibvirtLog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.liveset.examples.ToolProcess;
+import dev.liveset.tools.lab.LibvirtLog;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

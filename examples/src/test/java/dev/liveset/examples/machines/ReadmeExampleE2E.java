@@ -154,7 +154,8 @@ class ReadmeExampleE2E {
         Timeline timeline = pool.timeline();
         assertEquals(
                 List.of(),
-                timeline.all(0, entry -> entry.what().matches(".*(Exception in thread|the example ended with (?!143)).*")),
+                timeline.all(
+                        0, entry -> entry.what().matches(".*(Exception in thread|the example ended with (?!143)).*")),
                 timeline::transcript);
         return pool.machines().stream()
                 .allMatch(machine -> lastLine(timeline, machine.name(), "Phase ")

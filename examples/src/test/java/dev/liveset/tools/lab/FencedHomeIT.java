@@ -72,7 +72,8 @@ class FencedHomeIT {
         Files.writeString(hook, "#!/bin/sh\ncat >/dev/null\n[ $2 != prepare ]\n");
         LibvirtPair.run("chmod", "+x", hook.toString());
         order(pair, "vm start " + vm + " h2");
-        DaemonPair.await("the advice names h2", () -> pair.ask("h1", "why " + vm).text().contains("only on h2"));
+        DaemonPair.await(
+                "the advice names h2", () -> pair.ask("h1", "why " + vm).text().contains("only on h2"));
 
         order(pair, "--wait vm stop " + vm);
         order(pair, "--wait vm start " + vm + " h1");

@@ -1,6 +1,5 @@
 package dev.liveset.tools.lab;
 
-import java.nio.file.DirectoryStream;
 import static dev.liveset.tools.lab.LibvirtPair.await;
 import static dev.liveset.tools.lab.LibvirtPair.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -21,6 +20,7 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -636,7 +636,7 @@ class VirshTableIT {
         pair.host(here).start(vm, PERMIT);
 
         assertHas(virsh("domstate VM"), "running");
-    pair.host(here).stop(id, PERMIT);
+        pair.host(here).stop(id, PERMIT);
         virsh("pool-destroy late");
         pair.host(here).close();
         pair.startAgent(here);
@@ -677,7 +677,8 @@ class VirshTableIT {
             await(() -> isListedAsPlain(vm.name() + " on " + host));
 
             assertHas(
-                    assertThrows(VmNotStartedException.class, () -> startAndStopOther(disk)).getMessage(),
+                    assertThrows(VmNotStartedException.class, () -> startAndStopOther(disk))
+                            .getMessage(),
                     vm.name() + " on " + host + " is using @disk");
             at(host, "destroy VM");
         }
@@ -685,7 +686,8 @@ class VirshTableIT {
     }
 
     private static boolean isListedAsPlain(String name) throws IOException {
-        try (DirectoryStream<Path> lists = Files.newDirectoryStream(pair.machines.definitions().resolve(".marks/plain"))) {
+        try (DirectoryStream<Path> lists =
+                Files.newDirectoryStream(pair.machines.definitions().resolve(".marks/plain"))) {
             for (Path list : lists) {
                 if (Files.readString(list).contains(name)) {
                     return true;

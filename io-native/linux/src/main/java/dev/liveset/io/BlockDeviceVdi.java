@@ -38,7 +38,7 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
             "is read-only, and every host must write to it; attach it for writing, or use another disk";
 
     /** The bit of {@link #state} that is set by {@link #close}. The other bits count the calls in progress. */
-private static final int CLOSED = Integer.MIN_VALUE;
+    private static final int CLOSED = Integer.MIN_VALUE;
 
     private final Path name;
     private final SameDevice same;
@@ -172,7 +172,9 @@ private static final int CLOSED = Integer.MIN_VALUE;
     /** Returns the present size, because the disk may have been enlarged for more hosts. */
     @Override
     public long sizeBytes() {
-        long now = Math.max(sizeBytes, same.sizeBytes()); sizeBytes = now; return now;
+        long now = Math.max(sizeBytes, same.sizeBytes());
+        sizeBytes = now;
+        return now;
     }
 
     @Override
@@ -185,8 +187,10 @@ private static final int CLOSED = Integer.MIN_VALUE;
             }
             for (long at = offset; into.hasRemaining(); ) {
                 int length = Math.min(into.remaining(), BOUNCE_BYTES);
-                synchronized (memory) { reading.moveAll(memory.address(0, length), length, at, readText);
-                into.put(into.position(), memory.buffer(), 0, length).position(into.position() + length); }
+                synchronized (memory) {
+                    reading.moveAll(memory.address(0, length), length, at, readText);
+                    into.put(into.position(), memory.buffer(), 0, length).position(into.position() + length);
+                }
                 at += length;
             }
         } finally {
@@ -198,11 +202,16 @@ private static final int CLOSED = Integer.MIN_VALUE;
     public void write(long offset, ByteBuffer from) throws IOException {
         begin(offset, from);
         try {
-            if (isAligned(from)) { writing.moveAll(addresses.of(from), from.remaining(), offset, writeText); from.position(from.limit()); }
-for (long at = offset; from.hasRemaining(); ) {
+            if (isAligned(from)) {
+                writing.moveAll(addresses.of(from), from.remaining(), offset, writeText);
+                from.position(from.limit());
+            }
+            for (long at = offset; from.hasRemaining(); ) {
                 int length = Math.min(from.remaining(), BOUNCE_BYTES);
-                synchronized (memory) { memory.buffer().put(0, from, from.position(), length);
-                writing.moveAll(memory.address(0, length), length, at, writeText); }
+                synchronized (memory) {
+                    memory.buffer().put(0, from, from.position(), length);
+                    writing.moveAll(memory.address(0, length), length, at, writeText);
+                }
                 from.position(from.position() + length);
                 at += length;
             }
@@ -211,14 +220,19 @@ for (long at = offset; from.hasRemaining(); ) {
         }
     }
 
-    private static boolean isAligned(ByteBuffer buffer) { return buffer.isDirect() && !buffer.isReadOnly() && buffer.alignmentOffset(buffer.position(), ALIGNMENT_BYTES) == 0; }
+    private static boolean isAligned(ByteBuffer buffer) {
+        return buffer.isDirect()
+                && !buffer.isReadOnly()
+                && buffer.alignmentOffset(buffer.position(), ALIGNMENT_BYTES) == 0;
+    }
 
-private void begin(long offset, ByteBuffer buffer) throws IOException {
+    private void begin(long offset, ByteBuffer buffer) throws IOException {
         if (offset < 0 || ((offset | buffer.remaining()) & (ALIGNMENT_BYTES - 1)) != 0) {
             throw new IllegalArgumentException("offset " + offset + " and length " + buffer.remaining()
                     + " must be multiples of " + ALIGNMENT_BYTES);
         }
-        if (state.updateAndGet(calls -> calls < 0 ? calls : calls + 1) < 0) { throw new ClosedChannelException();
+        if (state.updateAndGet(calls -> calls < 0 ? calls : calls + 1) < 0) {
+            throw new ClosedChannelException();
         }
         try {
             if (offset > sizeBytes - buffer.remaining() && offset > sizeBytes() - buffer.remaining()) {
@@ -239,10 +253,14 @@ private void begin(long offset, ByteBuffer buffer) throws IOException {
     }
 
     @Override
-public boolean allowsConcurrentCalls() { return true; }
+    public boolean allowsConcurrentCalls() {
+        return true;
+    }
 
-@Override
+    @Override
     public void close() {
-        if (state.getAndUpdate(calls -> calls | CLOSED) == 0) { release.run(); }
+        if (state.getAndUpdate(calls -> calls | CLOSED) == 0) {
+            release.run();
+        }
     }
 }

@@ -1,9 +1,7 @@
 package dev.liveset.io;
 
-import dev.liveset.VmId;
-import java.util.Set;
 import dev.liveset.LivesetException;
-import org.slf4j.Logger;
+import dev.liveset.VmId;
 import dev.liveset.member.Member;
 import dev.liveset.member.MemberState;
 import dev.liveset.runtime.files.ProgramRun;
@@ -12,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Ends a member whose process is exiting. */

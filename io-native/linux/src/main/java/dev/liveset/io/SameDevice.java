@@ -51,7 +51,9 @@ final class SameDevice {
             return;
         }
         nextNanos = now + PERIOD_NANOS;
-        boolean isOther = pointsToOtherDisk(); lost = isOther; if (isOther) {
+        boolean isOther = pointsToOtherDisk();
+        lost = isOther;
+        if (isOther) {
             throw new IOException("the path " + path + " leads to another disk than when this host opened it");
         }
     }

@@ -1,6 +1,5 @@
 package dev.liveset.io;
 
-import org.junit.jupiter.api.Timeout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -29,6 +28,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class BlockDeviceVdiTest {
@@ -205,15 +205,17 @@ class BlockDeviceVdiTest {
     }
 
     @Test
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-void shouldKeepMemoryAndFileUntilAHangingReadReturns() throws Exception {
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldKeepMemoryAndFileUntilAHangingReadReturns() throws Exception {
         PageMemory memory = new PageMemory(64 * SECTOR);
         CountDownLatch hanging = new CountDownLatch(1);
         CountDownLatch cableBack = new CountDownLatch(1);
         AtomicInteger releases = new AtomicInteger();
         Transfer hangs = (address, length, offset) -> {
-            if (offset > 0) { return length; }
-hanging.countDown();
+            if (offset > 0) {
+                return length;
+            }
+            hanging.countDown();
             try {
                 cableBack.await();
             } catch (InterruptedException e) {
@@ -234,9 +236,9 @@ hanging.countDown();
         hanging.await();
 
         ByteBuffer aligned = ByteBuffer.allocateDirect(2 * SECTOR).alignedSlice(SECTOR);
-vdi.read(SECTOR, aligned);
-vdi.write(SECTOR, aligned.flip());
-assertEquals(aligned.capacity(), aligned.position(), "other calls pass the one that hangs");
+        vdi.read(SECTOR, aligned);
+        vdi.write(SECTOR, aligned.flip());
+        assertEquals(aligned.capacity(), aligned.position(), "other calls pass the one that hangs");
         vdi.close();
         assertEquals(0, releases.get());
         assertThrows(ClosedChannelException.class, () -> vdi.read(0, ByteBuffer.allocate(SECTOR)));

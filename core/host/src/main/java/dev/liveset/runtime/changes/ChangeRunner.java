@@ -235,7 +235,8 @@ public final class ChangeRunner implements PoolWords {
         if (marksLostDisk.getAndSet(false)) {
             embedder.accept(this::markLostDisk); // A lost disk may hang.
         }
-        if (diskWork.get() != null && disks.gate().close()) { ChangeAction.DiskWork due = diskWork.getAndSet(null);
+        if (diskWork.get() != null && disks.gate().close()) {
+            ChangeAction.DiskWork due = diskWork.getAndSet(null);
             agent.accept(newDisk == null ? NewDisk.declined(due) : newDisk.carryOut(due));
         }
     }

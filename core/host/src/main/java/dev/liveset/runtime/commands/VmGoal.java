@@ -1,18 +1,18 @@
 package dev.liveset.runtime.commands;
 
-import dev.liveset.recovery.CallError;
-import java.util.Optional;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -68,9 +68,7 @@ public record VmGoal(VmId vm, Kind kind, int to) {
             return stopped(record, status, manifest);
         }
         if (kind == Kind.RELEASED) {
-            return record == null || !record.desiredRunning()
-                    ? Judgement.REACHED
-                    : Judgement.NOT_YET;
+            return record == null || !record.desiredRunning() ? Judgement.REACHED : Judgement.NOT_YET;
         }
         if (record == null) {
             return Judgement.over("the pool does not know it any more");
@@ -137,17 +135,13 @@ public record VmGoal(VmId vm, Kind kind, int to) {
         if (isOut && claim(manifest, record.vm()) != null) {
             boolean isReset = manifest.armed()
                     || status.table().confirmedDead().stream().anyMatch(dead -> dead.host() == given.host());
-            return isReset
-                    ? Judgement.REACHED
-                    : Judgement.NOT_YET;
+            return isReset ? Judgement.REACHED : Judgement.NOT_YET;
         }
         boolean hasEnded = claim(manifest, record.vm()) == null
                 && (answer(manifest, record.vm(), given) != null || manifest.incarnation() > given.incarnation());
         Answer answer = answer(manifest, record.vm(), given);
         String powerCut = answer != null && answer.kind() == Answer.Kind.STOPPED ? answer.words() : "";
-        return hasEnded
-                ? new Judgement(true, false, powerCut)
-                : Judgement.NOT_YET;
+        return hasEnded ? new Judgement(true, false, powerCut) : Judgement.NOT_YET;
     }
 
     private static Claim claim(Manifest manifest, VmId vm) {

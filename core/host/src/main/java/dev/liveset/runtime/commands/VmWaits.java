@@ -170,9 +170,11 @@ public final class VmWaits {
         }
         // A member replaces this with what its view says.
         int host = wait.goal.host(now);
-        String why = wait.goal.error(record, seen.containsKey(host) ? seen.get(host).manifest : null)
+        String why = wait.goal
+                .error(record, seen.containsKey(host) ? seen.get(host).manifest : null)
                 .map(words -> "the hypervisor said: " + words)
-                .orElse("it is assigned to " + (host < 0 ? "no host" : pool.host(host).name()));
+                .orElse("it is assigned to "
+                        + (host < 0 ? "no host" : pool.host(host).name()));
         return "VM " + name + end + " yet: " + why + ".";
     }
 }

@@ -90,11 +90,20 @@ public final class DirectFile implements AutoCloseable {
         if (isAligned(offset, into)) {
             position += Math.max(0, readPages(into, offset));
         }
-        if (into.hasRemaining()) { readThroughPages(position, into); } }
+        if (into.hasRemaining()) {
+            readThroughPages(position, into);
+        }
+    }
 
-private static boolean isAligned(long offset, ByteBuffer buffer) { return buffer.isDirect() && buffer.hasRemaining() && ((offset | buffer.remaining() | buffer.alignmentOffset(buffer.position(), PAGE)) & PAGE - 1) == 0; }
+    private static boolean isAligned(long offset, ByteBuffer buffer) {
+        return buffer.isDirect()
+                && buffer.hasRemaining()
+                && ((offset | buffer.remaining() | buffer.alignmentOffset(buffer.position(), PAGE)) & PAGE - 1) == 0;
+    }
 
-private synchronized void readThroughPages(long offset, ByteBuffer into) throws IOException { long position = offset; while (into.hasRemaining()) {
+    private synchronized void readThroughPages(long offset, ByteBuffer into) throws IOException {
+        long position = offset;
+        while (into.hasRemaining()) {
             long begin = position & -PAGE;
             int before = (int) (position - begin);
             long wanted = (long) before + into.remaining() + PAGE - 1 & -PAGE;
@@ -130,10 +139,17 @@ private synchronized void readThroughPages(long offset, ByteBuffer into) throws 
     /** Writes whole pages. */
     public void write(long offset, ByteBuffer from) throws IOException {
         long position = offset;
-        while (isAligned(position, from)) { position += file.write(from, position); }
-if (from.hasRemaining()) { writeThroughPages(position, from); } }
+        while (isAligned(position, from)) {
+            position += file.write(from, position);
+        }
+        if (from.hasRemaining()) {
+            writeThroughPages(position, from);
+        }
+    }
 
-private synchronized void writeThroughPages(long offset, ByteBuffer from) throws IOException { long position = offset; while (from.hasRemaining()) {
+    private synchronized void writeThroughPages(long offset, ByteBuffer from) throws IOException {
+        long position = offset;
+        while (from.hasRemaining()) {
             int length = Math.min(from.remaining(), AT_ONCE);
             pages.clear().put(0, from, from.position(), length).limit(length);
             while (pages.hasRemaining()) {

@@ -98,13 +98,17 @@ public final class DiskTrial {
                 waitsFor = unheard();
                 continue;
             }
-            if (handle.hasNext() && !disks.gate().close()) { continue; }
-if (handle.reopen() || handle.failsToOpen() && agreement.state() == DiskAgreement.State.PRESUMED) {
+            if (handle.hasNext() && !disks.gate().close()) {
+                continue;
+            }
+            if (handle.reopen() || handle.failsToOpen() && agreement.state() == DiskAgreement.State.PRESUMED) {
                 begin(DiskAgreement.State.ON_TRIAL);
             }
         }
         missedForTrial = waitsFor;
-        if (agreement.state() == DiskAgreement.State.ON_TRIAL && !handles.isEmpty() && disks.gate().close()) {
+        if (agreement.state() == DiskAgreement.State.ON_TRIAL
+                && !handles.isEmpty()
+                && disks.gate().close()) {
             refuse(null);
             try {
                 exchangeMarks(disks.statefile());

@@ -42,7 +42,7 @@ public final class HostDisks {
     private final DiskAgreement agreement;
     private final List<ReopeningVdi> handles = new ArrayList<>();
     private final DiskRecognizer recognizer;
-private final LaneGate gate = new LaneGate();
+    private final LaneGate gate = new LaneGate();
 
     private StatefileVdi statefile;
     /** A disk that may replace the lost statefile; null if there is none. */
@@ -188,12 +188,16 @@ private final LaneGate gate = new LaneGate();
         return port.apply(place.disk());
     }
 
-    private DiskThread newThread() { return machine.diskThread(threadName); }
+    private DiskThread newThread() {
+        return machine.diskThread(threadName);
+    }
 
-/** Returns the gate that must be closed before the host changes its disk or a handle. */
-public LaneGate gate() { return gate; }
+    /** Returns the gate that must be closed before the host changes its disk or a handle. */
+    public LaneGate gate() {
+        return gate;
+    }
 
-DiskAgreement agreement() {
+    DiskAgreement agreement() {
         return agreement;
     }
 

@@ -1,6 +1,5 @@
 package dev.liveset.runtime.disk;
 
-
 /**
  * Admits the I/O that runs beside the statefile thread. That thread closes the gate before it changes the disk, so that
  * all I/O changes at once. Thread-safe, and never blocks.
@@ -22,16 +21,24 @@ public final class LaneGate {
         return isClosed();
     }
 
-    synchronized boolean isClosed() { return state == State.CLOSED; }
+    synchronized boolean isClosed() {
+        return state == State.CLOSED;
+    }
 
-    synchronized boolean isOpen() { return state == State.OPEN; }
+    synchronized boolean isOpen() {
+        return state == State.OPEN;
+    }
 
-    synchronized void open() { state = State.OPEN; }
+    synchronized void open() {
+        state = State.OPEN;
+    }
 
     synchronized boolean enter() {
         inside += isOpen() ? 1 : 0;
         return isOpen();
     }
 
-    synchronized void leave() { inside--; }
+    synchronized void leave() {
+        inside--;
+    }
 }

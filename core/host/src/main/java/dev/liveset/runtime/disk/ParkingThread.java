@@ -13,7 +13,7 @@ public final class ParkingThread implements DiskThread {
     private volatile Thread caller;
     private volatile Runnable next;
     private volatile Runnable last;
-private volatile BooleanSupplier isIdle = () -> true;
+    private volatile BooleanSupplier isIdle = () -> true;
 
     public ParkingThread(String name) {
         thread = DaemonThreads.start(name, this::serve);
@@ -23,7 +23,7 @@ private volatile BooleanSupplier isIdle = () -> true;
     public void run(Runnable call, BooleanSupplier hasReturned, long deadlineNanos) throws InterruptedIOException {
         caller = Thread.currentThread();
         isIdle = hasReturned;
-next = call;
+        next = call;
         LockSupport.unpark(thread);
         if (last != null) { // The thread may have ended just before it could see this call.
             throw new InterruptedIOException("the disk is closed");
@@ -60,6 +60,8 @@ next = call;
         last = task;
         LockSupport.unpark(thread);
         // A dead disk may hold many of these threads, and the next cycle must not wait for each.
-if (isIdle.getAsBoolean()) { DaemonThreads.awaitEnd(thread, END_MILLIS); }
+        if (isIdle.getAsBoolean()) {
+            DaemonThreads.awaitEnd(thread, END_MILLIS);
+        }
     }
 }

@@ -119,9 +119,11 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
     }
 
     /** Whether {@link #reopen} may change the handle now. */
-boolean hasNext() { return next != null; }
+    boolean hasNext() {
+        return next != null;
+    }
 
-private void discard(StatefileVdi unwanted) {
+    private void discard(StatefileVdi unwanted) {
         if (unwanted instanceof DeadlineVdi handle && handle.isWriting()) {
             abandoned.add(handle);
         }
@@ -180,9 +182,11 @@ private void discard(StatefileVdi unwanted) {
     }
 
     @Override
-public boolean allowsConcurrentCalls() { return disk.allowsConcurrentCalls(); }
+    public boolean allowsConcurrentCalls() {
+        return disk.allowsConcurrentCalls();
+    }
 
-@Override
+    @Override
     public void close() throws IOException {
         isClosed = true;
         if (next != null) {

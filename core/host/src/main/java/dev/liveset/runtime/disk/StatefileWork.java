@@ -1,6 +1,5 @@
 package dev.liveset.runtime.disk;
 
-
 import dev.liveset.HostSet;
 import dev.liveset.IoReason;
 import dev.liveset.agent.Effect;
@@ -35,7 +34,7 @@ import java.util.function.LongSupplier;
  */
 public final class StatefileWork implements Runnable, AutoCloseable {
     /** The lanes may close under a request for each. A cycle, the last words and the end may be queued as well. */
-private static final int CAPACITY = 16 + RegionLanes.MOST_LANES;
+    private static final int CAPACITY = 16 + RegionLanes.MOST_LANES;
 
     /** On slow storage the disk is never idle, so a wish also runs after this many cycles. */
     private static final int READS_PER_WISH = 4;
@@ -75,13 +74,15 @@ private static final int CAPACITY = 16 + RegionLanes.MOST_LANES;
     private SavedRegions kept;
     private DiskTrial trial;
 
-/** Null if all I/O runs on one thread. */
-private RegionLanes lanes;
-private final RegionLanes.Work laneWork = this::accessInLane;
-private final Consumer<Event> laneAnswers = this::deliver;
+    /** Null if all I/O runs on one thread. */
+    private RegionLanes lanes;
 
-/** The wish that a lane is reading, or null. */
-private volatile Wish wishInLane;
+    private final RegionLanes.Work laneWork = this::accessInLane;
+    private final Consumer<Event> laneAnswers = this::deliver;
+
+    /** The wish that a lane is reading, or null. */
+    private volatile Wish wishInLane;
+
     private BiConsumer<HostSection, Boolean> onWritten = (any, ok) -> {};
 
     /** The request in progress, its start time and its answer. A host's first request is always the reseal. */
@@ -127,10 +128,13 @@ private volatile Wish wishInLane;
     }
 
     /** Call this before the work starts. */
-    public void runRegionsIn(RegionLanes beside) { lanes = beside; store.offerReadsTo(read -> startsInLane(read, () -> {})); }
+    public void runRegionsIn(RegionLanes beside) {
+        lanes = beside;
+        store.offerReadsTo(read -> startsInLane(read, () -> {}));
+    }
 
-/** Call this before the work starts. */
-public void guardWith(DiskTrial guard) {
+    /** Call this before the work starts. */
+    public void guardWith(DiskTrial guard) {
         trial = guard;
     }
 
@@ -148,32 +152,54 @@ public void guardWith(DiskTrial guard) {
                 || effect instanceof Effect.OverwriteSection;
     }
 
-    private static boolean isForRegion(Effect effect) { return effect instanceof Effect.ReadRegion || effect instanceof Effect.WriteManifest || effect instanceof Effect.WriteTable; }
+    private static boolean isForRegion(Effect effect) {
+        return effect instanceof Effect.ReadRegion
+                || effect instanceof Effect.WriteManifest
+                || effect instanceof Effect.WriteTable;
+    }
 
-private boolean startsInLane(Effect effect) {
-return lanes != null && lanes.start(effect, clock.getAsLong(), laneWork, laneAnswers); }
+    private boolean startsInLane(Effect effect) {
+        return lanes != null && lanes.start(effect, clock.getAsLong(), laneWork, laneAnswers);
+    }
 
-private Event accessInLane(StatefileStore lane, Effect effect, long sinceNanos) {
-try { return accessRegion(lane, effect, sinceNanos); } catch (RuntimeException | Error e) { reportInternalError(e); throw e; } }
+    private Event accessInLane(StatefileStore lane, Effect effect, long sinceNanos) {
+        try {
+            return accessRegion(lane, effect, sinceNanos);
+        } catch (RuntimeException | Error e) {
+            reportInternalError(e);
+            throw e;
+        }
+    }
 
-/** The cycles stop. Unless the agent is replaced in time, its watchdog fires. */
-private void reportInternalError(Throwable error) { report("This host cannot use the statefile, because of an internal error: " + error + "."); }
+    /** The cycles stop. Unless the agent is replaced in time, its watchdog fires. */
+    private void reportInternalError(Throwable error) {
+        report("This host cannot use the statefile, because of an internal error: " + error + ".");
+    }
 
-private boolean startsInLane(Consumer<StatefileStore> reading, Runnable ended) {
-RegionLanes.Work work = (lane, effect, askedNanos) -> { reading.accept(lane); return null; };
-return lanes != null && lanes.start(null, clock.getAsLong(), work, none -> ended.run()); }
+    private boolean startsInLane(Consumer<StatefileStore> reading, Runnable ended) {
+        RegionLanes.Work work = (lane, effect, askedNanos) -> {
+            reading.accept(lane);
+            return null;
+        };
+        return lanes != null && lanes.start(null, clock.getAsLong(), work, none -> ended.run());
+    }
 
-private boolean startsInLane(Wish wish) {
-wishInLane = wish;
-if (startsInLane(lane -> readRegion(lane, wish), () -> wishInLane = null)) { return true; }
-wishInLane = null;
-return false; }
+    private boolean startsInLane(Wish wish) {
+        wishInLane = wish;
+        if (startsInLane(lane -> readRegion(lane, wish), () -> wishInLane = null)) {
+            return true;
+        }
+        wishInLane = null;
+        return false;
+    }
 
-/** Queues the effect. Throws {@link IllegalStateException} if the agent has too many requests outstanding. */
+    /** Queues the effect. Throws {@link IllegalStateException} if the agent has too many requests outstanding. */
     public void request(Effect effect) {
         if (effect instanceof Effect.WriteSection write) {
             section.copyFrom(write.section); // The agent reuses its section for the next write.
-} else if (isForRegion(effect) && startsInLane(effect)) { return; }
+        } else if (isForRegion(effect) && startsInLane(effect)) {
+            return;
+        }
         if (!requests.offer(effect)) {
             throw new IllegalStateException("more than " + CAPACITY + " statefile requests are waiting");
         }
@@ -226,7 +252,12 @@ return false; }
         } catch (RuntimeException | Error e) {
             reportInternalError(e);
             throw e;
-        } finally { if (lanes == null) { release.run(); } else { lanes.close(release); }
+        } finally {
+            if (lanes == null) {
+                release.run();
+            } else {
+                lanes.close(release);
+            }
         }
     }
 
@@ -253,7 +284,8 @@ return false; }
     private Object next(boolean mayWait) {
         if (!ending && readsSinceWish >= (requests.isEmpty() ? 1 : READS_PER_WISH)) {
             readsSinceWish = 0;
-            Wish wish = wishInLane == null ? wishes.poll() : null; if (wish != null && !startsInLane(wish)) {
+            Wish wish = wishInLane == null ? wishes.poll() : null;
+            if (wish != null && !startsInLane(wish)) {
                 return wish;
             }
             if (isResealDue) {
@@ -304,9 +336,11 @@ return false; }
         } else if (request instanceof Words last) {
             last.done().countDown();
         }
-        deliver(told); }
+        deliver(told);
+    }
 
-private void deliver(Event told) { if (told != null && !ending) {
+    private void deliver(Event told) {
+        if (told != null && !ending) {
             answers.accept(told);
         }
     }
@@ -342,10 +376,12 @@ private void deliver(Event told) { if (told != null && !ending) {
             boolean ok = attempt(Access.OTHER_WRITE, () -> store.overwriteSection(over.host(), over.attempt()));
             return new Event.SectionOverwritten(over.host(), ok);
         }
-         return accessRegion(store, effect, beganNanos); }
+        return accessRegion(store, effect, beganNanos);
+    }
 
-/** Runs on a lane or on the statefile thread. */
-private Event accessRegion(StatefileStore through, Effect effect, long sinceNanos) { if (effect instanceof Effect.ReadRegion region) {
+    /** Runs on a lane or on the statefile thread. */
+    private Event accessRegion(StatefileStore through, Effect effect, long sinceNanos) {
+        if (effect instanceof Effect.ReadRegion region) {
             RegionContent content = through.readRegion(region.host(), region.kind());
             content = kept == null ? content : kept.newest(region.host(), region.kind(), content);
             return new Event.RegionRead(region.host(), region.kind(), sinceNanos, content.status(), content.content());
@@ -362,7 +398,7 @@ private Event accessRegion(StatefileStore through, Effect effect, long sinceNano
             }
             return new Event.RegionWritten(RegionKind.MASTER, write.regionSequence(), ok);
         }
-throw new IllegalStateException("no statefile effect: " + effect);
+        throw new IllegalStateException("no statefile effect: " + effect);
     }
 
     private Event readStatefile() {
@@ -376,9 +412,9 @@ throw new IllegalStateException("no statefile effect: " + effect);
             }
             figures.statefileTook(clock.getAsLong() - beganNanos);
             // Signing again rewrites this host's regions, on this thread.
-snapshot.regionReaders = lanes == null || hasResealFailed ? 0 : lanes.follow(store);
-snapshot.hasLargeRegions = store.hasLargeRegions();
-figures.sectionsRead(snapshot).ifPresent(news);
+            snapshot.regionReaders = lanes == null || hasResealFailed ? 0 : lanes.follow(store);
+            snapshot.hasLargeRegions = store.hasLargeRegions();
+            figures.sectionsRead(snapshot).ifPresent(news);
             reports.onSuccess(Access.READ);
             reports.onGlobalSection(snapshot.globalStatus);
             reports.onWarning(store.storageWarning());
@@ -415,7 +451,8 @@ figures.sectionsRead(snapshot).ifPresent(news);
         }
     }
 
-    private static void readRegion(StatefileStore through, Wish of) { RegionContent content = through.readRegion(of.host(), of.kind());
+    private static void readRegion(StatefileStore through, Wish of) {
+        RegionContent content = through.readRegion(of.host(), of.kind());
         if (content.status().isValid()) {
             of.found().accept(content.content());
         }

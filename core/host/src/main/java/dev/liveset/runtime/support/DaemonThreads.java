@@ -39,10 +39,12 @@ public final class DaemonThreads {
     }
 
     /** Returns a pool that starts a thread whenever none is idle. The caller must bound the number of its tasks. */
-    public static ThreadPoolExecutor growing(String name) { return growing(name, null); }
+    public static ThreadPoolExecutor growing(String name) {
+        return growing(name, null);
+    }
 
-/** @param onFailure gets what a task has thrown; null for the JVM's default */
-public static ThreadPoolExecutor growing(String name, UncaughtExceptionHandler onFailure) {
+    /** @param onFailure gets what a task has thrown; null for the JVM's default */
+    public static ThreadPoolExecutor growing(String name, UncaughtExceptionHandler onFailure) {
         return new ThreadPoolExecutor(
                 0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), named(name, onFailure));
     }

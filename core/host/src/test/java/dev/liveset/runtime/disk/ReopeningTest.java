@@ -63,19 +63,20 @@ public class ReopeningTest {
     }
 
     @Test
-void shouldKeepItsHandleUntilTheLastLaneHasEnded() {
-pass(3);
-LaneGate gate = first.disks.gate();
-gate.open();
-assertTrue(gate.enter());
-first.mount(original);
-assertEquals("011", pass(20));
-assertTrue(first.failure.startsWith("Stale file handle"), first.failure);
-gate.leave();
-assertEquals("111", pass(8)); }
+    void shouldKeepItsHandleUntilTheLastLaneHasEnded() {
+        pass(3);
+        LaneGate gate = first.disks.gate();
+        gate.open();
+        assertTrue(gate.enter());
+        first.mount(original);
+        assertEquals("011", pass(20));
+        assertTrue(first.failure.startsWith("Stale file handle"), first.failure);
+        gate.leave();
+        assertEquals("111", pass(8));
+    }
 
-@Test
-void shouldMoveToAReplicaOnlyTogether() {
+    @Test
+    void shouldMoveToAReplicaOnlyTogether() {
         pass(3);
         byte[] replica = original.clone();
         first.mount(replica);

@@ -171,8 +171,7 @@ public final class Drain implements Procedure {
             return new Step.Leave(PATIENCE_NANOS);
         } else if (watch != null && now.stage() != Situation.Stage.LEFT) {
             return fail("This host has gone offline. Check the pool from another host.");
-        } else if (watch != null && now.managesVms()
-                && now.intent().isInMaintenance(now.self())) {
+        } else if (watch != null && now.managesVms() && now.intent().isInMaintenance(now.self())) {
             return Step.done();
         }
         return new Step.StayOut(

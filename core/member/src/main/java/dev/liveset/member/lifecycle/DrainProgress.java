@@ -1,12 +1,12 @@
 package dev.liveset.member.lifecycle;
 
-import dev.liveset.recovery.CallError;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.VmId;
 import dev.liveset.Words;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
@@ -144,7 +144,10 @@ final class DrainProgress {
         return manifest != null
                 && manifest.host() == host
                 && !leaving.isEmpty()
-                && leaving.stream().allMatch(guest -> CallError.ofStop(guest.vm.vm()).wordsIn(manifest.fitness()).isPresent());
+                && leaving.stream()
+                        .allMatch(guest -> CallError.ofStop(guest.vm.vm())
+                                .wordsIn(manifest.fitness())
+                                .isPresent());
     }
 
     /** A host that is out may still run VMs, unless it has left without any, was reset, or is confirmed off. */

@@ -50,7 +50,8 @@ public final class ProcedureRunner {
     }
 
     /** @param cause finds what to add to the sentence of a procedure that is stuck */
-    public <T> CompletableFuture<T> run(Procedure procedure, Supplier<T> result, Supplier<CompletableFuture<String>> cause) {
+    public <T> CompletableFuture<T> run(
+            Procedure procedure, Supplier<T> result, Supplier<CompletableFuture<String>> cause) {
         Run<T> run = new Run<>(procedure, result, cause);
         lifecycle.begin(procedure);
         run.advanceAfter(0, CommandResult.OK);
@@ -143,7 +144,10 @@ public final class ProcedureRunner {
             switch (outcome.status()) {
                 case DONE -> call.complete(result.get());
                 case UNKNOWN -> {
-                    var unused = cause.get().exceptionally(failure -> "").thenAccept(why -> call.completeExceptionally(LivesetException.outcomeUnknown(outcome.sentence() + why)));
+                    var unused = cause.get()
+                            .exceptionally(failure -> "")
+                            .thenAccept(why -> call.completeExceptionally(
+                                    LivesetException.outcomeUnknown(outcome.sentence() + why)));
                 }
                 case REFUSED, NOT_MASTER ->
                     call.completeExceptionally(

@@ -1,12 +1,11 @@
 package dev.liveset.member.supervisor;
 
-import dev.liveset.runtime.StateFiles;
-import dev.liveset.codec.HighWaterCodec;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.codec.HighWaterCodec;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.member.MemberHooks;
 import dev.liveset.member.MemberState;
@@ -24,6 +23,7 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.StartResult;
+import dev.liveset.runtime.StateFiles;
 import dev.liveset.runtime.Successor;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -431,7 +431,9 @@ public final class Supervisor {
     private CompletableFuture<Manifest> savedManifest() {
         CompletableFuture<Manifest> saved = tasks.call(() -> {
             byte[] bytes = files.read(HighWaterCodec.FILE);
-            return bytes == null ? null : new HighWaterCodec(pool, index()).decode(bytes).manifest();
+            return bytes == null
+                    ? null
+                    : new HighWaterCodec(pool, index()).decode(bytes).manifest();
         });
         return tasks.within(saved.exceptionally(unreadable -> null), RETRY_NANOS, null);
     }

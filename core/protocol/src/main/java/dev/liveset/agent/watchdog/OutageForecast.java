@@ -95,7 +95,12 @@ public final class OutageForecast {
         long limit = wait ? timings.diskOutageNanos() : timings.statefileWatchdogTimeoutNanos();
         long open = isMajority ? HostSet.EMPTY : out & ~quorum.listed();
         long silent = open & ~quorum.hbdomain();
-        if (hosts != warnedOf || silent != down || out != absent || open != unlisted || limit != limitNanos || inOutage != isInOutage) {
+        if (hosts != warnedOf
+                || silent != down
+                || out != absent
+                || open != unlisted
+                || limit != limitNanos
+                || inOutage != isInOutage) {
             warnedOf = hosts;
             absent = out;
             unlisted = open;

@@ -1,8 +1,8 @@
 package dev.liveset.recovery.local;
 
-import dev.liveset.recovery.CallError;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;

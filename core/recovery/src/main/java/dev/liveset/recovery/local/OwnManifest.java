@@ -1,9 +1,9 @@
 package dev.liveset.recovery.local;
 
-import dev.liveset.recovery.CallError;
 import dev.liveset.RuleBranch;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
@@ -458,6 +458,8 @@ public final class OwnManifest {
                 rolledBack,
                 followed,
                 true,
-                suspends ? Manifest.Fitness.SUSPENDED : new Manifest.Fitness(fitness.unresponsive(), fitness.degraded(), reason.toString()));
+                suspends
+                        ? Manifest.Fitness.SUSPENDED
+                        : new Manifest.Fitness(fitness.unresponsive(), fitness.degraded(), reason.toString()));
     }
 }

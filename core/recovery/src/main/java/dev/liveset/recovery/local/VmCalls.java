@@ -1,9 +1,9 @@
 package dev.liveset.recovery.local;
 
-import dev.liveset.recovery.CallError;
 import dev.liveset.RuleBranch;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.CallOutcome;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.RecoveryActions;
@@ -203,7 +203,9 @@ public final class VmCalls {
     /** A call whose outcome is unknown takes much longer, so two of those are enough. */
     private static boolean keepsFailing(LocalClaim claim, CallOutcome outcome) {
         int before = claim.call.failures();
-        return outcome == CallOutcome.TIMED_OUT ? before > 0 : outcome == CallOutcome.FAILED && before + 1 >= MAX_FAILURES;
+        return outcome == CallOutcome.TIMED_OUT
+                ? before > 0
+                : outcome == CallOutcome.FAILED && before + 1 >= MAX_FAILURES;
     }
 
     public RuleBranch onVmStarted(VmId vm, long callId, CallOutcome outcome, String why) {
@@ -276,7 +278,8 @@ public final class VmCalls {
         }
         keepWords(vm, outcome, -1, "could not be stopped: ", why);
         // The stop after a failed start only waits until that start can no longer take effect.
-        if (keepsFailing(claim, outcome) && (outcome == CallOutcome.FAILED || claim.stop.answer() != Answer.Kind.FAILED)) {
+        if (keepsFailing(claim, outcome)
+                && (outcome == CallOutcome.FAILED || claim.stop.answer() != Answer.Kind.FAILED)) {
             claim.onCallKeepsFailing(CallError.ofStop(vm), why);
         }
         switch (outcome) {

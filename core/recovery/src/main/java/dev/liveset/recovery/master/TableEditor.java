@@ -1,11 +1,11 @@
 package dev.liveset.recovery.master;
 
-import dev.liveset.recovery.CallError;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.ConfirmedDead;
@@ -372,7 +372,14 @@ final class TableEditor {
         Manifest.Fitness fitness = assignmentFacts.fitness(toHost, view);
         if (fitness.unresponsive() || fitness.degraded()) {
             return Refusal.HOST_UNWELL.of(
-                    where, fitness.unresponsive() ? "its hypervisor does not respond" + CallError.LISTING.wordsIn(fitness).map(words -> ": " + words).orElse("") : "its health check fails");
+                    where,
+                    fitness.unresponsive()
+                            ? "its hypervisor does not respond"
+                                    + CallError.LISTING
+                                            .wordsIn(fitness)
+                                            .map(words -> ": " + words)
+                                            .orElse("")
+                            : "its health check fails");
         }
         if (!restarts.takeRoom(record, toHost, view)) {
             return Refusal.HOST_FULL.of(where, record.name(), record.memoryMib());

@@ -9,7 +9,7 @@ public final class Checkers {
     private final BlastRadius blastRadius;
     private final NeedlessReset needlessReset;
     private final FailoverInTime failoverInTime;
-private final Moments moments;
+    private final Moments moments;
     private final CommandsKept commandsKept;
     private final FencedIsDead fencedIsDead;
     private final OutsideVms outsideVms;
@@ -19,7 +19,7 @@ private final Moments moments;
         blastRadius = new BlastRadius(pool);
         needlessReset = new NeedlessReset(pool);
         failoverInTime = new FailoverInTime(pool);
-moments = new Moments(pool);
+        moments = new Moments(pool);
         commandsKept = new CommandsKept(pool);
         fencedIsDead = new FencedIsDead(pool);
         outsideVms = new OutsideVms(pool);
@@ -60,7 +60,9 @@ moments = new Moments(pool);
                 lostManifests,
                 commandsKept,
                 blastRadius,
-                needlessReset, failoverInTime, moments);
+                needlessReset,
+                failoverInTime,
+                moments);
     }
 
     /** Returns the checkers for a mixed pool, which check only what Liveset hosts are responsible for. */
@@ -76,9 +78,11 @@ moments = new Moments(pool);
         return needlessReset;
     }
 
-    public FailoverInTime failoverInTime() { return failoverInTime; }
+    public FailoverInTime failoverInTime() {
+        return failoverInTime;
+    }
 
-public CommandsKept commandsKept() {
+    public CommandsKept commandsKept() {
         return commandsKept;
     }
 

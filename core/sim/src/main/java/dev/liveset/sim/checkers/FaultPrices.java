@@ -89,8 +89,17 @@ public final class FaultPrices {
             case ROT_SECTION, FAIL_HEALTH, HANG_HEALTH, BLOCK_HEALTH -> radius.begin(HostSet.of(action.host()), 1);
             case FREEZE, FREEZE_IN_STEP, SUSPEND, SUSPEND_STILL -> judgePause(action);
             case LOSE_MASTER_AT -> radius.begin(schedule.pool().allHosts(), 1);
-            case HANG_CALLS, SLOW_CALLS, FAIL_CALLS, THROW_STARTS, THROW_STOPS, THROW_MIGRATIONS, THROW_LISTINGS, WATCHDOG_EARLY, WATCHDOG_LATE, ROT_REGION, ROT_GLOBAL ->
-                radius.begin(0, 0);
+            case HANG_CALLS,
+                    SLOW_CALLS,
+                    FAIL_CALLS,
+                    THROW_STARTS,
+                    THROW_STOPS,
+                    THROW_MIGRATIONS,
+                    THROW_LISTINGS,
+                    WATCHDOG_EARLY,
+                    WATCHDOG_LATE,
+                    ROT_REGION,
+                    ROT_GLOBAL -> radius.begin(0, 0);
             case REPEAT_PACKETS -> radius.begin(0, 0);
             case HANG_ALL_STORAGE, FAIL_ALL_STORAGE -> {
                 if (resets.mayGo(action) == 0) {

@@ -156,14 +156,14 @@ public enum Verb {
     SLOW_CALLS(Shape.HOST_TIME),
     /** {@code fail-calls h1 for 10}: calls return failures. */
     FAIL_CALLS(Shape.HOST_TIME),
-/** {@code throw-starts h1 for 10}: each start throws, while other calls work. */
-THROW_STARTS(Shape.HOST_TIME),
-/** {@code throw-stops h1 for 10}: each stop throws, while other calls work. */
-THROW_STOPS(Shape.HOST_TIME),
-/** {@code throw-migrations h1 for 10}: each migration throws, while other calls work. */
-THROW_MIGRATIONS(Shape.HOST_TIME),
-/** {@code throw-listings h1 for 10}: each listing throws, while other calls work. */
-THROW_LISTINGS(Shape.HOST_TIME),
+    /** {@code throw-starts h1 for 10}: each start throws, while other calls work. */
+    THROW_STARTS(Shape.HOST_TIME),
+    /** {@code throw-stops h1 for 10}: each stop throws, while other calls work. */
+    THROW_STOPS(Shape.HOST_TIME),
+    /** {@code throw-migrations h1 for 10}: each migration throws, while other calls work. */
+    THROW_MIGRATIONS(Shape.HOST_TIME),
+    /** {@code throw-listings h1 for 10}: each listing throws, while other calls work. */
+    THROW_LISTINGS(Shape.HOST_TIME),
     /** {@code fail-health h1 for 10}: the management agent is unhealthy, and restarts do not help. */
     FAIL_HEALTH(Shape.HOST_TIME),
     /** {@code hang-health h1 for 10}: checks and restarts of the management agent do not return. */
@@ -335,16 +335,16 @@ THROW_LISTINGS(Shape.HOST_TIME),
     OUTSIDE_SCHEDULER(Shape.NUMBER),
     /** {@code hide-machine-ids}: no machine has a hardware id. Must come before any host is powered on. */
     HIDE_MACHINE_IDS(Shape.NOTHING),
-/** {@code serial-disks}: each host's disk takes one call at a time. Must come before any host is powered on. */
-SERIAL_DISKS(Shape.NOTHING),
-/** {@code room 10000}: the statefile has room for this many VMs. Must come before any host is powered on. */
-ROOM(Shape.NUMBER),
-/** {@code fill-pool 450}: the pool has this many further VMs. Must come before any host is powered on. */
-FILL_POOL(Shape.NUMBER),
-/** {@code call-time 2000}: each start and stop of a VM takes this many milliseconds. */
-CALL_TIME(Shape.NUMBER),
-/** {@code migration-time 7000}: a migration takes this many milliseconds, if it has its host's link to itself. */
-MIGRATION_TIME(Shape.NUMBER),
+    /** {@code serial-disks}: each host's disk takes one call at a time. Must come before any host is powered on. */
+    SERIAL_DISKS(Shape.NOTHING),
+    /** {@code room 10000}: the statefile has room for this many VMs. Must come before any host is powered on. */
+    ROOM(Shape.NUMBER),
+    /** {@code fill-pool 450}: the pool has this many further VMs. Must come before any host is powered on. */
+    FILL_POOL(Shape.NUMBER),
+    /** {@code call-time 2000}: each start and stop of a VM takes this many milliseconds. */
+    CALL_TIME(Shape.NUMBER),
+    /** {@code migration-time 7000}: a migration takes this many milliseconds, if it has its host's link to itself. */
+    MIGRATION_TIME(Shape.NUMBER),
     /** {@code use-key}: the pool has a key. Must come before any host is powered on. */
     USE_KEY(Shape.NOTHING),
     /** {@code change-key}: the key is changed in three steps, each with a restart of every agent. */

@@ -1,9 +1,6 @@
 package dev.liveset.sim.pairs;
 
-import dev.liveset.sim.world.SimHypervisor.CallKind;
 import dev.liveset.Timings;
-import java.time.Instant;
-import java.time.Duration;
 import dev.liveset.VmId;
 import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
@@ -13,8 +10,11 @@ import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
 import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.SimHost;
+import dev.liveset.sim.world.SimHypervisor.CallKind;
 import dev.liveset.sim.world.SimPool;
 import dev.liveset.sim.world.VmInstance;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -238,26 +238,36 @@ final class Accounts extends Checker {
                     .map(event -> ((JournalEvent.ProblemEvent) event).problem())
                     .filter(problem -> problem.code() == Problem.Code.POOL_WAS_DOWN)
                     .toList();
-            require(blackouts == 0 || told.size() == blackouts, "its journal has " + told.size() + " outages of the pool");
-            told.forEach(outage -> require(outage.since().map(this::ago).filter(ends::hasPoolEnded).isPresent(), "its journal has " + outage));
+            require(
+                    blackouts == 0 || told.size() == blackouts,
+                    "its journal has " + told.size() + " outages of the pool");
+            told.forEach(outage -> require(
+                    outage.since().map(this::ago).filter(ends::hasPoolEnded).isPresent(), "its journal has " + outage));
         }
 
         /** The journal is the same on all hosts, so a time that agrees with it outlasts the master. */
         private void checkSince(Problem problem) {
             require(problem.since().isPresent(), "its view has no time for " + problem.code());
-            require(problem.isLocal() || member.journal().openProblems().stream()
-                            .filter(open -> open.key().equals(problem.key()))
-                            .allMatch(open -> open.since().equals(problem.since())),
+            require(
+                    problem.isLocal()
+                            || member.journal().openProblems().stream()
+                                    .filter(open -> open.key().equals(problem.key()))
+                                    .allMatch(open -> open.since().equals(problem.since())),
                     "its view and its journal have different times for " + problem.code());
         }
 
         /** A call that keeps throwing is a problem as soon as the pool depends on it. */
         private void checkHypervisor(SimHost host, HostView shown) {
             boolean isNeeded = host.hypervisor().keepsThrowing(CallKind.LIST)
-                    || shown.vms().stream().anyMatch(vm -> vm.state() != VmView.State.RUNNING || shown.state() == HostView.State.ENTERING_MAINTENANCE);
-            Answers.errorOn(host).filter(any -> isNeeded && host.isOnline()).ifPresent(error -> require(
-                    view.problems().stream().anyMatch(problem -> problem.message().contains(error)),
-                    "its view has no problem with '" + error + "'"));
+                    || shown.vms().stream()
+                            .anyMatch(vm -> vm.state() != VmView.State.RUNNING
+                                    || shown.state() == HostView.State.ENTERING_MAINTENANCE);
+            Answers.errorOn(host)
+                    .filter(any -> isNeeded && host.isOnline())
+                    .ifPresent(error -> require(
+                            view.problems().stream()
+                                    .anyMatch(problem -> problem.message().contains(error)),
+                            "its view has no problem with '" + error + "'"));
         }
 
         private long count(JournalEvent.Type type, UUID subject) {
@@ -326,8 +336,7 @@ final class Accounts extends Checker {
         }
 
         private void checkSample(String family, String label, long truth) {
-            if (view.vms().stream()
-                    .noneMatch(vm -> vm.state() == VmView.State.UNKNOWN)) {
+            if (view.vms().stream().noneMatch(vm -> vm.state() == VmView.State.UNKNOWN)) {
                 Optional<String> sample = metrics.lines()
                         .filter(line -> line.startsWith(family) && line.contains(label))
                         .findFirst();

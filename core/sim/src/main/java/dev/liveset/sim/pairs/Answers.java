@@ -38,7 +38,10 @@ final class Answers {
     /** Judges how the order ends, if the pool accepts it, and returns that end. */
     CompletableFuture<CommandResult> follow(VmOrder order, Goal goal, BooleanSupplier canAnswer) {
         CompletableFuture<CommandResult> done = order.done();
-        BooleanSupplier isAccepted = () -> Console.resultOf(order.written()).getNow(CommandResult.POOL_BUSY).status() == Status.DONE;
+        BooleanSupplier isAccepted = () -> Console.resultOf(order.written())
+                        .getNow(CommandResult.POOL_BUSY)
+                        .status()
+                == Status.DONE;
         watch(done, new Watch(goal, any -> isAccepted.getAsBoolean(), canAnswer));
         return done;
     }
@@ -61,7 +64,10 @@ final class Answers {
 
     /** Returns what the host's hypervisor keeps saying. */
     static Optional<String> errorOn(SimHost host) {
-        return List.of(CallKind.values()).stream().filter(host.hypervisor()::keepsThrowing).map(CallKind::error).findFirst();
+        return List.of(CallKind.values()).stream()
+                .filter(host.hypervisor()::keepsThrowing)
+                .map(CallKind::error)
+                .findFirst();
     }
 
     private final class Watch {
@@ -86,7 +92,11 @@ final class Answers {
 
         void look() {
             hasHeld |= goal.holds.getAsBoolean();
-            String now = pool.hosts().stream().filter(goal.needs).flatMap(host -> causeOn(host).stream()).findFirst().orElse("");
+            String now = pool.hosts().stream()
+                    .filter(goal.needs)
+                    .flatMap(host -> causeOn(host).stream())
+                    .findFirst()
+                    .orElse("");
             if (!now.equals(cause)) {
                 cause = now;
                 causeNanos = pool.queue().now();
@@ -97,7 +107,9 @@ final class Answers {
         }
 
         private Optional<String> causeOn(SimHost host) {
-            return wishes.is(host, Wishes.Absence.SUSPENDED) && !host.isMeantToRun() ? Optional.of("suspended") : errorOn(host);
+            return wishes.is(host, Wishes.Absence.SUSPENDED) && !host.isMeantToRun()
+                    ? Optional.of("suspended")
+                    : errorOn(host);
         }
 
         void onAnswer(CommandResult answer) {
@@ -109,7 +121,9 @@ final class Answers {
                 if (!hasHeld) {
                     judge.report(Harm.MISREPORTED, goal.command + " has succeeded without reaching its goal");
                 }
-            } else if (isStuck.test(answer.status()) && isKnown && !answer.sentence().contains(cause)) {
+            } else if (isStuck.test(answer.status())
+                    && isKnown
+                    && !answer.sentence().contains(cause)) {
                 judge.report(Harm.MISREPORTED, goal.command + " does not name '" + cause + "': " + answer.sentence());
             }
         }

@@ -25,7 +25,8 @@ final class Ends {
     }
 
     void add(SimHost host) {
-        ends.add(new End(host, pool.queue().now(), pool.hosts().stream().noneMatch(other -> other != host && other.isOnline())));
+        ends.add(new End(
+                host, pool.queue().now(), pool.hosts().stream().noneMatch(other -> other != host && other.isOnline())));
     }
 
     long count(SimHost host) {

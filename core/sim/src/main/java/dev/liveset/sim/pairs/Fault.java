@@ -1,7 +1,5 @@
 package dev.liveset.sim.pairs;
 
-import dev.liveset.sim.world.SimHypervisor.CallKind;
-import java.util.EnumSet;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.recovery.VmState;
@@ -10,7 +8,9 @@ import dev.liveset.sim.faults.Verb;
 import dev.liveset.sim.stories.TransientFaults;
 import dev.liveset.sim.world.SimGuests;
 import dev.liveset.sim.world.SimHost;
+import dev.liveset.sim.world.SimHypervisor.CallKind;
 import dev.liveset.sim.world.SimPool;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.IntConsumer;
 

@@ -1,8 +1,8 @@
 package dev.liveset.sim.pairs;
 
+import dev.liveset.Timings;
 import dev.liveset.sim.checkers.FailoverInTime;
 import dev.liveset.sim.world.Checker;
-import dev.liveset.Timings;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.util.ArrayList;
@@ -113,8 +113,8 @@ public final class PairRun {
     }
 
     private void meet() {
-// The offsets and limits of the pairs assume that it takes this long to empty a usual host.
-int vmsOnAHost = Math.max(1, wishes.allVms().size() / pool.hosts().size());
+        // The offsets and limits of the pairs assume that it takes this long to empty a usual host.
+        int vmsOnAHost = Math.max(1, wishes.allVms().size() / pool.hosts().size());
         for (SimHost host : pool.hosts()) {
             host.slowDownBoots(Pace.BOOT_NANOS);
             host.hypervisor().slowDownMigrations(Pace.MIGRATION_NANOS / vmsOnAHost);
@@ -131,8 +131,14 @@ int vmsOnAHost = Math.max(1, wishes.allVms().size() / pool.hosts().size());
         if (half.what() instanceof Operation operation) {
             operations.add(operation.begin(procedures, half.on(pool)));
         } else if (half.what() instanceof Fault fault) {
-            for (Checker checker : pool.checkers()) { if (checker instanceof FailoverInTime times && pair.has(State.IDLE) && (fault == Fault.POWER_CUT || fault == Fault.CRASH)) { times.beforeDeath(half.on(pool)); } }
-judge.onFault(half, fault.cost());
+            for (Checker checker : pool.checkers()) {
+                if (checker instanceof FailoverInTime times
+                        && pair.has(State.IDLE)
+                        && (fault == Fault.POWER_CUT || fault == Fault.CRASH)) {
+                    times.beforeDeath(half.on(pool));
+                }
+            }
+            judge.onFault(half, fault.cost());
             faultBeganNanos = pool.queue().now();
             if (fault == Fault.BLACKOUT) {
                 accounts.onBlackout();

@@ -1,9 +1,5 @@
 package dev.liveset.sim.pairs;
 
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
-import dev.liveset.sim.pairs.Answers.Goal;
-import dev.liveset.runtime.VmOrder;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
 import dev.liveset.VmId;
@@ -12,7 +8,9 @@ import dev.liveset.member.PoolOperations;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
+import dev.liveset.runtime.VmOrder;
 import dev.liveset.sim.faults.SimAction;
+import dev.liveset.sim.pairs.Answers.Goal;
 import dev.liveset.sim.pairs.Wishes.Absence;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
@@ -22,8 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -67,7 +67,10 @@ final class Procedures {
         return then(
                 then(
                         order(operations -> define(operations, vm, "new")),
-                        () -> isDone(console.ask(member -> written(member, member.operations().start(vm.uuid(), id(host)), new Goal("start", () -> instanceOf(vm) != null, host::equals))))),
+                        () -> isDone(console.ask(member -> written(
+                                member,
+                                member.operations().start(vm.uuid(), id(host)),
+                                new Goal("start", () -> instanceOf(vm) != null, host::equals))))),
                 () -> now(() -> wishes.set(vm, true)));
     }
 
@@ -76,7 +79,10 @@ final class Procedures {
         return giveUp(
                 !wishes.keeps(vm),
                 off -> wishes.set(vm, !off),
-                member -> written(member, member.operations().stop(vm.uuid()), new Goal("stop", () -> instanceOf(vm) == null, runs(vm))));
+                member -> written(
+                        member,
+                        member.operations().stop(vm.uuid()),
+                        new Goal("stop", () -> instanceOf(vm) == null, runs(vm))));
     }
 
     /** The VM may stay stopped only if the member that restarts it fails before the order is written. */
@@ -86,7 +92,8 @@ final class Procedures {
         Member member = stack.member(asked);
         wishes.allowStop(vm);
         VmInstance before = instanceOf(vm);
-        Goal goal = new Goal("restart", () -> instanceOf(vm) != null && !instanceOf(vm).equals(before), host::equals);
+        Goal goal = new Goal(
+                "restart", () -> instanceOf(vm) != null && !instanceOf(vm).equals(before), host::equals);
         return console.ask(asked, one -> written(one, one.operations().restart(vm.uuid()), goal))
                 .thenApply(status -> {
                     if (status == Status.UNKNOWN && stack.member(asked) != member) {
@@ -126,7 +133,11 @@ final class Procedures {
     }
 
     private VmInstance instanceOf(VmId vm) {
-        return pool.hosts().stream().filter(runs(vm)).map(host -> host.hypervisor().instance(vm)).findFirst().orElse(null);
+        return pool.hosts().stream()
+                .filter(runs(vm))
+                .map(host -> host.hypervisor().instance(vm))
+                .findFirst()
+                .orElse(null);
     }
 
     private boolean hasVms(SimHost host) {
@@ -143,8 +154,10 @@ final class Procedures {
 
     CompletableFuture<Boolean> evacuate(SimHost host) {
         List<VmInstance> before = List.copyOf(host.hypervisor().running());
-        BooleanSupplier haveLeft = () -> before.stream().map(VmInstance::vm).noneMatch(vm -> wishes.wants(vm) && runs(vm).test(host));
-        return order(operations -> answers.follow(operations.evacuate(id(host)), new Goal("evacuate", haveLeft, host::equals)));
+        BooleanSupplier haveLeft =
+                () -> before.stream().map(VmInstance::vm).noneMatch(vm -> wishes.wants(vm) && runs(vm).test(host));
+        return order(operations ->
+                answers.follow(operations.evacuate(id(host)), new Goal("evacuate", haveLeft, host::equals)));
     }
 
     private SimHost other(SimHost host) {
@@ -169,7 +182,9 @@ final class Procedures {
         return giveUp(
                 wishes.isPoolOff(),
                 wishes::setPoolOff,
-                member -> answers.follow(member.operations().poolOff(), new Goal("pool-off", () -> pool.hosts().stream().noneMatch(this::hasVms), this::hasVms)));
+                member -> answers.follow(
+                        member.operations().poolOff(),
+                        new Goal("pool-off", () -> pool.hosts().stream().noneMatch(this::hasVms), this::hasVms)));
     }
 
     CompletableFuture<Boolean> poolOn() {
@@ -180,7 +195,10 @@ final class Procedures {
         wishes.set(host, Absence.SHUTTING_DOWN, pool.births().hasOwnScheduler());
         return emptyFirst(host).thenCompose(any -> {
             wishes.set(host, Absence.SHUTTING_DOWN, false);
-            return takeOut(host, Absence.MAINTENANCE, member -> answers.follow(member.enterMaintenance(id(host)), leaving("maintenance", host)));
+            return takeOut(
+                    host,
+                    Absence.MAINTENANCE,
+                    member -> answers.follow(member.enterMaintenance(id(host)), leaving("maintenance", host)));
         });
     }
 
@@ -206,7 +224,8 @@ final class Procedures {
     private CompletableFuture<Boolean> leave(SimHost host) {
         CompletableFuture<?> empty = emptyFirst(host);
         int life = host.life();
-        return empty.thenCompose(any -> console.ask(host, member -> answers.follow(member.leaveForReboot(), leaving("shut-down", host))))
+        return empty.thenCompose(any -> console.ask(
+                        host, member -> answers.follow(member.leaveForReboot(), leaving("shut-down", host))))
                 .thenApply(status -> {
                     if (status == Status.UNKNOWN) {
                         // The next process may finish the command. Only a clean end in the same boot counts as that.
@@ -260,18 +279,19 @@ final class Procedures {
         boolean before = wishes.is(host, Absence.SUSPENDED);
         wishes.set(host, Absence.SUSPENDED, host.isUp());
         Goal goal = new Goal("suspend", () -> !host.watchdog().armed(), any -> false);
-        return console.ask(host, member -> answers.follow(member.suspend(), goal)).thenApply(status -> {
-            // The simulator ends the process with its member, which may be just before the answer.
-            boolean hasEnded = status != Status.REFUSED && host.life() == life && !host.isMeantToRun();
-            wishes.set(host, Absence.SUSPENDED, hasEnded || before && host.life() == life);
-            if (status == Status.UNKNOWN && !hasEnded) {
-                var unused = console.when(
-                                () -> host.life() == life && !host.isMeantToRun(),
-                                Pace.recoveryNanos(pool.config().timings()))
-                        .thenAccept(late -> wishes.set(host, Absence.SUSPENDED, late));
-            }
-            return hasEnded;
-        });
+        return console.ask(host, member -> answers.follow(member.suspend(), goal))
+                .thenApply(status -> {
+                    // The simulator ends the process with its member, which may be just before the answer.
+                    boolean hasEnded = status != Status.REFUSED && host.life() == life && !host.isMeantToRun();
+                    wishes.set(host, Absence.SUSPENDED, hasEnded || before && host.life() == life);
+                    if (status == Status.UNKNOWN && !hasEnded) {
+                        var unused = console.when(
+                                        () -> host.life() == life && !host.isMeantToRun(),
+                                        Pace.recoveryNanos(pool.config().timings()))
+                                .thenAccept(late -> wishes.set(host, Absence.SUSPENDED, late));
+                    }
+                    return hasEnded;
+                });
     }
 
     CompletableFuture<Boolean> resume(SimHost host) {

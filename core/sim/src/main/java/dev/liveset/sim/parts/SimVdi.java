@@ -166,9 +166,11 @@ public final class SimVdi implements StatefileVdi {
         }
 
         @Override
-public boolean allowsConcurrentCalls() { return !link.isSerial(); }
+        public boolean allowsConcurrentCalls() {
+            return !link.isSerial();
+        }
 
-/** Returns the copy that this handle leads to, or null for the original. Throws if it leads nowhere. */
+        /** Returns the copy that this handle leads to, or null for the original. Throws if it leads nowhere. */
         private SimDisk reach(long offset, ByteBuffer buffer) throws IOException {
             SimMount mount = link.mount();
             SimMount.Copy copy = keepsCopy == null ? null : mount.copy();

@@ -29,7 +29,7 @@ public final class StorageLink {
     private int stale;
     private int late;
     private boolean slowest;
-private boolean isSerial;
+    private boolean isSerial;
     private long latencyNanos;
     private long meanLatencyNanos;
     private byte[] staleImage;
@@ -38,11 +38,15 @@ private boolean isSerial;
     private final List<Long> blind = new ArrayList<>();
 
     /** Makes the host's disks take one call at a time, as an embedder's do unless they opt in to more. */
-public void beSerial() { isSerial = true; }
+    public void beSerial() {
+        isSerial = true;
+    }
 
-public boolean isSerial() { return isSerial; }
+    public boolean isSerial() {
+        return isSerial;
+    }
 
-public SimMount mount() {
+    public SimMount mount() {
         return mount;
     }
 

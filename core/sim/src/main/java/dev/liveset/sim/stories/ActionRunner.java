@@ -65,7 +65,7 @@ public final class ActionRunner {
         pool.tally().count("did " + action.verb().word());
         checkers.needlessReset().happens(action);
         checkers.commandsKept().happens(action);
-checkers.failoverInTime().happens(action);
+        checkers.failoverInTime().happens(action);
         switch (action.verb()) {
             case POWER_ON -> host(action).powerOn();
             case POWER_OFF -> {

@@ -34,9 +34,9 @@ final class OperatorActions {
     private static final int FOREIGN = 2_000;
 
     /** Any one host has room for 10,000 such VMs, so all must run again after every schedule. */
-private static final long FILLER_MIB = 4;
+    private static final long FILLER_MIB = 4;
 
-private final SimPool pool;
+    private final SimPool pool;
     private final SimOperator operator;
     private int edits;
 
@@ -99,11 +99,13 @@ private final SimPool pool;
             case OWN_SCHEDULER -> pool.births().useOwnScheduler();
             case HIDE_MACHINE_IDS -> pool.hosts().forEach(SimHost::hideMachineId);
             case SERIAL_DISKS -> pool.hosts().forEach(each -> each.storage().beSerial());
-case ROOM -> pool.formatFor(action.number());
-case FILL_POOL -> pool.fill(action.number(), FILLER_MIB);
-case CALL_TIME -> pool.hosts().forEach(each -> each.hypervisor().slowDownCalls(action.number() * 1_000_000L));
-case MIGRATION_TIME -> pool.hosts().forEach(each -> each.hypervisor().slowDownMigrations(action.number() * 1_000_000L));
-case USE_KEY -> pool.keys().use();
+            case ROOM -> pool.formatFor(action.number());
+            case FILL_POOL -> pool.fill(action.number(), FILLER_MIB);
+            case CALL_TIME ->
+                pool.hosts().forEach(each -> each.hypervisor().slowDownCalls(action.number() * 1_000_000L));
+            case MIGRATION_TIME ->
+                pool.hosts().forEach(each -> each.hypervisor().slowDownMigrations(action.number() * 1_000_000L));
+            case USE_KEY -> pool.keys().use();
             case CHANGE_KEY -> pool.keys().change();
             case MAINTENANCE -> operator.giveAside(PoolCommand.maintenance(host), SHORT_PATIENCE_NANOS);
             case HOST_ON -> operator.giveAside(PoolCommand.hostOn(host), PATIENCE_NANOS);

@@ -1,6 +1,5 @@
 package dev.liveset.sim.stories;
 
-import dev.liveset.sim.world.SimHypervisor.CallKind;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
@@ -11,6 +10,7 @@ import dev.liveset.sim.parts.SimNetwork;
 import dev.liveset.sim.parts.StorageLink;
 import dev.liveset.sim.world.SimGuests;
 import dev.liveset.sim.world.SimHost;
+import dev.liveset.sim.world.SimHypervisor.CallKind;
 import dev.liveset.sim.world.SimPool;
 import java.util.stream.Stream;
 
@@ -117,10 +117,10 @@ public final class TransientFaults {
             case SLOW_CALLS -> host(action).hypervisor().slow(change);
             case FAIL_CALLS -> host(action).hypervisor().fail(change);
             case THROW_STARTS -> host(action).hypervisor().fail(CallKind.START, change);
-case THROW_STOPS -> host(action).hypervisor().fail(CallKind.STOP, change);
-case THROW_MIGRATIONS -> host(action).hypervisor().fail(CallKind.MIGRATE, change);
-case THROW_LISTINGS -> host(action).hypervisor().fail(CallKind.LIST, change);
-case BLOCK_HEALTH -> host(action).health().block(change);
+            case THROW_STOPS -> host(action).hypervisor().fail(CallKind.STOP, change);
+            case THROW_MIGRATIONS -> host(action).hypervisor().fail(CallKind.MIGRATE, change);
+            case THROW_LISTINGS -> host(action).hypervisor().fail(CallKind.LIST, change);
+            case BLOCK_HEALTH -> host(action).health().block(change);
             case REPLACE_GLOBAL -> pool.statefileSwap().replaceGlobal(change);
             case FAIL_HEALTH -> host(action).health().fail(change);
             case HANG_HEALTH -> host(action).health().hang(change);

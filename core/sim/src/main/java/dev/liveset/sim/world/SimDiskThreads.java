@@ -64,10 +64,11 @@ final class SimDiskThreads {
     /** Runs an access again, as one that misses its deadline. Returns what makes the overdue call return. */
     Runnable miss(Runnable access) {
         vdi.begin(-1);
-if (isStuck()) {
-carryOut(access); // It fails behind the call that became overdue first.
-return () -> {}; }
-stuck = null;
+        if (isStuck()) {
+            carryOut(access); // It fails behind the call that became overdue first.
+            return () -> {};
+        }
+        stuck = null;
         carryOut(Caller.OVERDUE, access);
         return stuck == null ? () -> {} : stuck::release;
     }

@@ -169,8 +169,8 @@ public final class SimEditions {
     }
 
     private CompletableFuture<Void> replace(SimHost host, PoolConfig now) {
-        StatefilePlace place =
-                format(Math.max(pool.statefileSwap().room(), now.edition().statefile().maxVms()));
+        StatefilePlace place = format(
+                Math.max(pool.statefileSwap().room(), now.edition().statefile().maxVms()));
         offered.put(place, now);
         return host.member().replaceStatefile(place, false).whenComplete((done, failure) -> {
             String detail = failure == null ? "" : failure.getMessage();

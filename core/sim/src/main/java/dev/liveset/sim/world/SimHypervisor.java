@@ -1,7 +1,5 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.sim.parts.SharedLink;
-import java.util.Locale;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmMove;
@@ -13,12 +11,14 @@ import dev.liveset.recovery.VmStop;
 import dev.liveset.runtime.AsyncHypervisor;
 import dev.liveset.sim.parts.Conditions;
 import dev.liveset.sim.parts.EventQueue;
+import dev.liveset.sim.parts.SharedLink;
 import dev.liveset.sim.parts.SimRandom;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -86,16 +86,17 @@ public final class SimHypervisor implements AsyncHypervisor {
     /** How long a live migration copies memory over the network. At 0 it needs no network. */
     private long copyNanos;
 
-private final SharedLink link;
+    private final SharedLink link;
 
-/** How long each start and stop takes, or 0 for the run's usual latency. */
-private long callNanos;
+    /** How long each start and stop takes, or 0 for the run's usual latency. */
+    private long callNanos;
 
     SimHypervisor(EventQueue queue, SimRandom random, Conditions settings, SimHost host) {
         this.queue = queue;
         this.random = random;
         this.settings = settings;
-        this.host = host; link = new SharedLink(queue);
+        this.host = host;
+        link = new SharedLink(queue);
     }
 
     public List<VmInstance> running() {
@@ -132,9 +133,11 @@ private long callNanos;
         slow = Math.max(0, slow + change);
     }
 
-    public void slowDownCalls(long nanos) { callNanos = nanos; }
+    public void slowDownCalls(long nanos) {
+        callNanos = nanos;
+    }
 
-/**
+    /**
      * Makes every further live migration copy memory for this long if it has the host's link to itself, and fail if the
      * network is down by then.
      */
@@ -170,7 +173,8 @@ private long callNanos;
         running.forEach(instance -> formerly.add(instance.vm()));
         running.clear();
         calls.forEach(Call::giveUpMove);
-        calls.clear(); link.clear();
+        calls.clear();
+        link.clear();
         arriving.clear();
         brought.clear();
         startedByItself.clear();
@@ -357,7 +361,8 @@ private long callNanos;
     public void look(BiConsumer<Collection<VmSight>, Throwable> end) {
         BooleanSupplier asker = host.currentAgent();
         String error = keepsThrowing(CallKind.LIST) ? CallKind.LIST.error() : "simulated failure";
- boolean fails = keepsThrowing(CallKind.LIST) || hangs > 0 || failures > 0 || random.chance(settings.callFailure());
+        boolean fails =
+                keepsThrowing(CallKind.LIST) || hangs > 0 || failures > 0 || random.chance(settings.callFailure());
         long took = random.between(1_000_000, settings.callLatency().toNanos() / 4);
         queue.after(took, () -> {
             if (asker.getAsBoolean()) {
@@ -395,14 +400,17 @@ private long callNanos;
         return sights;
     }
 
-    private void begin(Call call) { if (!host.isUp()) {
-return; // The machine has died within the answer to an earlier call, behind which this one was queued.
-}
+    private void begin(Call call) {
+        if (!host.isUp()) {
+            return; // The machine has died within the answer to an earlier call, behind which this one was queued.
+        }
         calls.add(call);
         long deadline = settings.callDeadline().toNanos();
         long latency = slow > 0
                 ? random.between(deadline * 9 / 10, deadline * 49 / 50)
-                : callNanos > 0 && call.to == null ? callNanos : random.between(20_000_000, settings.callLatency().toNanos());
+                : callNanos > 0 && call.to == null
+                        ? callNanos
+                        : random.between(20_000_000, settings.callLatency().toNanos());
         boolean hang = hangs > 0 || random.chance(settings.callHang());
         VmNotStartedException refusal =
                 call.start && !runs(call.vm) ? host.pool().guests().refusal(call.vm, host.index()) : null;
@@ -424,9 +432,11 @@ return; // The machine has died within the answer to an earlier call, behind whi
                                     : new IllegalStateException("simulated loss of the connection")));
             call.schedule(LATE_START_NANOS, () -> calls.remove(call));
         } else if (keepsThrowing(call.kind())) {
-call.effectPending = false;
-call.schedule(latency, () -> call.finish(new IllegalStateException(call.kind().error())));
-} else if (refusal != null) {
+            call.effectPending = false;
+            call.schedule(
+                    latency,
+                    () -> call.finish(new IllegalStateException(call.kind().error())));
+        } else if (refusal != null) {
             call.effectPending = false;
             call.schedule(latency, () -> call.finish(refusal));
         } else if (failures > 0 || random.chance(settings.callFailure())) {
@@ -439,9 +449,12 @@ call.schedule(latency, () -> call.finish(new IllegalStateException(call.kind().e
                                     : new IllegalStateException("simulated failure")));
         } else {
             long effect = latency == callNanos ? latency : random.between(latency / 2, latency);
-link.send(call.to == null ? 0 : copyNanos, () -> {
-call.schedule(effect, call::takeEffect);
-call.schedule(latency, () -> call.finish(call.failed ? new IllegalStateException("it stayed here") : null)); }); }
+            link.send(call.to == null ? 0 : copyNanos, () -> {
+                call.schedule(effect, call::takeEffect);
+                call.schedule(
+                        latency, () -> call.finish(call.failed ? new IllegalStateException("it stayed here") : null));
+            });
+        }
     }
 
     /** An application's part of a call. It runs at the moment when the call takes effect. */
@@ -477,9 +490,11 @@ call.schedule(latency, () -> call.finish(call.failed ? new IllegalStateException
             this.end = end;
         }
 
-        CallKind kind() { return start ? CallKind.START : to == null ? CallKind.STOP : CallKind.MIGRATE; }
+        CallKind kind() {
+            return start ? CallKind.START : to == null ? CallKind.STOP : CallKind.MIGRATE;
+        }
 
-Call after(Work first) {
+        Call after(Work first) {
             work = first;
             return this;
         }

@@ -1,11 +1,11 @@
 package dev.liveset.sim.world;
 
 import dev.liveset.LivesetException;
-import dev.liveset.recovery.VmRecord;
-import dev.liveset.VmId;
 import dev.liveset.PoolConfig;
+import dev.liveset.VmId;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.StatefileFormat;
+import dev.liveset.recovery.VmRecord;
 import dev.liveset.sim.parts.BitRot;
 import dev.liveset.sim.parts.Conditions;
 import dev.liveset.sim.parts.DiskView;
@@ -26,8 +26,7 @@ public final class SimPool implements AutoCloseable {
 
     private static final long FILLER = 0xF111;
 
-
-private final PoolConfig config;
+    private final PoolConfig config;
     private final Conditions settings;
     private final PoolComposition makeup;
     private final RunningConfigs configs;
@@ -106,27 +105,37 @@ private final PoolConfig config;
     }
 
     /** Formats the statefile for this many VMs. Call this before any host starts. */
-public void formatFor(int room) {
-requireUnused();
-if (room < statefileSwap.firstVmCount()) { throw new IllegalArgumentException("the pool has more than " + room + " VMs already"); }
-disk.grow(Math.max(0, StatefileFormat.sizeBytes(config, room) - disk.sizeBytes()));
-statefileSwap.formatFor(room); }
+    public void formatFor(int room) {
+        requireUnused();
+        if (room < statefileSwap.firstVmCount()) {
+            throw new IllegalArgumentException("the pool has more than " + room + " VMs already");
+        }
+        disk.grow(Math.max(0, StatefileFormat.sizeBytes(config, room) - disk.sizeBytes()));
+        statefileSwap.formatFor(room);
+    }
 
-/** Gives the pool this many protected VMs, which it starts when it has formed. Call this before any host starts. */
-public void fill(int vms, long memoryMib) {
-requireUnused();
-List<VmRecord> records = new ArrayList<>();
-for (int number = 1; number <= vms; number++) {
-VmId vm = new VmId(FILLER, number);
-log.nameVm(vm, "guest" + number);
-records.add(VmRecord.agile(vm, "guest" + number, memoryMib, VmRecord.Protection.RESTART).withDesired(true)); }
-statefileSwap.beginWith(records);
-formatFor(Math.max(statefileSwap.room(), vms + MAX_VMS)); }
+    /** Gives the pool this many protected VMs, which it starts when it has formed. Call this before any host starts. */
+    public void fill(int vms, long memoryMib) {
+        requireUnused();
+        List<VmRecord> records = new ArrayList<>();
+        for (int number = 1; number <= vms; number++) {
+            VmId vm = new VmId(FILLER, number);
+            log.nameVm(vm, "guest" + number);
+            records.add(VmRecord.agile(vm, "guest" + number, memoryMib, VmRecord.Protection.RESTART)
+                    .withDesired(true));
+        }
+        statefileSwap.beginWith(records);
+        formatFor(Math.max(statefileSwap.room(), vms + MAX_VMS));
+    }
 
-private void requireUnused() {
-if (tally.steps() > 0) { throw new LivesetException(LivesetException.Code.INVALID_CONFIG, "A host has started already; set the pool's size first."); } }
+    private void requireUnused() {
+        if (tally.steps() > 0) {
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_CONFIG, "A host has started already; set the pool's size first.");
+        }
+    }
 
-public SimGuests guests() {
+    public SimGuests guests() {
         return guests;
     }
 

@@ -44,7 +44,7 @@ public final class SimStatefile {
     private final List<Operation> running = new ArrayList<>();
 
     /** The operations that have missed their deadlines, and have not returned. */
-private final List<Operation> overdue = new ArrayList<>();
+    private final List<Operation> overdue = new ArrayList<>();
 
     /** Checksums of the latest writes of the section that have succeeded on the original, the newest last. */
     private final ArrayDeque<Long> sections = new ArrayDeque<>();
@@ -52,7 +52,7 @@ private final List<Operation> overdue = new ArrayList<>();
     /** The last copy in which this host could tell that its section is outdated, or null. */
     private SimMount.Copy outdated;
     /** The requests that the agent is waiting for. */
-private final List<Effect> asked = new ArrayList<>();
+    private final List<Effect> asked = new ArrayList<>();
 
     /** @param liveset returns the liveset of the agent, which is empty unless it is a member */
     SimStatefile(SimHost host, LongSupplier liveset) {
@@ -110,16 +110,28 @@ private final List<Effect> asked = new ArrayList<>();
         if (!isAccess(effect)) {
             return;
         }
-        for (Effect pending : asked) { if (laneOf(pending).equals(laneOf(effect))) {
-            host.pool()
-                    .claims()
-                    .violated(
-                            "OneStatefileOperation",
-                            "host " + host.name() + " asked for " + effect + " while it waited for " + pending); } } asked.add(effect); }
+        for (Effect pending : asked) {
+            if (laneOf(pending).equals(laneOf(effect))) {
+                host.pool()
+                        .claims()
+                        .violated(
+                                "OneStatefileOperation",
+                                "host " + host.name() + " asked for " + effect + " while it waited for " + pending);
+            }
+        }
+        asked.add(effect);
+    }
 
-private Object laneOf(Effect effect) {
-if (link.isSerial()) { return "the statefile thread"; } else if (effect instanceof Effect.ReadRegion read) { return read.host() == host.index() ? "its own regions" : read; }
-return effect instanceof Effect.WriteManifest || effect instanceof Effect.WriteTable ? "its own regions" : "the statefile thread"; }
+    private Object laneOf(Effect effect) {
+        if (link.isSerial()) {
+            return "the statefile thread";
+        } else if (effect instanceof Effect.ReadRegion read) {
+            return read.host() == host.index() ? "its own regions" : read;
+        }
+        return effect instanceof Effect.WriteManifest || effect instanceof Effect.WriteTable
+                ? "its own regions"
+                : "the statefile thread";
+    }
 
     private static boolean isAccess(Effect effect) {
         return isRead(effect)
@@ -138,15 +150,20 @@ return effect instanceof Effect.WriteManifest || effect instanceof Effect.WriteT
      * @param end completes the access as soon as the process can run
      */
     public void begin(VirtualHost.StatefileAccess access, Runnable end) {
-        if (link.isSerial() && !running.isEmpty()) { host.pool().claims().violated("OneStatefileOperation", host.name() + " makes two calls at once"); }
-Operation operation = isRead(access.effect()) ? new Read(access, end) : new Write(access, end);
-running.add(operation);
-operation.begin();
+        if (link.isSerial() && !running.isEmpty()) {
+            host.pool().claims().violated("OneStatefileOperation", host.name() + " makes two calls at once");
+        }
+        Operation operation = isRead(access.effect()) ? new Read(access, end) : new Write(access, end);
+        running.add(operation);
+        operation.begin();
     }
 
     /** Called when the agent is gone. Its unfinished writes may still land. */
     public void die(boolean machineToo) {
-        if (machineToo) { running.forEach(Operation::abandon); overdue.forEach(Operation::abandon); }
+        if (machineToo) {
+            running.forEach(Operation::abandon);
+            overdue.forEach(Operation::abandon);
+        }
     }
 
     /** One access, as a series of timed steps. Each step waits while the link hangs or the process is paused. */
@@ -205,7 +222,7 @@ operation.begin();
             steps.subList(next, steps.size()).clear();
             step(() -> {
                 overdue.remove(this);
-onOverdueReturn();
+                onOverdueReturn();
                 returns.run();
             });
             overdue.add(this);
@@ -247,7 +264,8 @@ onOverdueReturn();
         }
 
         final void done() {
-            running.remove(this); asked.remove(effect);
+            running.remove(this);
+            asked.remove(effect);
             if (host.isServedBy(SimStatefile.this)) {
                 end.run();
             }
@@ -390,7 +408,8 @@ onOverdueReturn();
         /** While the statefile moves, each write goes first to the disk that the host does not read. */
         private boolean isOnMirror(DiskWrite write) {
             StatefilePlace mirror = host.config().edition().mirror();
-            return mirror != null && host.pool().statefileSwap().isOn(mirror, host.pool().config(), write.offset());
+            return mirror != null
+                    && host.pool().statefileSwap().isOn(mirror, host.pool().config(), write.offset());
         }
 
         /** The kernel completes a write of a process that has died, and the other hosts read it like any other. */

@@ -1,18 +1,18 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.codec.StatefileStore;
-import dev.liveset.codec.PoolCodec;
-import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.VmRecord;
-import java.util.List;
 import dev.liveset.Generation;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
+import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
+import dev.liveset.codec.StatefileStore;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecord;
 import dev.liveset.sim.parts.SimDisk;
 import dev.liveset.sim.parts.SimVdi;
 import java.io.IOException;
+import java.util.List;
 
 /** Formats a pool's statefile, and replaces it or its global section with one from another generation. */
 public final class StatefileSwap {
@@ -27,9 +27,9 @@ public final class StatefileSwap {
     private StatefilePlace snapshotPlace;
     private byte[] snapshot;
     private boolean wasRestored;
-private int room = SimPool.MAX_VMS;
-private PoolKeys firstKeys;
-private List<VmRecord> firstVms = List.of();
+    private int room = SimPool.MAX_VMS;
+    private PoolKeys firstKeys;
+    private List<VmRecord> firstVms = List.of();
 
     /** Formats the disk for the pool. */
     StatefileSwap(PoolConfig config, SimDisk disk) {
@@ -40,18 +40,27 @@ private List<VmRecord> firstVms = List.of();
 
     void format(PoolKeys keys) {
         firstKeys = keys;
-format(config, disk, keys);
+        format(config, disk, keys);
     }
 
-/** Returns the number of VMs that the pool's first disk has room for. */
-public int room() { return room; }
+    /** Returns the number of VMs that the pool's first disk has room for. */
+    public int room() {
+        return room;
+    }
 
-int firstVmCount() { return firstVms.size(); }
+    int firstVmCount() {
+        return firstVms.size();
+    }
 
-void formatFor(int vms) { room = vms; format(firstKeys); }
+    void formatFor(int vms) {
+        room = vms;
+        format(firstKeys);
+    }
 
-/** Makes each further formatting write a table with these VMs. */
-void beginWith(List<VmRecord> vms) { firstVms = vms; }
+    /** Makes each further formatting write a table with these VMs. */
+    void beginWith(List<VmRecord> vms) {
+        firstVms = vms;
+    }
 
     /** Takes a snapshot of the given disk. */
     void snapshot(StatefilePlace place, PoolConfig whole) {
@@ -128,10 +137,13 @@ void beginWith(List<VmRecord> vms) { firstVms = vms; }
         vdi.begin(-1);
         try {
             StatefileFormat.format(vdi, config, room, keys);
-if (!firstVms.isEmpty()) {
-vdi.collected().forEach(write -> write.land(disk));
-vdi.begin(-1);
-try (StatefileStore store = new StatefileStore(new PoolCodec(config, 0, keys), 0, vdi)) { store.writeTable(new PoolTable(0, 1, true, 1, List.of(), firstVms), 1); } }
+            if (!firstVms.isEmpty()) {
+                vdi.collected().forEach(write -> write.land(disk));
+                vdi.begin(-1);
+                try (StatefileStore store = new StatefileStore(new PoolCodec(config, 0, keys), 0, vdi)) {
+                    store.writeTable(new PoolTable(0, 1, true, 1, List.of(), firstVms), 1);
+                }
+            }
         } catch (IOException e) {
             throw new IllegalStateException("a simulated disk that works cannot fail", e);
         }

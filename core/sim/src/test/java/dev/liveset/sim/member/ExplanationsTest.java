@@ -1,23 +1,27 @@
 package dev.liveset.sim.member;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.HashSet;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import dev.liveset.member.Problem;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.Problem;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Answers and problems give the real cause, and the time at which it began. */
 class ExplanationsTest extends SmallPool {
     private Problem problem(String host, Problem.Code code) {
         List<Problem> all = view(host).problems();
-        return all.stream().filter(problem -> problem.code() == code).findFirst().orElseThrow(() -> new AssertionError(all));
+        return all.stream()
+                .filter(problem -> problem.code() == code)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(all));
     }
 
     private List<Problem> outages() {
@@ -45,7 +49,9 @@ class ExplanationsTest extends SmallPool {
         String answer = pool.await(operations().stop(DB).done()).sentence();
         pass(20);
         Problem before = problem("h1", Problem.Code.VM_STOP_FAILING);
-        assertTrue(answer.startsWith(before.message()) && answer.contains("still on h3") && answer.contains("busy"), answer);
+        assertTrue(
+                answer.startsWith(before.message()) && answer.contains("still on h3") && answer.contains("busy"),
+                answer);
 
         play("power-off", "h1");
         pass(40);
@@ -53,14 +59,17 @@ class ExplanationsTest extends SmallPool {
 
         stopsFail = false;
         pass(5);
-        assertEquals(List.of(Problem.Code.HOST_FAILED), view("h2").problems().stream().map(Problem::code).toList());
+        assertEquals(
+                List.of(Problem.Code.HOST_FAILED),
+                view("h2").problems().stream().map(Problem::code).toList());
     }
 
     @Test
     void shouldNameTheSourceOfAMoveWhoseStopFails() {
         run(db(64), "h3");
         stopsFail = true;
-        String answer = pool.await(operations().migrate(DB, id("h1")).done(Duration.ofSeconds(8))).sentence();
+        String answer = pool.await(operations().migrate(DB, id("h1")).done(Duration.ofSeconds(8)))
+                .sentence();
         assertTrue(answer.contains("still on h3") && answer.contains("busy"), answer);
     }
 
@@ -89,7 +98,9 @@ class ExplanationsTest extends SmallPool {
         pass(5);
 
         Problem failure = problem("h2", Problem.Code.HOST_FAILED);
-        assertTrue(failure.message().matches("h3 went down with the whole pool. 1 VM restarted on h. in [23] min."), failure::message);
+        assertTrue(
+                failure.message().matches("h3 went down with the whole pool. 1 VM restarted on h. in [23] min."),
+                failure::message);
         assertBeganAt(cut, failure);
         assertBeganAt(cut, problem("h2", Problem.Code.POOL_WAS_DOWN));
         play("power-on", "h3");
@@ -133,7 +144,8 @@ class ExplanationsTest extends SmallPool {
         pass(20);
         assertTrue(answer.getNow("").contains("the device is busy"), answer.getNow("no answer"));
         stopsFail = false;
-        pool.runUntil(() -> !pool.member("h1").live().contains(id("h3")) && !hostOf(DB).isEmpty());
+        pool.runUntil(() ->
+                !pool.member("h1").live().contains(id("h3")) && !hostOf(DB).isEmpty());
     }
 
     @Test
@@ -230,6 +242,8 @@ class ExplanationsTest extends SmallPool {
     @Test
     void shouldNotAdviseMakingRoomForAVmThatFitsOnNoHost() {
         done(operations().protect(db(9000).build()));
-        assertEquals("Shrink it, or let it use a host with more memory.", problem("h2", Problem.Code.VM_NO_ROOM).advice());
+        assertEquals(
+                "Shrink it, or let it use a host with more memory.",
+                problem("h2", Problem.Code.VM_NO_ROOM).advice());
     }
 }

@@ -1,6 +1,5 @@
 package dev.liveset.sim.member;
 
-import java.util.function.Supplier;
 import dev.liveset.VmId;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.PoolView;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 
 /** Three hosts of 8 GiB, whose hypervisors a test can break. */

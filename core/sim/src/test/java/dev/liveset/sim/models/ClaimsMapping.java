@@ -96,7 +96,9 @@ final class ClaimsMapping implements Mapping {
             }
         } else if (event instanceof Event.VmStopped stopped && stopped.outcome() == CallOutcome.DONE) {
             add(stopped.vm(), out -> out.lines.add("stopped"));
-        } else if (event instanceof Event.VmsListed listed && listed.failure() == null && (listed.sights() != null || listed.running() != null)) {
+        } else if (event instanceof Event.VmsListed listed
+                && listed.failure() == null
+                && (listed.sights() != null || listed.running() != null)) {
             Set<VmId> here = listed.sights() == null
                     ? Set.copyOf(listed.running())
                     : listed.sights().stream()

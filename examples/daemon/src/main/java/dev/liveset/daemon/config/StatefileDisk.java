@@ -70,9 +70,12 @@ public final class StatefileDisk {
 
     /** Whether it is kept in etcd. */
     public static boolean isEtcd(Path statefile) {
-        return isEtcd(statefile.toString()); }
+        return isEtcd(statefile.toString());
+    }
 
-public static boolean isEtcd(String entry) { return entry.startsWith(ETCD); }
+    public static boolean isEtcd(String entry) {
+        return entry.startsWith(ETCD);
+    }
 
     public static EtcdAccess etcd(Path statefile) {
         return EtcdAccess.parse(statefile.toString().substring(ETCD.length()));

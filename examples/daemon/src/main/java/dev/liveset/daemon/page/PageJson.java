@@ -1,9 +1,9 @@
 package dev.liveset.daemon.page;
 
-import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
+import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.status.ProblemText;
 import dev.liveset.daemon.status.StatusFormatter;
 import dev.liveset.daemon.support.JsonText;
@@ -94,8 +94,9 @@ final class PageJson {
                 "news",
                 news.stream().map(item -> List.of(item.atMillis, item.sentence)).toList());
         boolean restarts = view.isOnline() && view.haEnabled() && !view.isLivesetOnly();
-        FailoverTime time = StatefileDisk.isEtcd(statefile) ? FailoverTime.of(pool).withSerialDisk() : FailoverTime.of(pool);
-all.put("failoverTime", restarts ? time.sentence() + LOCKS : "");
+        FailoverTime time =
+                StatefileDisk.isEtcd(statefile) ? FailoverTime.of(pool).withSerialDisk() : FailoverTime.of(pool);
+        all.put("failoverTime", restarts ? time.sentence() + LOCKS : "");
         all.put("table", version);
         withoutVms = JsonText.of(all);
     }

@@ -298,7 +298,7 @@ public final class Checkup {
         Path disk = StatefileDisk.locate(file.with(pool).statefile());
         FailoverTime time = machine.failoverTime(pool, StatefileDisk.addDevice(disk, images));
         time = StatefileDisk.isEtcd(disk) ? time.withSerialDisk() : time;
-time = guests.stream().anyMatch(LibvirtDomains.Domain::usesCeph) ? time.withCeph() : time;
+        time = guests.stream().anyMatch(LibvirtDomains.Domain::usesCeph) ? time.withCeph() : time;
         if (time.limit().isPresent()) {
             findings.add(Finding.ok(time.sentence()));
         }

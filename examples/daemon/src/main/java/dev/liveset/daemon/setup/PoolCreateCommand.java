@@ -1,6 +1,5 @@
 package dev.liveset.daemon.setup;
 
-import dev.liveset.member.FailoverTime;
 import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
 import dev.liveset.ShellWords;
@@ -14,6 +13,7 @@ import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.LogOptions;
 import dev.liveset.io.Finding;
 import dev.liveset.io.storage.HostStorage;
+import dev.liveset.member.FailoverTime;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -116,7 +116,7 @@ public final class PoolCreateCommand implements Callable<Integer> {
                 + settings.get("policy").orElse("xenserver") + ", timings "
                 + settings.get("timings").orElse("custom"));
         FailoverTime time = storage.failoverTime(file.pool(), StatefileDisk.addDevice(disk, List.of(shared)));
-out.println("  failover   " + (StatefileDisk.isEtcd(disk) ? time.withSerialDisk() : time).sentence());
+        out.println("  failover   " + (StatefileDisk.isEtcd(disk) ? time.withSerialDisk() : time).sentence());
         if (!StatefileDisk.isEtcd(disk)) {
             storage.examineStatefile(disk, file.pool().timings())
                     .forEach(

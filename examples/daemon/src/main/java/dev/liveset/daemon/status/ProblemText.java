@@ -58,11 +58,15 @@ public final class ProblemText {
                 "liveset ha tolerate " + view.failuresTolerated().orElse(0);
             case RACK_NOT_TOLERATED -> "liveset ha tolerate-rack no";
             case NO_RACKS -> "liveset host set HOST rack=NAME";
-            case HOST_FAILED -> problem.cause().map(cause -> command(cause, problem.advice())).orElse("liveset status");
+            case HOST_FAILED ->
+                problem.cause().map(cause -> command(cause, problem.advice())).orElse("liveset status");
             case HOST_NEVER_JOINED, HOST_JOINING, OBSERVER_OFFLINE -> "liveset status";
             case HOST_NOT_FENCED, VM_ON_UNFENCED_HOST -> ShellWords.command("confirm-dead", host);
             case HOST_CANNOT_DRAIN, VM_NEEDS_ABSENT_HOST -> ShellWords.command("host", "on", host);
-            case VM_NEEDS_CLOSED_HOST -> problem.host().flatMap(view::host).filter(HostView::isCordoned).isPresent() ? ShellWords.command("host", "uncordon", host) : "";
+            case VM_NEEDS_CLOSED_HOST ->
+                problem.host().flatMap(view::host).filter(HostView::isCordoned).isPresent()
+                        ? ShellWords.command("host", "uncordon", host)
+                        : "";
             case VM_STOPPED, VM_NOT_RESTARTED, VM_HA_OFF, VM_START_FAILED, VM_GONE, VM_UNMANAGED ->
                 ShellWords.command("vm", "start", vm);
             case VM_HUNG, VM_PAUSED -> ShellWords.command("vm", "stop", vm);

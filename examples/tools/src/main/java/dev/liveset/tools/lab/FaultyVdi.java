@@ -38,9 +38,11 @@ final class FaultyVdi implements StatefileVdi {
     }
 
     @Override
-public boolean allowsConcurrentCalls() { return delegate.allowsConcurrentCalls(); }
+    public boolean allowsConcurrentCalls() {
+        return delegate.allowsConcurrentCalls();
+    }
 
-@Override
+    @Override
     public void close() throws IOException {
         delegate.close();
     }

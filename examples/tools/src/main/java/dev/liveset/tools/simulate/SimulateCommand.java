@@ -171,11 +171,13 @@ public final class SimulateCommand implements Callable<Integer> {
                     "Add stale handles, names that lead to a copy of the statefile, and writes that land minutes late.")
     private boolean remounts;
 
-@Option(names = "--full-hosts", description = "Add up to 150 VMs to each host, and a kind of hypervisor call that keeps throwing.")
-private boolean fullHosts;
+    @Option(
+            names = "--full-hosts",
+            description = "Add up to 150 VMs to each host, and a kind of hypervisor call that keeps throwing.")
+    private boolean fullHosts;
 
-@Option(names = "--serial-disks", description = "Let each host's disk take one call at a time, as etcd does.")
-private boolean serialDisks;
+    @Option(names = "--serial-disks", description = "Let each host's disk take one call at a time, as etcd does.")
+    private boolean serialDisks;
 
     @Option(
             names = "--outside-scheduler",
@@ -351,8 +353,8 @@ private boolean serialDisks;
         Simulation sick = sickParts ? faulty.withSickParts() : faulty;
         Simulation remounted = remounts ? sick.withRemounts() : sick;
         Simulation full = fullHosts ? remounted.withFullHosts() : remounted;
-Simulation serial = serialDisks ? full.withSerialDisks() : full;
-Simulation operated = operations ? serial.withOperations() : serial;
+        Simulation serial = serialDisks ? full.withSerialDisks() : full;
+        Simulation operated = operations ? serial.withOperations() : serial;
         return outsideScheduler ? operated.withOutsideScheduler() : operated;
     }
 
@@ -387,7 +389,8 @@ Simulation operated = operations ? serial.withOperations() : serial;
                 + (successors ? " --successors" : "") + (changes ? " --changes" : "")
                 + (operations ? " --operations" : "")
                 + (guestFaults ? " --guest-faults" : "")
-                + (sickParts ? " --sick-parts" : "") + (remounts ? " --remounts" : "") + (fullHosts ? " --full-hosts" : "") + (serialDisks ? " --serial-disks" : "")
+                + (sickParts ? " --sick-parts" : "") + (remounts ? " --remounts" : "")
+                + (fullHosts ? " --full-hosts" : "") + (serialDisks ? " --serial-disks" : "")
                 + (outsideScheduler ? " --outside-scheduler" : "")
                 + (bug == PlantedBug.NONE ? "" : " --bug " + bug);
     }

@@ -1,8 +1,5 @@
 package dev.liveset.io.libvirt.checks;
 
-import dev.liveset.io.libvirt.home.LibvirtHost;
-import java.nio.file.Path;
-import java.util.List;
 import dev.liveset.io.libvirt.binding.Domains;
 import dev.liveset.io.libvirt.binding.Libvirt;
 import dev.liveset.io.libvirt.binding.LibvirtException;
@@ -10,7 +7,10 @@ import dev.liveset.io.libvirt.binding.LibvirtLinks;
 import dev.liveset.io.libvirt.binding.SetupCalls;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.io.libvirt.files.HomeRecord;
+import dev.liveset.io.libvirt.home.LibvirtHost;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

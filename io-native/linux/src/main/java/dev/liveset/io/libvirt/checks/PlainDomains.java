@@ -44,8 +44,10 @@ public final class PlainDomains {
                 Optional<String> xml = host.libvirtd.inspect(connection -> Domains.xml(connection, id));
                 if (xml.isPresent()) {
                     Xml domain = Xml.parse("libvirt's description of a domain", xml.get());
-                    String name = domain.child("name").content() + " on " + host.id().split(" ", 2)[0];
-                    text.append(id + "\n" + GuardedDisks.asNamed(name, Disk.of(domain)).text() + "\n");
+                    String name =
+                            domain.child("name").content() + " on " + host.id().split(" ", 2)[0];
+                    text.append(id + "\n"
+                            + GuardedDisks.asNamed(name, Disk.of(domain)).text() + "\n");
                     found.add(id);
                 }
             }
@@ -67,7 +69,8 @@ public final class PlainDomains {
     static Optional<String> conflict(LibvirtHost host, VmId vm, DiskChains own, Set<VmId> poolVms)
             throws IOException, InterruptedException {
         Set<String> ignored = poolVms.stream().map(VmId::toString).collect(Collectors.toSet());
-        for (Map.Entry<String, String> list : host.files.marks().plainDomains(vm).entrySet()) {
+        for (Map.Entry<String, String> list :
+                host.files.marks().plainDomains(vm).entrySet()) {
             List<String> unreachable = list.getKey().equals(HomeRecord.digest(host.id())) ? List.of() : own.local();
             for (String domain : list.getValue().split("\n\n", -1)) {
                 String[] parts = domain.split("\n(name\t)?", 3);

@@ -1,18 +1,18 @@
 package dev.liveset.io.libvirt.checks;
 
-import dev.liveset.io.libvirt.files.LibvirtPaths;
-import dev.liveset.io.libvirt.home.LibvirtHost;
-import java.util.ArrayList;
-import java.io.File;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.LibvirtException;
 import dev.liveset.io.libvirt.binding.LibvirtLinks;
 import dev.liveset.io.libvirt.binding.Volumes;
 import dev.liveset.io.libvirt.binding.Xml;
+import dev.liveset.io.libvirt.files.LibvirtPaths;
 import dev.liveset.io.libvirt.files.StaleDisks;
+import dev.liveset.io.libvirt.home.LibvirtHost;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,13 +1,13 @@
 package dev.liveset.io.libvirt.files;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.io.File;
 import dev.liveset.VmId;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Files that note a moment by the shared storage's clock. They have a directory of their own, because each change
