@@ -21,27 +21,39 @@ import org.junit.jupiter.api.Test;
 /** The table of TIMINGS.md has the code's values. What a host survives is rounded down, and a wait is rounded up. */
 class TimingsPageTest {
     private static final UnaryOperator<BigDecimal> EXACT = UnaryOperator.identity();
-    private static final UnaryOperator<BigDecimal> DOWN = time -> time.round(new MathContext(3, RoundingMode.FLOOR));
-    private static final UnaryOperator<BigDecimal> UP = time -> time.setScale(0, RoundingMode.CEILING);
+
+    private static BigDecimal down(BigDecimal time) {
+        return time.round(new MathContext(3, RoundingMode.FLOOR));
+    }
+
+    private static BigDecimal up(BigDecimal time) {
+        return time.setScale(0, RoundingMode.CEILING);
+    }
 
     @Test
     void shouldStateTheLimitsOfEveryPreset() throws IOException {
         List<String> limits = List.of(
-                row("Failover time", UP, timings -> failoverNanos(timings, Policy.XENSERVER)),
-                row("Failover time under the majority policy", UP, timings -> failoverNanos(timings, Policy.MAJORITY)),
-                row("Removal", UP, timings -> timings.proof().removal().nanos()),
+                row("Failover time", TimingsPageTest::up, timings -> failoverNanos(timings, Policy.XENSERVER)),
+                row(
+                        "Failover time under the majority policy",
+                        TimingsPageTest::up,
+                        timings -> failoverNanos(timings, Policy.MAJORITY)),
+                row(
+                        "Removal",
+                        TimingsPageTest::up,
+                        timings -> timings.proof().removal().nanos()),
                 row("I/O bound", EXACT, Timings::ioBoundNanos),
                 row("Pause budget", EXACT, Timings::pauseBudgetNanos),
                 row(
                         "Storage stall",
-                        DOWN,
+                        TimingsPageTest::down,
                         timings -> timings.proof().storageStall().nanos()),
                 row(
                         "Network silence",
-                        DOWN,
+                        TimingsPageTest::down,
                         timings -> timings.proof().networkMargin().nanos()),
-                row("Takeover limit", DOWN, ReplacementRule::takeoverLimitNanos),
-                row("Outage time", DOWN, Timings::diskOutageNanos),
+                row("Takeover limit", TimingsPageTest::down, ReplacementRule::takeoverLimitNanos),
+                row("Outage time", TimingsPageTest::down, Timings::diskOutageNanos),
                 row("Heartbeat interval", EXACT, Timings::heartbeatIntervalNanos),
                 row("Heartbeat timeout", EXACT, Timings::heartbeatTimeoutNanos),
                 row("Statefile interval", EXACT, Timings::statefileIntervalNanos),

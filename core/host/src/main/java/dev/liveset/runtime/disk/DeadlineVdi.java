@@ -153,7 +153,7 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     private final class Caller implements AutoCloseable {
         private final DiskThread thread = threads.get();
         private final Runnable serve = this::serve;
-        private final BooleanSupplier hasReturned = () -> this.call == null;
+        private final BooleanSupplier hasReturned = this::hasReturned;
         private boolean isTaken;
 
         /** The call in progress, or null. During a call, only the private thread may use the fields below. */
@@ -167,6 +167,10 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
         private long offset;
         private long size;
         private Throwable failure;
+
+        private boolean hasReturned() {
+            return call == null;
+        }
 
         ByteBuffer buffer(int length) {
             if (buffer.capacity() < length) {
