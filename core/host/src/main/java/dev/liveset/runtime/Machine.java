@@ -104,7 +104,9 @@ interface Machine extends DiskMachine {
     void start(String name, StatefileWork work);
 
     /** Returns what runs accesses to regions beside that work. */
-    Consumer<RegionLanes.Access> lanes(String name);
+    default Consumer<RegionLanes.Access> lanes(String name) {
+        return threads(name, RegionLanes.MOST_LANES, RegionLanes.MOST_LANES)::execute;
+    }
 
     /** Adapts the embedder's hypervisor. */
     HypervisorPort hypervisor(Hypervisor given);

@@ -64,7 +64,14 @@ final class Failovers implements AutoCloseable {
     /** Returns the seconds from the master's power cut until its last VM runs. */
     double loseMaster() {
         kit.play("lose-host " + world.host(world.host(0).process().master()).name());
-        return secondsUntil(() -> kit.runningCount() == vms);
+        double seconds = secondsUntil(() -> kit.runningCount() == vms);
+        kit.log().stream()
+                .filter(line -> line.contains("cannot act") || line.contains("has not promised"))
+                .findFirst()
+                .ifPresent(line -> {
+                    throw new AssertionError("a healthy host is blamed: " + line);
+                });
+        return seconds;
     }
 
     /** Returns the seconds until the last VM runs, from when all hosts are in a liveset again. */

@@ -93,6 +93,10 @@ class PairMatrixTest {
                 "3/majority/pool/start-vm:h2/storage-path:h2/-2",
                 // A released VM is a foreign one, so its host may disarm.
                 "3/xenserver/pool/release-vm:h2/reboot:h2/+0.3",
+                // HA is turned on when the other hosts have just switched.
+                "3/majority/outside/change-timings/ha-on/+4",
+                // A change while HA is off forms a new liveset, but is no outage.
+                "3/xenserver/outside/ha-off/remove-host:h2/+3",
                 // The next process finishes a departure whose answer is lost.
                 "2/majority/pool/reboot:h2/daemon-crash:h2/+20.325",
             })

@@ -15,7 +15,7 @@ public final class RegionLanes {
     private static final int MOST_READERS = 32;
 
     /** The readers, this host's own regions, and two reads for the runtime. */
-    static final int MOST_LANES = MOST_READERS + 3;
+    public static final int MOST_LANES = MOST_READERS + 3;
 
     /** The most that the readers' buffers may take, if every region is damaged. It suffices for all up to 10,000 VMs. */
     private static final int READER_BYTES = 128 << 20;

@@ -84,7 +84,9 @@ final class EditionSwitch {
         boolean isPatient = nowNanos - levelNanos < PATIENCE_NANOS;
         levelNanos = vote.isAhead() ? levelNanos : nowNanos;
         idleNanos = vote.pending() == null ? nowNanos : idleNanos;
-        mayDelayArming = nowNanos - idleNanos < PATIENCE_NANOS && !isNeededByArmed(read, liveset);
+        // Once the change is decided, the others may have switched already, and this host may not know until Tboot.
+        long delayNanos = PATIENCE_NANOS + (vote.isAhead() ? running.timings().bootJoinTimeoutNanos() : 0);
+        mayDelayArming = nowNanos - idleNanos < delayNanos && !isNeededByArmed(read, liveset);
         if (!isDue
                 || vote.hasFailedBefore()
                         && nowNanos - failedNanos < running.timings().bootJoinTimeoutNanos()

@@ -109,11 +109,15 @@ final class EpochAcquisition {
             return null;
         }
         for (long rest = missing & ~told; rest != 0; rest &= rest - 1) {
+            if (regionCache.isBeingRead(HostSet.lowest(rest))) {
+                continue;
+            }
+            told = HostSet.with(told, HostSet.lowest(rest));
             actions.warn("This host is master but cannot act: what host " + settings.name(HostSet.lowest(rest))
                     + " wrote on the statefile cannot be read; repair the disk, or switch that host off and"
                     + " confirm that it is off.");
         }
-        told |= missing;
+
         return null;
     }
 

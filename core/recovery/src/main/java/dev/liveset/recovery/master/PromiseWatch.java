@@ -18,6 +18,9 @@ import java.util.Arrays;
 final class PromiseWatch {
     private static final long REPORT_AFTER_NANOS = 10_000_000_000L;
 
+    /** The master announces its table, a member reads it and writes its manifest, and each may wait for cycles. */
+    private static final int IOS_OF_A_PROMISE = 30;
+
     private final RecoverySettings settings;
     private final RegionCache regionCache;
     private final OwnManifest own;
@@ -94,16 +97,18 @@ final class PromiseWatch {
             return true;
         }
         int missing = -1;
+        int late = -1;
         for (int host = 0; host < settings.hostCount(); host++) {
             if (HostSet.contains(view.liveset, host)) {
                 KnownManifest known = assignmentFacts.current(host, view);
                 if (known == null || known.manifest().promisedEpoch() != table.epoch()) {
                     missing = host;
+                    late = regionCache.isBeingRead(host) ? late : host;
                 }
             }
         }
-        if (unpromised.update(missing >= 0, view.nowNanos)) {
-            actions.warn("Host " + settings.name(missing)
+        if (unpromised.update(late >= 0, view.nowNanos, IOS_OF_A_PROMISE * view.slowIoNanos)) {
+            actions.warn("Host " + settings.name(late)
                     + " has not promised to follow this master, so no VM is assigned; check whether it can"
                     + " write to the statefile.");
         }

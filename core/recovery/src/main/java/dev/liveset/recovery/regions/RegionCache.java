@@ -326,6 +326,13 @@ public final class RegionCache {
         actions.readRegion(host, kind);
     }
 
+    /** Whether a read of the host's regions has yet to end, and none has failed. It may wait behind many others. */
+    public boolean isBeingRead(int host) {
+        return (manifestReads[host].isUnderWay() || tableReads[host].isUnderWay())
+                && !manifestReads[host].hasFailed()
+                && !tableReads[host].hasFailed();
+    }
+
     /** Whether another read of the manifest could return something newer. */
     public boolean isManifestBehind(int host) {
         return manifestReads[host].isBehind() || manifest(host) == null;

@@ -14,10 +14,15 @@ public final class LastingProblem {
 
     /** Records whether the problem exists now, and returns whether to report it. */
     public boolean update(boolean exists, long nowNanos) {
+        return update(exists, nowNanos, 0);
+    }
+
+    /** Like {@link #update(boolean, long)}, with more patience for a problem that begins now. */
+    public boolean update(boolean exists, long nowNanos, long longerNanos) {
         if (!exists) {
             dueNanos = RecoveryView.NEVER;
         } else if (dueNanos == RecoveryView.NEVER) {
-            dueNanos = nowNanos + limitNanos;
+            dueNanos = nowNanos + limitNanos + longerNanos;
         }
         boolean wasReported = isReported;
         isReported = exists && nowNanos - dueNanos >= 0;

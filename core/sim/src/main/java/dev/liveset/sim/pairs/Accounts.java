@@ -96,9 +96,12 @@ final class Accounts extends Checker {
         ends.add(host);
     }
 
-    /** Call this just before all hosts lose power. */
+    /** Call this just before all hosts lose power. That is no outage for a pool that was shut down. */
     void onBlackout() {
-        blackouts += pool.hosts().stream().anyMatch(host -> host.isOnline() && wishes.wants(host)) ? 1 : 0;
+        blackouts +=
+                !wishes.isPoolOff() && pool.hosts().stream().anyMatch(host -> host.isOnline() && wishes.wants(host))
+                        ? 1
+                        : 0;
     }
 
     /**

@@ -3,9 +3,11 @@ package dev.liveset.sim.pairs;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.runtime.VmOrder;
+import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimHypervisor.CallKind;
 import dev.liveset.sim.world.SimPool;
+import dev.liveset.sim.world.VmInstance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +16,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Compares each command's answer with the truth: a success has reached its goal, and a stuck command names the cause. */
-final class Answers {
+final class Answers extends Checker {
     /** By then a command that waits for one VM has said what keeps it. */
     private static final long PROMPT_NANOS = 60 * Pace.SECOND;
 
@@ -24,13 +26,12 @@ final class Answers {
     /** @param needs whether the command cannot be carried out without a host */
     record Goal(String command, BooleanSupplier holds, Predicate<SimHost> needs) {}
 
-    private final SimPool pool;
     private final Wishes wishes;
     private final Judge judge;
     private final List<Watch> open = new ArrayList<>();
 
     Answers(SimPool pool, Wishes wishes, Judge judge) {
-        this.pool = pool;
+        super(pool);
         this.wishes = wishes;
         this.judge = judge;
     }
@@ -60,6 +61,12 @@ final class Answers {
 
     void look() {
         open.forEach(Watch::look);
+    }
+
+    /** A VM may start and crash between two looks. */
+    @Override
+    public void onVmStarted(VmInstance instance) {
+        look();
     }
 
     /** Returns what the host's hypervisor keeps saying. */

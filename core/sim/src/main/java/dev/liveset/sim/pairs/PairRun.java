@@ -67,7 +67,7 @@ public final class PairRun {
 
     private Outcome play() {
 
-        pool.showTo(Stream.concat(pool.checkers().stream(), Stream.of(judge, accounts))
+        pool.showTo(Stream.concat(pool.checkers().stream(), Stream.of(judge, accounts, answers))
                 .toList());
         try {
             pass(pair.has(Fault.LATE_OUTAGE) ? AGE_NANOS : 0);

@@ -125,7 +125,7 @@ public final class SimPool implements AutoCloseable {
                     .withDesired(true));
         }
         statefileSwap.beginWith(records);
-        formatFor(Math.max(statefileSwap.room(), vms + MAX_VMS));
+        formatFor(Math.max(statefileSwap.room(), vms + hosts.size() + MAX_VMS));
     }
 
     private void requireUnused() {
