@@ -122,7 +122,7 @@ public enum Refusal {
     ANSWER_LOST(Reason.UNREACHABLE, "The host has not answered (%s). Check the pool before you repeat the command."),
     REPORTS_ENDED(Reason.UNREACHABLE, "The command remains in effect, but the host has stopped reporting on it.");
 
-    /** Ends the answer to an order that the pool goes on with. */
+    /** Ends the answer to an order that the pool keeps trying. */
     public static final String IN_EFFECT = " The command remains in effect.";
 
     private static final String BLANK = "%s";

@@ -29,7 +29,7 @@ record PoolOutage(long fromMillis, long untilMillis) {
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /**
-     * Whether the liveset was formed anew since the journal was last written, for whatever reason.
+     * Whether the liveset was formed again since the journal was last written, for whatever reason.
      *
      * @param incarnations the newest one of each host that the agent knows, since a manifest may follow a join late
      */
