@@ -14,7 +14,9 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.statefile.StatefileVdi;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.AbstractCollection;
 import java.util.Collection;
@@ -174,15 +176,21 @@ class MemberErrorsTest {
 
     @Test
     @EnabledForJreRange(max = JRE.JAVA_19, disabledReason = "later JDKs cannot throw into another thread")
-    void shouldCarryOnAfterAnErrorInEachThread() throws ReflectiveOperationException {
+    void shouldCarryOnAfterAnErrorInEachThread() throws ReflectiveOperationException, IOException {
         // An error that is thrown into the JDK's hand-off queues corrupts them, so those threads get a failing task.
         Set<String> done =
                 new HashSet<>(Set.of("liveset-member-task", "liveset-member-timer", "liveset-continuation-h1"));
+        done.add("liveset-lane-h1"); // RegionLanesTest gives these a failing task.
         for (Thread next = other(done); next != null; next = other(done)) {
             Thread.class.getMethod("stop").invoke(next);
             assertWhole(next.getName());
+            if (done.size() == 11) { // A member ends after too many failed agents, so a new one takes the rest.
+                stop();
+                root = Files.createDirectory(root.resolve("second"));
+                start();
+            }
         }
-        assertTrue(done.size() >= 12, done::toString);
+        assertTrue(done.size() >= 13, done::toString);
     }
 
     /** Returns one of the member's threads, of a kind that is not in the set yet. */

@@ -105,13 +105,13 @@ class PageAlertsTest {
 
     @Test
     void shouldNameSomeVmsThatDoNotRunAndCountTheRest() {
-        List<VmRecord> waiting = IntStream.range(0, 9)
+        List<VmRecord> waiting = IntStream.range(0, 7)
                 .mapToObj(number -> FakePool.vm(number, "db" + number, 0).withAssignment(null))
                 .toList();
         table = new PoolTable(64, 2, true, 1, List.of(), waiting);
         List<String> alerts = alerts();
-        assertEquals(6, alerts.size(), alerts::toString);
+        assertEquals(4, alerts.size(), alerts::toString);
         assertTrue(alerts.get(0).startsWith("VM db0 is down: no host has room"), alerts::toString);
-        assertEquals("Also affected: db5, db6, db7, db8.", alerts.get(5));
+        assertEquals("Also affected: db3, db4, db5, db6.", alerts.get(3));
     }
 }

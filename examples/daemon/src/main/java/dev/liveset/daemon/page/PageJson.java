@@ -40,7 +40,7 @@ import java.util.UUID;
  */
 final class PageJson {
     /** The page describes at most this many problems of one kind, because thousands of VMs may be down. */
-    private static final int OF_A_KIND = 5;
+    private static final int OF_A_KIND = 3;
 
     /** The page does not examine the VMs' storage, which may hang. */
     private static final String LOCKS = " Disk locks on NFS or Ceph add to this time; 'liveset doctor' includes them.";
