@@ -484,12 +484,23 @@
         -->
         <profile>
             <id>built</id>
+            <properties>
+                <enforcer.skip>true</enforcer.skip>
+                <exec.skip>true</exec.skip>
+                <jdeb.skip>true</jdeb.skip>
+            </properties>
             <build>
                 <plugins>
                     <plugin>
                         <artifactId>maven-compiler-plugin</artifactId>
                         <configuration>
                             <skipMain>true</skipMain>
+                            <skip>true</skip>
+                        </configuration>
+                    </plugin>
+                    <plugin>
+                        <artifactId>maven-shade-plugin</artifactId>
+                        <configuration>
                             <skip>true</skip>
                         </configuration>
                     </plugin>

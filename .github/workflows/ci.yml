@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [quick, lint, simulations, processes, takeovers, jdk25, machines]
+        stage: [quick, lint, simulations, planted, libraries, processes, takeovers, jdk25, machines]
     # .ci/run installs what it needs on Debian 12. Some tests create network namespaces and loop devices.
     container:
       image: debian:12

@@ -223,14 +223,22 @@ class ManualTest {
     private static List<Path> files(String... endings) throws IOException {
         List<Path> found = new ArrayList<>();
         for (String source : SOURCES) {
-            Path root = ROOT.resolve(source);
-            try (Stream<Path> files = Files.walk(root)) {
-                files.filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))
-                        .filter(file -> !file.toString().contains("/target/"))
-                        .forEach(found::add);
+            collect(ROOT.resolve(source), found);
+        }
+        return found.stream().filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith)).toList();
+    }
+
+    /** Stays out of the build's folders, in which other modules are deleting files. */
+    private static void collect(Path path, List<Path> found) throws IOException {
+        if (!Files.isDirectory(path)) {
+            found.add(path);
+        } else if (!path.endsWith("target")) {
+            try (Stream<Path> children = Files.list(path)) {
+                for (Path child : children.toList()) {
+                    collect(child, found);
+                }
             }
         }
-        return found;
     }
 
     private static Stream<String> headings(Path page) throws IOException {

@@ -1,5 +1,8 @@
 package dev.liveset.examples;
 
+import java.time.Instant;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.daemon.admin.PackagedTool;
@@ -18,7 +21,9 @@ import java.util.function.Predicate;
 /** Hosts on this machine that a test works by what it types into a shell. */
 public final class CliPool {
     private static final long PATIENCE_SECONDS = 120;
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final Pattern LISTING =
+            Pattern.compile("(?:cd (\\w+) && )?liveset ((?:status|vm list) --(?:state-dir|config)) ([\\w.]+)");
 
     private final Path directory;
     private final List<String> shell;
@@ -57,17 +62,32 @@ public final class CliPool {
         long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         String last = "";
         while (System.nanoTime() - limit < 0) {
-            last = type(question).text();
+            last = ask(question);
             if (fits.test(last)) {
                 return last;
             }
-            // Each question starts a JVM. Without a pause, the questions would take a whole core from the hosts.
+            
             LockSupport.parkNanos(POLL_NANOS);
         }
         throw new AssertionError("'" + question + "' still says:\n" + last + logs());
     }
 
+    /** Answers the usual questions in this JVM. A new one for each would take half a core from the hosts. */
+    private String ask(String question) throws Exception {
+        Matcher listing = LISTING.matcher(question);
+        if (!listing.matches()) {
+            return type(question).text();
+        }
+        Path folder = listing.group(1) == null ? directory : directory.resolve(listing.group(1));
+        List<String> words = new ArrayList<>(List.of(listing.group(2).split(" ", -1)));
+        words.add(folder.resolve(listing.group(3)).toString());
+        CommandRun tool = new CommandRun();
+        tool.run(words.toArray(String[]::new));
+        return tool.out.toString() + tool.err;
+    }
+
     public Answer type(String script) throws Exception {
+        System.out.println(Instant.now() + " $ " + script);
         Path said = Files.createTempFile(directory, "said", "");
         List<String> command = new ArrayList<>(shell);
         command.add("cd '" + directory + "'\n" + script);

@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -93,6 +94,7 @@ class KeyChangeStagesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellWhetherTheStatefileStillNeedsTheOldKey(@TempDir Path root) throws IOException {
         TestMachine a = new TestMachine(root, "a", UUID.randomUUID());
         PoolConfig pool;

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * (MODELS.md). {@code -Dliveset.sim.traces=N -Dliveset.sim.seed=S} checks N schedules from seed S on.
  */
 @Tag("slow")
+@Tag("planted")
 class ConformanceTest {
     private static final int TRACES = Integer.getInteger("liveset.sim.traces", 12);
     private static final int SEEDS_FOR_A_BUG = 150;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * timeline harms nobody, whatever the seed.
  */
 @Tag("slow")
+@Tag("planted")
 class FourHolesTest {
     private static final int SEEDS = 12;
 

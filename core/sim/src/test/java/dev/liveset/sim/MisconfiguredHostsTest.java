@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every rule holds among machines that are copied, installed anew and configured unlike the others. */
 @Tag("slow")
+@Tag("planted")
 class MisconfiguredHostsTest {
 
     private static Simulation simulation(int hosts) {

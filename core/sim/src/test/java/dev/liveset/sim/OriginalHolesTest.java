@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * twice, no host of ours is master beside another, none removes who lives, and none lives when it is removed.
  */
 @Tag("slow")
+@Tag("planted")
 class OriginalHolesTest {
     private static final int SEEDS = Campaign.share(100);
     private static final int SEEDS_OF_MIXTURES = Math.max(1, SEEDS / 10);

@@ -100,6 +100,7 @@ class PairMatrixTest {
                 // The next process finishes a departure whose answer is lost.
                 "2/majority/pool/reboot:h2/daemon-crash:h2/+20.325",
             })
+    @Tag("slow")
     void doesNoHarm(String pair) {
         assertEquals(Map.of(), MATRIX.play(Pair.parse(pair), log -> {}).harms());
     }
@@ -165,6 +166,7 @@ class PairMatrixTest {
         // The switch is due right after a stall that the new timings do not allow.
         "patient, 2, storage-stall/+22.8",
     })
+    @Tag("slow")
     void aChangeOfTimingsSurvivesAStorageFault(String timings, int hosts, String fault) {
         PairMatrix.of(TimingPresets.named(timings))
                 .play(hosts + "/xenserver/pool/change-timings/" + fault)

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The checkers can fail: every planted bug is seen, by the checker that is there for it. */
 @Tag("slow")
+@Tag("planted")
 class PlantedBugTest {
     private static final int DIRECTED_SEEDS = 20;
     private static final int OPERATION_SEEDS = 40;
@@ -114,7 +115,8 @@ class PlantedBugTest {
         for (long seed = first; seed < first + atMost; seed++) {
             Violation violation = ours.withBug(bug).run(seed).violation();
             if (violation != null && checker.equals(violation.checker())) {
-                Violation without = ours.run(seed).violation();
+                System.out.println(bug + " is first seen in schedule " + seed);
+Violation without = ours.run(seed).violation();
                 assertNull(without, () -> "without the bug: " + without);
                 return;
             } else if (violation != null) {
@@ -261,7 +263,8 @@ class PlantedBugTest {
             assertNull(without.violation(), () -> String.join("\n", without.story()));
             Violation violation = ours.withBug(bug).play(timeline, seed).violation();
             if (violation != null && checker.equals(violation.checker())) {
-                return;
+System.out.println(bug + " is first seen in schedule " + seed);
+return;
             } else if (violation != null) {
                 others.add(seed + ": " + violation.checker());
             }

@@ -17,6 +17,7 @@ import org.opentest4j.AssertionFailedError;
 
 /** Removes each condition of the lease by echoes and of the grace period from the code, and requires a test to fail. */
 @Tag("slow")
+@Tag("planted")
 class PlantedLeaseTest {
     private static final String LEASE = "agent/watchdog/Lease";
     private static final String ECHOES = "agent/watchdog/HeardByPeers";

@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.AssertionFailedError;
 
 /** Plays stories from the other modules' unit tests with a planted bug, which only the simulator can compile. */
+@Tag("slow")
+@Tag("planted")
 class PlantedRulesTest {
     @Test
     void shouldSeeATieThatIsBrokenBothWays() {

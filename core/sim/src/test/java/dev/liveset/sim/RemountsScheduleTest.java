@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Random schedules with stale handles, copies and late writes keep every rule, and catch these bugs. */
 @Tag("slow")
+@Tag("planted")
 class RemountsScheduleTest {
     private static final String AGREEMENT = "runtime/disk/DiskAgreement";
     private static final String ASSEMBLY = "runtime/Assembly";

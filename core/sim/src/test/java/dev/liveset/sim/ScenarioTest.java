@@ -21,7 +21,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -55,21 +55,32 @@ class ScenarioTest {
     @TestFactory
     Stream<DynamicNode> scenariosOfTheReadme() throws IOException {
         assertTrue(folders().containsAll(OF_THE_README));
-        return scenarios(OF_THE_README::contains);
+        return scenarios(ScenarioTest::isQuick);
     }
 
     @Tag("slow")
     @TestFactory
     Stream<DynamicNode> otherScenarios() throws IOException {
-        return scenarios(folder -> !OF_THE_README.contains(folder));
+        return scenarios((folder, scenario) -> !isQuick(folder, scenario) && scenario.bug() == PlantedBug.NONE);
     }
 
-    private static Stream<DynamicNode> scenarios(Predicate<String> chosen) throws IOException {
+    @Tag("slow")
+    @Tag("planted")
+    @TestFactory
+    Stream<DynamicNode> scenariosWithABug() throws IOException {
+        return scenarios((folder, scenario) -> scenario.bug() != PlantedBug.NONE);
+    }
+
+    private static boolean isQuick(String folder, Scenario scenario) {
+        return OF_THE_README.contains(folder) && scenario.pool().hostCount() <= 3 && scenario.bug() == PlantedBug.NONE;
+    }
+
+    private static Stream<DynamicNode> scenarios(BiPredicate<String, Scenario> chosen) throws IOException {
         return folders().stream()
-                .filter(chosen.and(folder -> folder.matches(ONLY)))
+                .filter(folder -> folder.matches(ONLY))
                 .map(folder -> dynamicContainer(
                         folder,
-                        scenarios(folder).stream()
+                        scenarios(folder).stream().filter(scenario -> chosen.test(folder, scenario))
                                 .map(scenario -> dynamicTest(
                                         scenario.name().isEmpty() ? folder : scenario.name(),
                                         () -> play(folder, scenario)))));

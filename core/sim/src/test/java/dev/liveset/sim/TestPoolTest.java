@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -221,6 +222,7 @@ class TestPoolTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldPassRandomSchedulesWithCorrectHypervisors() {
         TestPool.randomSchedules(3, 6, pool -> pool.startVm("db1", "h1"));
         TestPool.randomSchedules(
@@ -231,6 +233,7 @@ class TestPoolTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNameASeedThatRepeatsTheFailure() {
         Consumer<TestPool> neverFences = pool -> pool.eachHost(
                         (host, member) -> member.fencingPolicy(facts -> FencingPolicy.Decision.SURVIVE_BY_RULE1))

@@ -1,5 +1,6 @@
 package org.example.kubernetes;
 
+import org.junit.jupiter.api.Tag;
 import dev.liveset.TimingPresets;
 import dev.liveset.sim.PairMatrix;
 import dev.liveset.sim.PairReport;
@@ -8,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class PairsTest {
     @Test
+    @Tag("slow")
     void shouldKeepEachPodRunningOnceThroughAnOperationAndAFault() {
         PairMatrix matrix = TestPool.pairs(TimingPresets.balanced(), SimulatedCluster::new);
         String pattern = System.getProperty("pairs");

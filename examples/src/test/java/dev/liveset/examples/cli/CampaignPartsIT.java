@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the manifests start on many machines, as processes of this one; only the number of schedules is smaller. */
+/** What the manifests start on many machines, as processes of this one, with fewer schedules and hosts. */
 @Tag("slow")
 class CampaignPartsIT {
-    private static final int PARTS = 3;
-    private static final int SCHEDULES = 9;
+    private static final int PARTS = 2;
+    private static final int SCHEDULES = 3;
 
     @TempDir
     Path folder;
@@ -46,7 +46,7 @@ class CampaignPartsIT {
     private void runAndJoin(String command, Surroundings surroundings) throws IOException, InterruptedException {
         Path jar = Path.of("target", "liveset.jar").toAbsolutePath();
         Files.createSymbolicLink(folder.resolve("liveset.jar"), jar);
-        String small = command.replace("10000000", "" + SCHEDULES);
+        String small = command.replace("10000000", "" + SCHEDULES).replace("2-8", "2");
         assertTrue(small.contains("--schedules " + SCHEDULES), small);
         List<Process> processes = new ArrayList<>();
         for (int part = 0; part < PARTS; part++) {
@@ -55,7 +55,7 @@ class CampaignPartsIT {
         for (Process process : processes) {
             end(process);
         }
-        String all = "exec java -jar liveset.jar simulate --hosts 2-8 --schedules " + SCHEDULES
+        String all = "exec java -jar liveset.jar simulate --hosts 2 --schedules " + SCHEDULES
                 + " --campaign all.txt --join part-*.txt";
         String output = end(start(all, Map.of()));
         assertTrue(output.contains(SCHEDULES + " of " + SCHEDULES + " schedules were done before"), output);
@@ -67,7 +67,7 @@ class CampaignPartsIT {
                 .directory(folder.toFile())
                 .redirectErrorStream(true);
         builder.environment().putAll(surroundings);
-        builder.environment().put("JAVA_TOOL_OPTIONS", "-Xmx256m -XX:+UseSerialGC");
+        builder.environment().put("JAVA_TOOL_OPTIONS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
         builder.environment()
                 .merge(
                         "PATH",

@@ -1,5 +1,6 @@
 package dev.liveset.examples.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -67,6 +68,7 @@ class TimingsCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSetWhatSimulatedFailuresTakeBesideWhatIsProven() {
         assertEquals(0, run("timings", "--preset", "fast", "--failures", "20", "--seed", "3"));
         assertTrue(out.toString().contains("20 simulated failures"), out::toString);

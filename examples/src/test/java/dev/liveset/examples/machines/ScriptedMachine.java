@@ -23,19 +23,14 @@ final class ScriptedMachine implements AutoCloseable {
     }
 
     /**
-     * Boots a machine, or skips the test if none is available. Its timeline is {@code target/machines/PROGRAM.log}.
+     * Boots a machine, or skips the test if none is available. Its timeline is {@code target/machines/NAME.log}.
      *
      * @param script a busybox script; {@code $CLASSPATH} contains the program and the library
-     * @param disks raw disks, vda first
      */
-    static ScriptedMachine start(Path directory, Class<?> program, String script, List<Path> disks) throws Exception {
-        return start(MachineHardware.standalone(directory, disks), program, script);
-    }
-
-    static ScriptedMachine start(MachineHardware hardware, Class<?> program, String script) throws Exception {
+    static ScriptedMachine start(String name, MachineHardware hardware, Class<?> program, String script) throws Exception {
         MachineImage.writeStandaloneInitrd(hardware.directory().resolve("initrd"), program, script);
         Path logs = Files.createDirectories(Path.of("target/machines"));
-        Timeline timeline = new Timeline(logs.resolve(program.getSimpleName() + ".log"));
+        Timeline timeline = new Timeline(logs.resolve(name + ".log"));
         Machine machine = new Machine(hardware, timeline);
         ScriptedMachine started = new ScriptedMachine(timeline, machine);
         try {

@@ -1,5 +1,7 @@
 package dev.liveset.examples.machines;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,10 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the hardware watchdog against a real kernel. One emulated machine is reset four times, first with an i6300esb
- * and then with softdog. The test is skipped unless {@code .ci/guest} has been run.
+ * Tests the hardware watchdog against a real kernel. Two emulated machines are each reset twice, one by an i6300esb
+ * and one by softdog. The test is skipped unless {@code .ci/guest} has been run.
  */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class WatchdogGuestTest {
     private static final int BOOT_SECONDS = 120;
     private static final int TIMEOUT_SECONDS = 6;
@@ -26,7 +29,7 @@ class WatchdogGuestTest {
     /** Allows for the device counting whole seconds, and for a console line that arrives late. */
     private static final double EARLIEST_SECONDS = TIMEOUT_SECONDS - 3;
 
-    /** The disks record the progress across resets: vda and vdb hold the fire drills, vdc notes the kill. */
+    /** Runs the drill in the first boot, and the other steps in the second. The disk holds the drill's record. */
     private static final String SCRIPT = """
             /bin/busybox mount -t cgroup2 groups /sys/fs/cgroup
             /bin/busybox mkdir /sys/fs/cgroup/service
@@ -35,34 +38,20 @@ class WatchdogGuestTest {
                 [ ! -f $module.ko ] || /bin/busybox insmod $module.ko
             done
             /bin/busybox insmod watchdog.ko
+            /bin/busybox insmod $driver.ko
             drive() {
-                echo "guest: $1 with $2"
+                echo "guest: $1 with $driver"
                 (
                     echo 0 >/sys/fs/cgroup/service/cgroup.procs
                     exec /jre/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx48m -Xshare:auto \\
-                        dev.liveset.io.WatchdogGuest $1 $3
+                        dev.liveset.io.WatchdogGuest $1 /dev/vda
                 )
             }
-            drilled() {
-                /bin/busybox head -c 512 $1 | /bin/busybox grep -q liveset-fire-drill
-            }
-            /bin/busybox insmod i6300esb.ko
-            if drilled /dev/vdb; then
-                /bin/busybox rmmod i6300esb
-                /bin/busybox insmod softdog.ko
-                drive proven softdog /dev/vdb
-                drive reset softdog /dev/vdb
-            elif drilled /dev/vda && ! /bin/busybox head -c 1 /dev/vdc | /bin/busybox grep -q k; then
-                drive proven i6300esb /dev/vda
-                echo killed >/dev/vdc
-                /bin/busybox sync
-                drive killed i6300esb /dev/vda
-            elif drilled /dev/vda; then
-                /bin/busybox rmmod i6300esb
-                /bin/busybox insmod softdog.ko
-                drive drill softdog /dev/vdb
+            if /bin/busybox head -c 512 /dev/vda | /bin/busybox grep -q liveset-fire-drill; then
+                drive proven
+                drive $last
             else
-                drive drill i6300esb /dev/vda
+                drive drill
             fi
             """;
 
@@ -70,9 +59,8 @@ class WatchdogGuestTest {
     Path directory;
 
     @Test
-    void shouldProveTheWatchdogsOfARealKernelByAFireDrillAndFenceWithThem() throws Exception {
-        List<Path> disks = List.of(disk("vda"), disk("vdb"), disk("vdc"));
-        try (ScriptedMachine machine = ScriptedMachine.start(directory, WatchdogGuest.class, SCRIPT, disks)) {
+    void shouldProveAHardwareWatchdogByAFireDrillAndFenceAKilledHostWithIt() throws Exception {
+        try (ScriptedMachine machine = start("i6300esb", "killed")) {
             machine.expect("drill with i6300esb", BOOT_SECONDS);
             Entry fed = drillUntilFedNoMore(machine, "i6300ESB timer");
             measured("i6300esb", fed, machine.expect("WATCHDOG", 30), machine);
@@ -88,8 +76,14 @@ class WatchdogGuestTest {
             measured("i6300esb, its host killed late,", fed, machine.expect("WATCHDOG", 30), machine);
             machine.expect("RESET", 30);
 
-            machine.expectAfterResets("drill with softdog", BOOT_SECONDS);
-            fed = drillUntilFedNoMore(machine, "Software Watchdog");
+            }
+    }
+
+    @Test
+    void shouldProveSoftdogByAFireDrillAndResetAtOnceOnRequest() throws Exception {
+        try (ScriptedMachine machine = start("softdog", "reset")) {
+            machine.expect("drill with softdog", BOOT_SECONDS);
+            Entry fed = drillUntilFedNoMore(machine, "Software Watchdog");
             measured("softdog", fed, machine.expect("RESET", 30), machine);
 
             machine.expectAfterResets("proven with softdog", BOOT_SECONDS);
@@ -105,8 +99,10 @@ class WatchdogGuestTest {
         }
     }
 
-    private Path disk(String name) throws IOException {
-        return Files.write(directory.resolve(name), new byte[1 << 20]);
+    private ScriptedMachine start(String driver, String lastStep) throws Exception {
+        Path disk = Files.write(directory.resolve("vda"), new byte[1 << 20]);
+        String script = "driver=" + driver + " last=" + lastStep + "\n" + SCRIPT;
+        return ScriptedMachine.start(driver, MachineHardware.standalone(directory, List.of(disk)), WatchdogGuest.class, script);
     }
 
     private static Entry drillUntilFedNoMore(ScriptedMachine machine, String identity) {

@@ -109,6 +109,7 @@ class EmbeddingGuideTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldPassTheTestsThatItShows() throws ClassNotFoundException {
         List<String> tests = FILES.stream()
                 .map(EmbeddingGuideTest::typeName)

@@ -1,5 +1,6 @@
 package dev.liveset.tools.lab;
 
+import dev.liveset.daemon.admin.PackagedTool;
 import static dev.liveset.tools.lab.LibvirtPair.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -73,7 +74,7 @@ final class DaemonPair implements AutoCloseable {
         machines = new LibvirtMachines(directory);
         libvirtLog = new LibvirtLog(directory);
         liveset = jar.isEmpty()
-                ? OwnProcess.command(SMALL_JVM)
+                ? PackagedTool.command(128)
                 : Stream.of(List.of(OwnProcess.java()), SMALL_JVM, List.of("-jar", jar))
                         .flatMap(List::stream)
                         .toList();

@@ -47,7 +47,7 @@ class TimelineInBrowserTest {
     private static Incident crash(int hosts) {
         Scenario scenario = Scenario.of(
                         Map.of("hosts", String.valueOf(hosts), "vms", "2"),
-                        List.of("20 power-off h1 for 20", "45 expect-online all"))
+                        List.of("20 power-off h1 for 8", "33 expect-online all"))
                 .get(0);
         RunReport report = scenario.play();
         return SimLogParser.read(

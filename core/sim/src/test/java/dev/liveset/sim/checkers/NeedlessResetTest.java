@@ -1,5 +1,6 @@
 package dev.liveset.sim.checkers;
 
+import org.junit.jupiter.api.Tag;
 import dev.liveset.sim.faults.RecoveryTimes;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
@@ -83,6 +84,7 @@ class NeedlessResetTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldForgetAHostThatIsOffAndRememberItWhenItComesBack() {
         SimAction off = now(Verb.POWER_OFF).on(2).lasting(1_000 * SECOND);
         checker.happens(off);

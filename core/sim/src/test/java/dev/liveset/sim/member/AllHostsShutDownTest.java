@@ -119,6 +119,7 @@ class AllHostsShutDownTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStartTheVmsOfAHostThatDoesNotReturn() {
         start(3);
         shutDown(hosts(false), Duration.ofSeconds(1));

@@ -1,5 +1,6 @@
 package dev.liveset.sim.member;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -75,6 +76,7 @@ class EvidenceTest extends SmallPool {
         "true, false, hang-storage",
         "true, true, hang-storage"
     })
+    @Tag("slow")
     void shouldNotCallItselfEmptyBeforeItHasRejoined(boolean ownScheduler, boolean forReboot, String fault) {
         UUID vm = begin(ownScheduler);
         suspend();

@@ -1,5 +1,6 @@
 package dev.liveset.sim.member;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -128,6 +129,7 @@ class SuspensionTest {
 
     @ParameterizedTest
     @CsvSource({"false, 20", "false, 300", "true, 20", "true, 300"})
+    @Tag("slow")
     void shouldCostNoResetInAStorageOutage(boolean ownScheduler, int seconds) {
         begin(ownScheduler);
         pool.run(Duration.ofMinutes(11)).await(pool.member("h3").suspend());

@@ -1,5 +1,6 @@
 package org.example.stack.modules;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -88,6 +89,7 @@ class ModulesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSurviveRandomFaultsWithItsOwnModules() {
         TestPool.randomSchedules(
                 3,

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.vms;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -154,6 +155,7 @@ class ProgramHypervisorTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFindAProgramThatKeepsExecutingAnother() throws Exception {
         Path script = Files.writeString(directory.resolve("again"), "exec sh \"$0\" $(($1 + 1))\n");
         Path pidFile = directory.resolve("again.pid");

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.xhad.poolhost;
 
+import dev.liveset.daemon.admin.PackagedTool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -80,10 +81,10 @@ final class Dom0 {
     }
 
     private void runJava(String arguments, String... before) throws IOException {
+        String archive = " -Xlog:disable -XX:SharedArchiveFile=" + PackagedTool.archive() + " ";
         program(
                 stack.resolve("runtime/bin/java"),
-                "#!/bin/bash\necho >>" + file("jvms") + "\n" + String.join("\n", before) + "\nexec " + java + " "
-                        + arguments + "\n");
+                "#!/bin/bash\necho >>" + file("jvms") + "\n" + String.join("\n", before) + "\nexec " + java + archive + arguments + "\n");
     }
 
     private static void program(Path file, String text) throws IOException {
