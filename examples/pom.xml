@@ -223,7 +223,7 @@
     </build>
 
     <profiles>
-        <!-- With -Dmaven.test.skip nobody builds the contract jar. -->
+        <!-- With -Dmaven.test.skip nobody builds the test jars. -->
         <profile>
             <id>contract</id>
             <activation>
@@ -239,6 +239,13 @@
                     <version>${project.version}</version>
                     <type>test-jar</type>
                     <classifier>contract</classifier>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-protocol</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
                     <scope>test</scope>
                 </dependency>
             </dependencies>

@@ -54,6 +54,32 @@
     </build>
 
     <profiles>
+        <!-- With -Dmaven.test.skip, no test jar is built. -->
+        <profile>
+            <id>test-jars</id>
+            <activation>
+                <property>
+                    <name>maven.test.skip</name>
+                    <value>!true</value>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-recovery</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.liveset</groupId>
+                    <artifactId>liveset-protocol</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+        </profile>
         <profile>
             <id>fuzz</id>
             <build>

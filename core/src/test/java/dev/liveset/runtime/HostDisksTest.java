@@ -1,5 +1,6 @@
 package dev.liveset.runtime;
 
+import dev.liveset.recovery.ManifestBuilder;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -88,7 +89,7 @@ class HostDisksTest {
     }
 
     private static Manifest manifest(int host) {
-        return new Manifest(host, 7, 3, 1, 2, true, 4000, 0, 512, List.of(), List.of());
+        return ManifestBuilder.ofHost(host).incarnation(7).sequence(3).bootIdHigh(1).bootIdLow(2).armed(true).watchdogTimeoutMillis(4000).memoryMib(512).build();
     }
 
     private void write(StatefileVdi disk, int host) throws IOException {

@@ -1,5 +1,7 @@
 package dev.liveset.member;
 
+import dev.liveset.recovery.ManifestBuilder;
+import dev.liveset.agent.PoolStatusBuilder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -68,27 +70,9 @@ class StateChangesTest {
     private boolean lookAfter(int seconds) {
         now += seconds * 1_000L;
         PoolTable table = new PoolTable(64, now, true, 0, List.of(), List.copyOf(vms.values()));
-        PoolStatus status = new PoolStatus(
-                0,
-                Phase.STARTED,
-                PoolState.ACTIVE,
-                liveset,
-                liveset,
-                liveset,
-                liveset,
-                0,
-                true,
-                false,
-                1,
-                true,
-                1,
-                -1,
-                table,
-                List.of(),
-                true);
+        PoolStatus status = PoolStatusBuilder.ofLiveset(liveset).master(1).weight(1).planExistsFor(-1).table(table).build();
         List<Manifest> manifests = IntStream.range(0, 3)
-                .mapToObj(host -> new Manifest(
-                        host, incarnations[host], 1, 0, host, true, 4000, 0, 1024, claims.get(host), List.of()))
+                .mapToObj(host -> ManifestBuilder.ofHost(host).incarnation(incarnations[host]).bootIdLow(host).armed(true).watchdogTimeoutMillis(4000).memoryMib(1024).claims(claims.get(host)).build())
                 .toList();
         picture = new PoolPicture(POOL, status, manifests);
         moves.onTable(table);

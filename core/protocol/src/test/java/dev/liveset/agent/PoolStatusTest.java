@@ -44,23 +44,6 @@ class PoolStatusTest {
 
     private static PoolStatus status(boolean online, boolean hasStatefile, ClaimState state) {
         List<Claim> claims = List.of(new Claim(VM, new Permit(64, 1, 0, 1), state));
-        return new PoolStatus(
-                0,
-                Phase.STARTED,
-                PoolState.ACTIVE,
-                1,
-                1,
-                1,
-                1,
-                0,
-                hasStatefile,
-                false,
-                0,
-                true,
-                0,
-                0,
-                PoolTable.EMPTY,
-                claims,
-                online);
+        return PoolStatusBuilder.ofLiveset(1).statefileAccess(hasStatefile).claims(claims).online(online).build();
     }
 }

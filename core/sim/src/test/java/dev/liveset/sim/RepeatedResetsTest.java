@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -23,6 +24,7 @@ class RepeatedResetsTest {
     }
 
     @Test
+    @Tag("slow")
     void aHostStaysOutOnlyWhileThePoolRunsWithoutIt() {
         try (TestPool pool = TestPool.of(2)) {
             resetFiveTimes(pool, "fail-storage h2 for 4");

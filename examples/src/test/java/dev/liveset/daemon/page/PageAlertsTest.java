@@ -1,5 +1,6 @@
 package dev.liveset.daemon.page;
 
+import dev.liveset.agent.PoolStatusBuilder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,24 +32,7 @@ class PageAlertsTest {
     private PoolTable table = pool.table();
 
     private List<String> alerts() {
-        PoolStatus status = new PoolStatus(
-                0,
-                phase,
-                PoolState.ACTIVE,
-                liveset,
-                liveset,
-                heard,
-                heard,
-                excluded,
-                !rule2,
-                rule2,
-                0,
-                armed,
-                0,
-                tolerates,
-                table,
-                List.of(),
-                true);
+        PoolStatus status = PoolStatusBuilder.ofLiveset(liveset).phase(phase).hbdomain(heard).sfdomain(heard).excluded(excluded).statefileAccess(!rule2).sr2(rule2).armed(armed).planExistsFor(tolerates).table(table).build();
         List<HostReport> reports = IntStream.range(0, 3)
                 .map(host -> HostSet.contains(heard, host) ? 100 : 60_000)
                 .mapToObj(age -> new HostReport(age, age, -1, "", ALL, ALL, ALL, ALL, true, false))

@@ -1,5 +1,6 @@
 package dev.liveset.runtime.disk;
 
+import dev.liveset.agent.PoolStatusBuilder;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -357,24 +358,7 @@ public class ReopeningTest {
 
     private static PoolStatus amongAll(int self) {
         long all = POOL.allHosts();
-        return new PoolStatus(
-                self,
-                Phase.STARTED,
-                PoolState.ACTIVE,
-                all,
-                all,
-                all,
-                0,
-                0,
-                false,
-                true,
-                0,
-                true,
-                0,
-                0,
-                PoolTable.EMPTY,
-                List.of(),
-                true);
+        return PoolStatusBuilder.ofLiveset(all).host(self).sfdomain(0).statefileAccess(false).sr2(true).build();
     }
 
     private static PoolConfig pool(String generation) {

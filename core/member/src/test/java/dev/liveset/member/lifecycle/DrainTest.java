@@ -1,5 +1,7 @@
 package dev.liveset.member.lifecycle;
 
+import dev.liveset.recovery.ManifestBuilder;
+import dev.liveset.agent.PoolStatusBuilder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -54,34 +56,14 @@ class DrainTest {
                 List.of(),
                 List.of(VmSpec.builder(VM, "db").memoryMib(1).build().record(POOL)));
         List<Claim> claims = List.of(new Claim(VM, new Permit(65, 1, 0, 1), ClaimState.RUNNING));
-        PoolStatus status = new PoolStatus(
-                0, Phase.STARTED, PoolState.ACTIVE, 3, 3, 3, 3, 0, true, false, 1, true, 0, 0, table, claims, true);
+        PoolStatus status = PoolStatusBuilder.ofLiveset(3).master(1).table(table).claims(claims).build();
         Situation now = new Situation(0, Situation.Stage.ONLINE, POOL, 0, status, true, false, null, master, false);
         Drain drain = new Drain(0, Drain.SELF, true, -1);
         return drain.next(now, drain.next(now, Step.Plain.WAIT, CommandResult.OK), NOT_TAKEN);
     }
 
     private static Manifest master(boolean isRecent) {
-        return new Manifest(
-                1,
-                1,
-                1,
-                0,
-                0,
-                true,
-                1,
-                0,
-                1,
-                List.of(),
-                List.of(),
-                0,
-                true,
-                false,
-                List.of(),
-                0,
-                true,
-                isRecent,
-                Manifest.Fitness.FIT);
+        return ManifestBuilder.ofHost(1).incarnation(1).armed(true).watchdogTimeoutMillis(1).memoryMib(1).mayClaim(true).followed(true).knowsAttributes(isRecent).build();
     }
 
     private static HostConfig host(int index) {

@@ -1,5 +1,6 @@
 package dev.liveset.agent.forwarding;
 
+import dev.liveset.agent.PoolStatusBuilder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -78,24 +79,7 @@ class CommandForwardingTest {
     }
 
     private static PoolStatus status(int self, int master, long liveset, long heard) {
-        return new PoolStatus(
-                self,
-                Phase.STARTED,
-                PoolState.ACTIVE,
-                liveset,
-                liveset,
-                heard,
-                liveset,
-                0,
-                true,
-                false,
-                master,
-                true,
-                1,
-                -1,
-                PoolTable.EMPTY,
-                List.of(),
-                true);
+        return PoolStatusBuilder.ofLiveset(liveset).host(self).hbdomain(heard).master(master).weight(1).planExistsFor(-1).build();
     }
 
     private CommandPacket last() {
