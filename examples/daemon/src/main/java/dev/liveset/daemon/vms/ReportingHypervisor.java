@@ -22,6 +22,7 @@ public final class ReportingHypervisor implements Hypervisor {
     private final Hypervisor delegate;
     private final HostOutput output;
     private final Map<VmId, String> names = new ConcurrentHashMap<>();
+    private volatile Supplier<Optional<Set<VmId>>> poolVms = Optional::empty;
 
     public ReportingHypervisor(Hypervisor delegate, HostOutput output) {
         this.delegate = delegate;
@@ -35,6 +36,7 @@ public final class ReportingHypervisor implements Hypervisor {
 
     @Override
     public void start(VmRecord vm, Permit permit) throws Exception {
+        poolVms.get().ifPresent(known -> names.keySet().retainAll(known));
         names.put(vm.vm(), vm.name());
         try {
             delegate.start(vm, permit);
@@ -81,6 +83,7 @@ public final class ReportingHypervisor implements Hypervisor {
 
     @Override
     public void attach(Supplier<Optional<Set<VmId>>> poolVms) {
+        this.poolVms = poolVms;
         delegate.attach(poolVms);
     }
 
