@@ -80,9 +80,14 @@ final class Channel {
     }
 
     <T> T ask(String request, Function<List<Line>, T> reader, long deadlineNanos) throws IOException {
+        String reply = exchange(request, deadlineNanos);
         try {
-            return reader.apply(Replies.parse(exchange(request, deadlineNanos)));
+            return reader.apply(Replies.parse(reply));
+        } catch (IOException e) {
+            state = ConnectionState.UNREACHABLE;
+            throw e;
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            state = ConnectionState.UNREACHABLE;
             throw new IOException("the reply is malformed: " + e.getMessage(), e);
         }
     }

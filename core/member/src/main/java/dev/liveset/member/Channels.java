@@ -16,11 +16,11 @@ final class Channels {
 
     private final List<Channel> all;
     private volatile int current;
-    private volatile Channel lastChosen;
+    /** One silent host among several does not make the pool unreachable. */
+    private volatile ConnectionState stateOfSeveral = ConnectionState.UNTRIED;
 
     Channels(List<Channel> all) {
         this.all = all;
-        lastChosen = all.get(0);
     }
 
     List<Channel> all() {
@@ -28,7 +28,8 @@ final class Channels {
     }
 
     ConnectionState state() {
-        return lastChosen.state();
+        Channel first = all.get(0);
+        return areSeveral() && !first.isClosed() ? stateOfSeveral : first.state();
     }
 
     boolean areSeveral() {
@@ -68,13 +69,14 @@ final class Channels {
             }
         }
         if (outOfPool < 0) {
+            stateOfSeveral = ConnectionState.UNREACHABLE;
             throw new SocketClient.NotSent(why, null);
         }
         return use(outOfPool);
     }
 
     private Channel use(int host) {
-        lastChosen = all.get(host);
+        stateOfSeveral = ConnectionState.CONNECTED;
         return all.get(host);
     }
 
@@ -86,6 +88,7 @@ final class Channels {
                 return chosen.ask(request, reader, deadlineNanos);
             } catch (IOException e) {
                 if (tries == all.size()) {
+                    stateOfSeveral = ConnectionState.UNREACHABLE;
                     throw e;
                 }
             }

@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import java.util.Iterator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -75,6 +76,27 @@ class PoolClientTest {
                     CommandResult.Status.UNKNOWN,
                     pool.operations().stop(VM).done().join().status());
             assertEquals(1, sent.get());
+        }
+    }
+
+    @Test
+    void shouldNotCallThePoolUnreachableForOneLostAnswer() {
+        String hello = "0\nhost\tid=" + HOST + "\nend";
+        Iterator<String> onlyOnce = List.of(hello).iterator();
+        try (PoolClient pool =
+                PoolClient.overAny(List.<PoolClient.Transport>of(request -> onlyOnce.next(), request -> hello))) {
+            assertEquals(
+                    CommandResult.Status.UNKNOWN,
+                    pool.operations().poolOn().join().status());
+            assertEquals(ConnectionState.CONNECTED, pool.connectionState());
+        }
+    }
+
+    @Test
+    void shouldNotTakeTheErrorPageOfAProxyForAConnection() {
+        try (PoolClient pool = PoolClient.over(request -> "<html>")) {
+            assertThrows(LivesetException.class, pool::id);
+            assertEquals(ConnectionState.UNREACHABLE, pool.connectionState());
         }
     }
 
