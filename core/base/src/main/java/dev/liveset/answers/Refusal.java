@@ -56,6 +56,9 @@ public enum Refusal {
                     + "VM there."),
     ALREADY_MOVING(Reason.WRONG_STATE, "VM %s is on its way to host %s already; wait until it is there."),
     NOTHING_TO_MOVE(Reason.WRONG_STATE, "VM %s does not run, so it cannot be moved; start it on host %s instead."),
+    SOURCE_AWAY(
+            Reason.WRONG_STATE,
+            "VM %s cannot be moved: it may still be running on host %s, which is not in the liveset."),
     NOTHING_TO_RESTART(
             Reason.WRONG_STATE, "VM %s is not running under the pool's control, so it cannot be restarted. %s"),
     RUNS_TWICE(

@@ -14,6 +14,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class VmOrder {
     private static final Duration USUAL = Duration.ofMinutes(3);
+    /** A limit that stands for "forever" must still fit into a deadline in nanoseconds. */
+    private static final Duration LONGEST = Duration.ofDays(36_500);
 
     private final CompletableFuture<CommandResult> written;
     private final Function<Duration, CompletableFuture<CommandResult>> end;
@@ -96,8 +98,9 @@ public final class VmOrder {
 
     private CompletableFuture<CommandResult> await(
             Function<Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+        Duration bounded = limit.compareTo(LONGEST) > 0 ? LONGEST : limit;
         return written.thenCompose(result -> result.status() == CommandResult.Status.DONE
-                ? wait.apply(limit).thenApply(ended -> ended.equals(CommandResult.OK) ? result : ended)
+                ? wait.apply(bounded).thenApply(ended -> ended.equals(CommandResult.OK) ? result : ended)
                 : CompletableFuture.completedFuture(result));
     }
 }

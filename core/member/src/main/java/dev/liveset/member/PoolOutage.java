@@ -25,6 +25,9 @@ record PoolOutage(long fromMillis, long untilMillis) {
     /** The outage is over when it is found, so it is a problem only for a moment. */
     private static final long SHOWN_MILLIS = 60_000;
 
+    private static final long MINUTE_MILLIS = 60_000;
+    private static final long DAY_MILLIS = 86_400_000;
+
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -115,14 +118,20 @@ record PoolOutage(long fromMillis, long untilMillis) {
     Problem problem(long lastJoin) {
         String span = fromMillis == untilMillis
                 ? "until "
-                : "for up to " + Words.duration(untilMillis - fromMillis) + ", from "
-                        + TIME.format(Instant.ofEpochMilli(fromMillis)) + " to ";
+                : "for up to " + roundedUp(untilMillis - fromMillis) + ", between "
+                        + TIME.format(Instant.ofEpochMilli(fromMillis)) + " and ";
         return Problem.of(
                         Problem.Code.POOL_WAS_DOWN,
-                        "The whole pool was down " + span + TIME.format(Instant.ofEpochMilli(untilMillis)) + " UTC.",
+                        "The whole pool was down " + span + TIME.format(Instant.ofEpochMilli(untilMillis)) + " UTC by the hosts' clocks.",
                         "Check the power, the network and the storage that the hosts share.")
                 .about("down " + lastJoin, "", null, null)
                 .withSince(fromMillis);
+    }
+
+    /** {@link Words#duration} rounds down, which would make an upper limit false. */
+    private static String roundedUp(long millis) {
+        long unit = millis <= 2 * MINUTE_MILLIS ? 1_000 : millis <= 2 * DAY_MILLIS ? MINUTE_MILLIS : DAY_MILLIS;
+        return Words.duration(millis + unit - 1);
     }
 
     /** Returns the outages that a view still shows. */

@@ -1,5 +1,7 @@
 package dev.liveset.member;
 
+import java.util.TreeSet;
+import java.util.Set;
 import dev.liveset.Words;
 import dev.liveset.member.PoolPicture.VmState;
 import dev.liveset.recovery.VmRecord;
@@ -38,10 +40,19 @@ final class RestartRisks {
     }
 
     private static void checkVms(PoolPicture picture, List<String> reasons) {
-        List<String> unsettled = picture.vms().stream()
-                .filter(vm -> vm.record().shouldRun() && vm.state() != VmState.RUNS)
-                .map(vm -> vm.record().name())
-                .toList();
+        List<String> unsettled = new ArrayList<>();
+        Set<String> suspended = new TreeSet<>();
+        for (PoolPicture.Vm vm : picture.vms()) {
+            if (!vm.record().shouldRun() || vm.state() == VmState.RUNS) {
+                continue;
+            }
+            if (vm.host() >= 0 && picture.isSuspended(vm.host())) {
+                suspended.add(picture.name(vm.host()));
+            } else {
+                unsettled.add(vm.record().name());
+            }
+        }
+        suspended.forEach(host -> reasons.add(host + " is suspended. Start Liveset there first."));
         if (!unsettled.isEmpty()) {
             reasons.add("These VMs are not running yet, or are migrating: " + Words.few(unsettled)
                     + ". Stop those that cannot start.");

@@ -332,7 +332,15 @@ final class TableEditor {
             return Refusal.ALREADY_MOVING.of(
                     record.name(), settings.name(record.move().host()));
         }
+        if (assignment != null
+                && !HostSet.contains(view.liveset, assignment.host())
+                && !assignmentFacts.isEnded(vm, assignment, view)) {
+            return Refusal.SOURCE_AWAY.of(record.name(), settings.name(assignment.host()));
+        }
         Claim source = assignmentFacts.assignedClaim(record, view);
+        if (source != null && source.state() == ClaimState.STOPPING) {
+            return Refusal.MAY_STILL_RUN.of(record.name());
+        }
         if (!record.isToRunNow() || source == null || source.state() != ClaimState.RUNNING) {
             return Refusal.NOTHING_TO_MOVE.of(record.name(), where);
         }

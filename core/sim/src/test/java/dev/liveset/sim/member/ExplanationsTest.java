@@ -1,5 +1,7 @@
 package dev.liveset.sim.member;
 
+import java.util.Map;
+import dev.liveset.member.RestartRisk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -121,6 +123,64 @@ class ExplanationsTest extends SmallPool {
         pass(40);
         assertEquals(1, outages().size());
         assertBeganAt(cut, outages().get(0));
+    }
+
+    @Test
+    void shouldNotUnderstateAnOutage() {
+        pass(10);
+        pool.play("power-off-together all for 150");
+        pass(175);
+
+        assertTrue(outages().get(0).message().contains("for up to 3 min, between "), outages()::toString);
+    }
+
+    @Test
+    void shouldNotSayThatTheVmOfASuspendedHostIsDown() {
+        run(db(64), "h3");
+        pool.await(pool.member("h3").suspend());
+        pass(10);
+
+        assertEquals(
+                List.of(new RestartRisk("h3 is suspended. Start Liveset there first.", false)),
+                pool.await(pool.member("h1").restartRisks(id("h2"))));
+        for (var move : List.of(
+                operations().evacuate(id("h3")),
+                operations().migrate(DB, id("h1")).done())) {
+            String answer = pool.await(move).sentence();
+            assertTrue(answer.contains("may still be running on host h3"), answer);
+        }
+    }
+
+    @Test
+    void shouldNotSayThatAVmWhoseStopFailsIsDown() {
+        run(db(64), "h3");
+        stopsFail = true;
+        pool.await(operations().stop(DB).done());
+
+        String answer = pool.await(operations().evacuate(id("h3"))).sentence();
+
+        assertTrue(answer.contains("may still run"), answer);
+    }
+
+    @Test
+    void shouldNotSayThatTheVmOfAFencedHostMayBeRunning() {
+        run(db(64), "h3");
+        done(operations().setVm(DB, Map.of("hosts", "h3")));
+        play("power-off", "h3");
+        pass(20);
+
+        String answer = pool.await(operations().migrate(DB, id("h1")).done()).sentence();
+
+        assertTrue(answer.contains("does not run"), answer);
+    }
+
+    @Test
+    void shouldWaitWithoutALimit() {
+        run(db(64), "h3");
+
+        done(operations().stop(DB).done(Duration.ofSeconds(Long.MAX_VALUE)));
+
+        assertEquals("", hostOf(DB));
     }
 
     @Test
