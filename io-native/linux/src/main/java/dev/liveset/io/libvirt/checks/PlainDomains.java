@@ -1,5 +1,11 @@
 package dev.liveset.io.libvirt.checks;
 
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.FutureTask;
+import dev.liveset.runtime.support.DaemonThreads;
+import java.util.HashMap;
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Domains;
@@ -21,7 +27,13 @@ import java.util.stream.Collectors;
 public final class PlainDomains {
     private static final long RENEW_NANOS = 10_000_000_000L;
 
+    private static final long LOOKUP_NANOS = 1_000_000_000L;
+
+    /** A search for the files behind a domain's disks. It has its own thread, because their storage may hang. */
+    private record Lookup(String named, FutureTask<String> resolved) {}
+
     private final LibvirtHost host;
+    private final Map<VmId, Lookup> lookups = new HashMap<>();
 
     /** Null until this process has replaced the list of an earlier one. */
     private Set<VmId> listed;
@@ -38,16 +50,15 @@ public final class PlainDomains {
             return;
         }
         try {
+            lookups.keySet().retainAll(running);
+            long untilNanos = System.nanoTime() + LOOKUP_NANOS;
             Set<VmId> found = new HashSet<>();
             StringBuilder text = new StringBuilder();
             for (VmId id : running) {
                 Optional<String> xml = host.libvirtd.inspect(connection -> Domains.xml(connection, id));
                 if (xml.isPresent()) {
                     Xml domain = Xml.parse("libvirt's description of a domain", xml.get());
-                    String name =
-                            domain.child("name").content() + " on " + host.id().split(" ", 2)[0];
-                    text.append(id + "\n"
-                            + GuardedDisks.asNamed(name, Disk.of(domain)).text() + "\n");
+                    text.append(id + "\n" + describe(id, domain, untilNanos) + "\n");
                     found.add(id);
                 }
             }
@@ -58,6 +69,33 @@ public final class PlainDomains {
             }
         } catch (IOException e) {
             // The next poll tries again, and the pool's own VMs report libvirtd and the storage.
+        }
+    }
+
+    /** Leaves out read-only disks, as the hook does. */
+    private String describe(VmId id, Xml domain, long untilNanos) throws IOException, InterruptedException {
+        String name = domain.child("name").content() + " on " + host.id().split(" ", 2)[0];
+        Xml writer = domain.put(Xml.withContent("name", name))
+                .put(domain.child("devices").without(device -> device.has("readonly")));
+        String named = GuardedDisks.asNamed(name, Disk.of(writer)).text();
+        Lookup lookup = lookups.get(id);
+        boolean isNew = lookup == null || (!lookup.named.equals(named) && lookup.resolved.isDone());
+        if (isNew) {
+            lookup = new Lookup(
+                    named,
+                    new FutureTask<>(() -> DiskChains.of(host, writer).guarded().text()));
+            lookups.put(id, lookup);
+            DaemonThreads.startOnce("libvirt-plain-disks", lookup.resolved, null);
+        }
+        try {
+            return lookup.named.equals(named)
+                    ? lookup.resolved.get(isNew ? untilNanos - System.nanoTime() : 0, TimeUnit.NANOSECONDS)
+                    : named;
+        } catch (ExecutionException e) {
+            lookups.remove(id);
+            return named;
+        } catch (TimeoutException e) {
+            return named;
         }
     }
 
@@ -75,8 +113,8 @@ public final class PlainDomains {
             for (String domain : list.getValue().split("\n\n", -1)) {
                 String[] parts = domain.split("\n(name\t)?", 3);
                 if (parts.length == 3 && !parts[0].equals(vm.toString()) && !ignored.contains(parts[0])) {
-                    Optional<String> image = own.guarded().conflictWith(parts[2]);
-                    if (image.isPresent() && !unreachable.contains(image.get())) {
+                    Optional<String> image = own.guarded().without(unreachable).conflictWith(parts[2]);
+                    if (image.isPresent()) {
                         return Optional.of("the domain " + parts[1] + " is using " + image.get());
                     }
                 }
