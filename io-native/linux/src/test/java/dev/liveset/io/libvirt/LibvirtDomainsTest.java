@@ -159,6 +159,24 @@ class LibvirtDomainsTest {
     }
 
     @Test
+    void shouldWarnOfADeviceThatEachKernelNumbersByItself() throws Exception {
+        try (TestDriver driver = new TestDriver(directory);
+                LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
+            driver.define(VM, xml("""
+                    <disk type='block'><source dev='/dev/sdzz1'/><target dev='vda'/></disk>
+                    <disk type='block'><source dev='/dev/sdata/db'/><target dev='vdb'/></disk>
+                    """));
+
+            assertEquals(
+                    List.of("/dev/sdzz1 may be a different disk on another host or after a boot"),
+                    setup.shared(VM).problems().stream()
+                            .map(StartProblem::what)
+                            .filter(what -> what.contains("different disk"))
+                            .toList());
+        }
+    }
+
+    @Test
     void shouldNameWhatThisHostLacks() throws Exception {
         Path disk = Files.createFile(directory.resolve("disk"));
         try (TestDriver driver = new TestDriver(directory);

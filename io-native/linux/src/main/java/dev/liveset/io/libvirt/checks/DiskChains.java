@@ -55,12 +55,7 @@ public final class DiskChains {
             if (image.isPresent()) {
                 guarded.add(disk, image.get(), isTop);
             }
-            // Where the definition's chain ends, libvirt reads the rest from the images.
-            boolean continues = !layer.has("backingStore")
-                    && (layer.child("driver").attribute("type")
-                                    + layer.child("format").attribute("type"))
-                            .equals("qcow2");
-            while (image.isPresent() && chain.add(image.get().normalize()) && continues) {
+            while (image.isPresent() && chain.add(image.get().normalize()) && Disk.continuesInImage(layer)) {
                 image = Overlays.backingOf(image.get());
                 image.ifPresent(backing -> guarded.add(disk, backing, false));
             }

@@ -1,5 +1,6 @@
 package dev.liveset.io.libvirt.checks;
 
+import dev.liveset.io.libvirt.files.Stamps;
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Domains;
@@ -47,6 +48,11 @@ public final class DiskGuard {
     /** Throws if the start would harm a disk. In any case, call {@link #endStart} afterwards. */
     public void beginStart(VmId vm, Xml definition) throws IOException, InterruptedException {
         StoragePools.start(host, definition);
+        Optional<RunRecord> lastRun = host.files.record(vm);
+        if (lastRun.isPresent()) {
+            // The stamp of a storage pool that has only now started is still unchecked.
+            new Stamps(host.firmware, host.paths, definition).check(lastRun.get(), host.files.recordPath(vm));
+        }
         DiskChains own = DiskChains.of(host, definition);
         OwnDisks ownDisks = new OwnDisks(host, vm);
         ownDisks.requireNoLeftover(own);

@@ -80,7 +80,7 @@ final class OwnDisks {
         try {
             Optional<RunRecord> record = host.files.record(vm);
             if (record.isPresent() && record.get().run().equals(Domains.runOf(running))) {
-                new Stamps(host.firmware, running).restore(record.get(), image -> isAmong(open, image));
+                new Stamps(host.firmware, host.paths, running).restore(record.get(), image -> isAmong(open, image));
             }
         } catch (IOException e) {
             // The start check reports the damaged record or the missing stamp.

@@ -1,5 +1,9 @@
 package dev.liveset.io.libvirt.files;
 
+import java.util.Optional;
+import java.util.LinkedHashMap;
+import java.util.HashSet;
+import java.util.Set;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Xml;
 import java.io.IOException;
@@ -22,32 +26,100 @@ import java.util.function.Predicate;
 public final class Stamps {
     private static final String DISKS = "disks";
 
-    /** The location of some state. {@code what} names it in messages. */
-    record Place(String what, Path path, Path stampFile) {}
+    private static final int MOST_LINKS = 40;
 
-    private final List<Place> places;
-    private final List<Path> images;
+    /**
+     * The location of some state.
+     *
+     * @param what names it in messages
+     * @param key names it in the record, and is the same on every host
+     */
+    record Place(String what, String key, Path path, Path stampFile) {
+        Place(String what, Path path, Path stampFile) {
+            this(what, path.toString(), path, stampFile);
+        }
+    }
 
-    public Stamps(FirmwareState firmware, Xml domain) {
-        places = new ArrayList<>(firmware.places(domain));
-        String vm = domain.child("uuid").content().toLowerCase(Locale.ROOT);
-        images = Disk.of(domain).stream()
-                .filter(Disk::keepsWrites)
-                .flatMap(disk -> StaleDisks.path(disk.xml().child("source").attribute("file")).stream())
-                .toList();
-        // One stamp for a directory, because every snapshot brings a new file. Two paths may lead to one directory.
-        images.stream()
-                .map(Path::getParent)
-                .filter(directory -> !StaleDisks.isOfDevices(directory))
-                .distinct()
-                .forEach(directory -> places.add(new Place(
-                        DISKS, directory, directory.resolve(".liveset-" + HomeRecord.digest(vm + directory)))));
+    private final LibvirtPaths paths;
+    private final String vm;
+
+    /** Each place with its images. A directory has one stamp, because every snapshot brings a new file. */
+    private final Map<Place, List<Path>> places = new LinkedHashMap<>();
+
+    /** The other places have only backing files. They get no first stamp, since each host may have its own template. */
+    private final Set<Place> written = new HashSet<>();
+
+    /** A storage pool can be stopped under a running VM, and must not lose its stamp by that. */
+    private final Set<String> poolKeys = new HashSet<>();
+
+    public Stamps(FirmwareState firmware, LibvirtPaths paths, Xml domain) {
+        this.paths = paths;
+        vm = domain.child("uuid").content().toLowerCase(Locale.ROOT);
+        firmware.places(domain).forEach(place -> places.put(place, List.of()));
+        written.addAll(places.keySet());
+        Disk.of(domain).stream().filter(Disk::keepsWrites).forEach(this::addChain);
+    }
+
+    private void addChain(Disk disk) {
+        boolean isTop = true;
+        for (Xml layer : disk.layers()) {
+            Optional<Path> image = addSource(layer.child("source"), isTop);
+            isTop = false;
+            Set<Path> seen = new HashSet<>();
+            while (Disk.continuesInImage(layer) && image.isPresent() && seen.add(image.get())) {
+                image = Overlays.backingOf(image.get()).map(Path::normalize);
+                image.ifPresent(backing -> addImage(String.valueOf(backing.getParent()), backing, false));
+            }
+        }
+    }
+
+    private Optional<Path> addSource(Xml source, boolean isWritten) {
+        String pool = source.attribute("pool");
+        if (pool.isEmpty()) {
+            Optional<Path> file = StaleDisks.path(source.attribute("file"));
+            file.ifPresent(image -> addImage(image.getParent().toString(), image, isWritten));
+            return file;
+        }
+        String key = "pool:" + pool;
+        poolKeys.add(key);
+        Optional<Path> volume = paths.poolDirectory(pool)
+                .flatMap(directory -> StaleDisks.path(directory + "/" + source.attribute("volume")));
+        volume.ifPresent(image -> addImage(key, image, isWritten));
+        return volume;
+    }
+
+    /** The stamp lies with the data, because a link to shared storage may be local to each host. */
+    private void addImage(String directoryKey, Path image, boolean isWritten) {
+        Path directory = target(image).getParent();
+        if (directory != null && !StaleDisks.isOfDevices(directory.normalize())) {
+            String key = directory.equals(image.getParent()) ? directoryKey : directoryKey + "/" + image.getFileName();
+            // Two keys may lead to one directory.
+            Place place =
+                    new Place(DISKS, key, directory, directory.resolve(".liveset-" + HomeRecord.digest(vm + key)));
+            places.computeIfAbsent(place, any -> new ArrayList<>()).add(image);
+            if (isWritten) {
+                written.add(place);
+            }
+        }
+    }
+
+    /** Unlike a real path, this also follows a link whose storage is missing. */
+    private static Path target(Path image) {
+        Path target = image;
+        try {
+            for (int links = 0; links < MOST_LINKS && Files.isSymbolicLink(target); links++) {
+                target = target.resolveSibling(Files.readSymbolicLink(target));
+            }
+        } catch (IOException e) {
+            // The link has just been removed.
+        }
+        return target;
     }
 
     /** Throws if this host does not see the copy that the VM used last. */
     public void check(RunRecord record, Path recordFile) throws IOException {
-        for (Place place : places) {
-            String stamp = record.stamps().get(place.path.toString());
+        for (Place place : places.keySet()) {
+            String stamp = record.stamps().get(place.key);
             if (stamp != null && !has(place, stamp)) {
                 throw new IOException("this host does not see the " + place.what + " that the VM has used last in "
                         + place.path + "; mount that storage as on the other hosts. If the data has moved, bring "
@@ -65,23 +137,23 @@ public final class Stamps {
      *     recorded stamp
      */
     public Map<String, String> write(Map<String, String> recorded, boolean isNewHere) {
-        Map<String, String> stamps = new TreeMap<>();
-        for (Place place : places) {
-            String path = place.path.toString();
-            String former = recorded.getOrDefault(path, "");
+        Map<String, String> stamps = new TreeMap<>(recorded);
+        stamps.keySet().retainAll(poolKeys);
+        for (Place place : places.keySet()) {
+            String former = recorded.getOrDefault(place.key, "");
             if (!place.what.equals(DISKS) && !has(place, former)) {
                 former = ""; // A migration brings firmware state along, so the copy here is the latest.
             }
             // A running VM keeps its open files when their mount goes, so what the path shows then must not be stamped.
             if (!former.isEmpty() && (!isNewHere || !has(place, former))) {
-                stamps.put(path, former);
-            } else if (Files.exists(place.path)) {
+                stamps.put(place.key, former);
+            } else if ((written.contains(place) || !former.isEmpty()) && Files.exists(place.path)) {
                 String stamp = UUID.randomUUID().toString();
                 try {
                     DurableFile.replace(place.stampFile, stamp + "\n" + former + "\n");
-                    stamps.put(path, stamp);
+                    stamps.put(place.key, stamp);
                 } catch (IOException e) {
-                    stamps.put(path, former); // The storage is full, or only libvirtd may write there.
+                    stamps.put(place.key, former); // The storage is full, or only libvirtd may write there.
                 }
             }
         }
@@ -91,14 +163,12 @@ public final class Stamps {
 
     /** Puts a deleted stamp back next to images that the VM has open. libvirt lists it as a volume, which invites that. */
     public void restore(RunRecord record, Predicate<Path> isOpen) throws IOException {
-        for (Place place : places) {
-            String stamp = record.stamps().get(place.path.toString());
+        for (Place place : places.keySet()) {
+            String stamp = record.stamps().get(place.key);
             if (stamp != null
                     && place.what.equals(DISKS)
                     && Files.notExists(place.stampFile)
-                    && images.stream()
-                            .filter(image -> image.getParent().equals(place.path))
-                            .allMatch(isOpen)) {
+                    && places.get(place).stream().allMatch(isOpen)) {
                 DurableFile.replace(place.stampFile, stamp + "\n");
             }
         }
@@ -106,7 +176,7 @@ public final class Stamps {
 
     /** A stamp that cannot be deleted does no harm. */
     public void remove() {
-        places.forEach(place -> place.stampFile.toFile().delete());
+        places.keySet().forEach(place -> place.stampFile.toFile().delete());
     }
 
     private static boolean has(Place place, String stamp) {

@@ -1,5 +1,6 @@
 package dev.liveset.io.libvirt.home;
 
+import dev.liveset.io.libvirt.files.LibvirtPaths;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -61,6 +62,7 @@ class DefinitionKeeperTest {
                     new DomainFile(directory),
                     new LocalCopies(state),
                     new FirmwareState(directory, state, false),
+                    new LibvirtPaths(state, "qemu:///system"),
                     this,
                     () -> nowNanos,
                     warnings::add);
@@ -350,6 +352,64 @@ class DefinitionKeeperTest {
 
         Files.move(mounted, images, StandardCopyOption.REPLACE_EXISTING);
         assertEquals(List.of("vda=images/db"), beta.disks());
+    }
+
+    @Test
+    void shouldRefuseAVolumeOnOtherStorageEvenAfterItsPoolWasStopped() throws Exception {
+        Path running = runPool(alpha, "images");
+        start("<disk type='volume'><source pool='vms' volume='db'/><target dev='vda'/></disk>");
+        Files.delete(running);
+        alpha.restartAgent();
+        alpha.keeper.follow();
+
+        runPool(beta, "replica");
+        assertTrue(beta.refusal().contains("does not see the disks"), beta::refusal);
+        runPool(beta, "images");
+        assertEquals(List.of("vda=vms/db"), beta.disks());
+    }
+
+    private Path runPool(Host host, String target) throws IOException {
+        return Files.writeString(
+                Files.createDirectories(host.state.resolve("run/libvirt/storage")).resolve("vms.xml"),
+                "<!-- generated -->\n<poolstate><pool type='dir'><target><path>"
+                        + Files.createDirectories(directory.resolve(target)) + "</path></target></pool></poolstate>");
+    }
+
+    @Test
+    void shouldRefuseAnotherCopyOfTheBaseAfterASnapshotIntoAnotherDirectory() throws Exception {
+        Path images = Files.createDirectory(directory.resolve("images"));
+        start(disk("vda", "images/db"));
+        alpha.runs(disk("vda", "top", "<backingStore type='file'>" + source("images/db") + "</backingStore>"));
+        assertEquals(List.of("vda=top"), beta.disks());
+
+        Files.move(images, directory.resolve("unmounted"));
+        assertTrue(beta.refusal().contains("does not see the disks"), beta::refusal);
+        overlay("top", "images/db", true, Instant.now());
+        define(disk("vda", "top"));
+        assertTrue(beta.refusal().contains("does not see the disks"), beta::refusal);
+    }
+
+    @Test
+    void shouldAcceptAnotherCopyOfATemplateThatTheVmHasNeverWritten() throws Exception {
+        Path templates = Files.createDirectory(directory.resolve("templates"));
+        start(disk("vda", "top", "<backingStore type='file'>" + source("templates/os") + "</backingStore>"));
+        Files.move(templates, directory.resolve("of-alpha"));
+
+        assertEquals(List.of("vda=top"), beta.disks());
+    }
+
+    @Test
+    void shouldJudgeALinkByWhereItLeads() throws Exception {
+        Path images = Files.createDirectory(directory.resolve("images"));
+        Path links = Files.createDirectory(directory.resolve("links"));
+        Files.createSymbolicLink(links.resolve("db"), images.resolve("db"));
+        start(disk("vda", "links/db"));
+
+        Files.move(links, directory.resolve("of-alpha"));
+        Files.createSymbolicLink(Files.createDirectory(links).resolve("db"), Path.of("../images/db"));
+        assertEquals(List.of("vda=links/db"), beta.disks());
+        Files.move(images, directory.resolve("unmounted"));
+        assertTrue(beta.refusal().contains("does not see the disks"), beta::refusal);
     }
 
     @Test
