@@ -52,6 +52,8 @@ used_images() {
         }
         function pool_path(pool,    file, line, path) {
             file = "/run/libvirt/storage/" pool ".xml"
+            # A pool that libvirt found active at boot has no state file.
+            if ((getline line <file) < 0) { close(file); file = "/etc/libvirt/storage/" pool ".xml" }
             while ((getline line <file) > 0) if (sub(/^ *<path>/, "", line) && sub(/<\/path>$/, "", line)) path = line
             close(file)
             return plain(path)

@@ -1,6 +1,5 @@
 package dev.liveset.io.libvirt.checks;
 
-import dev.liveset.io.libvirt.files.Stamps;
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Domains;
@@ -45,14 +44,13 @@ public final class DiskGuard {
         resolved.put(vm, disks);
     }
 
+    /** Comes before the checks of a start, which look at what these pools mount. */
+    public void startStoragePools(VmId vm) throws IOException, InterruptedException {
+        StoragePools.start(host, host.files.parse(vm));
+    }
+
     /** Throws if the start would harm a disk. In any case, call {@link #endStart} afterwards. */
     public void beginStart(VmId vm, Xml definition) throws IOException, InterruptedException {
-        StoragePools.start(host, definition);
-        Optional<RunRecord> lastRun = host.files.record(vm);
-        if (lastRun.isPresent()) {
-            // The stamp of a storage pool that has only now started is still unchecked.
-            new Stamps(host.firmware, host.paths, definition).check(lastRun.get(), host.files.recordPath(vm));
-        }
         DiskChains own = DiskChains.of(host, definition);
         OwnDisks ownDisks = new OwnDisks(host, vm);
         ownDisks.requireNoLeftover(own);

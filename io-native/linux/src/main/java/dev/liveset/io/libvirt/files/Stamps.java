@@ -49,7 +49,7 @@ public final class Stamps {
     /** The other places have only backing files. They get no first stamp, since each host may have its own template. */
     private final Set<Place> written = new HashSet<>();
 
-    /** A storage pool can be stopped under a running VM, and must not lose its stamp by that. */
+    /** A storage pool can be removed under a running VM, and must not lose its stamp by that. */
     private final Set<String> poolKeys = new HashSet<>();
 
     public Stamps(FirmwareState firmware, LibvirtPaths paths, Xml domain) {

@@ -355,24 +355,26 @@ class DefinitionKeeperTest {
     }
 
     @Test
-    void shouldRefuseAVolumeOnOtherStorageEvenAfterItsPoolWasStopped() throws Exception {
-        Path running = runPool(alpha, "images");
+    void shouldRefuseAVolumeOnOtherStorageEvenAfterItsPoolWasRemoved() throws Exception {
+        Path running = runPool(alpha);
         start("<disk type='volume'><source pool='vms' volume='db'/><target dev='vda'/></disk>");
         Files.delete(running);
         alpha.restartAgent();
         alpha.keeper.follow();
 
-        runPool(beta, "replica");
+        Files.writeString(
+                Files.createDirectories(beta.state.resolve("etc/libvirt/storage")).resolve("vms.xml"),
+                "<pool type='netfs'><target><path>" + directory + "</path></target></pool>");
         assertTrue(beta.refusal().contains("does not see the disks"), beta::refusal);
-        runPool(beta, "images");
+        runPool(beta);
         assertEquals(List.of("vda=vms/db"), beta.disks());
     }
 
-    private Path runPool(Host host, String target) throws IOException {
+    private Path runPool(Host host) throws IOException {
         return Files.writeString(
                 Files.createDirectories(host.state.resolve("run/libvirt/storage")).resolve("vms.xml"),
                 "<!-- generated -->\n<poolstate><pool type='dir'><target><path>"
-                        + Files.createDirectories(directory.resolve(target)) + "</path></target></pool></poolstate>");
+                        + Files.createDirectories(directory.resolve("images")) + "</path></target></pool></poolstate>");
     }
 
     @Test
