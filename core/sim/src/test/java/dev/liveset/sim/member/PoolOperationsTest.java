@@ -97,6 +97,15 @@ class PoolOperationsTest {
     }
 
     @Test
+    void namesTheWatchdogThatARestartLacks() {
+        UUID vm = pool.startVm("db", "h2");
+        done(operations().setVm(vm, Map.of("hosts", id("h2").toString())));
+        pool.play("disarm h2", "5 expect-starts 1 1");
+
+        refused("Arm the watchdog of h2", operations().restart(vm).done());
+    }
+
+    @Test
     void restartsAVmOnItsHostUnlessItCouldNotStartAgain() {
         UUID vm = pool.startVm("db", "h2");
         done(operations().setVm(vm, Map.of("protection", "none")));
