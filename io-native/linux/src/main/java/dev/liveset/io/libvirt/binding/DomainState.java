@@ -96,6 +96,10 @@ public record DomainState(int state, int reason, long memoryMib) {
         return state == PAUSED && reason == STARTING_UP;
     }
 
+    public boolean isPausedForMigration() {
+        return state == PAUSED && reason == FOR_MIGRATION;
+    }
+
     public boolean isPausedByDiskError() {
         return state == PAUSED && reason == AFTER_DISK_ERROR;
     }
