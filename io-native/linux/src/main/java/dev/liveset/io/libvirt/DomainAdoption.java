@@ -100,7 +100,11 @@ public final class DomainAdoption {
 
     /** Shares the domain and makes it a protected VM, whatever the {@link #objections}. A stopped domain stays stopped. */
     public CommandResult protect(Domain domain) throws IOException, InterruptedException {
-        CommandResult added = pool.has(domain.id()) ? pool.protect(domain.id()) : add(domain);
+        boolean isInPool = pool.has(domain.id());
+        if (isInPool && libvirt.isRetired(domain.id())) {
+            libvirt.share(domain); // An older export has brought back a VM that was unprotected since.
+        }
+        CommandResult added = isInPool ? pool.protect(domain.id()) : add(domain);
         if (added.status() == CommandResult.Status.DONE) {
             libvirt.acceptLocalDisks(domain.id());
         }

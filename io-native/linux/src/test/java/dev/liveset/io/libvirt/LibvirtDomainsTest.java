@@ -46,11 +46,11 @@ class LibvirtDomainsTest {
         Libvirt.virDomainFree(Libvirt.virDomainDefineXML(driver.connection(), xml));
     }
 
-    /** A pool that answers every command alike, and never has the VM. */
-    private record Unwilling(CommandResult answer) implements DomainAdoption.Pool {
+    /** A pool that answers every command alike. */
+    private record FixedPool(boolean hasVm, CommandResult answer) implements DomainAdoption.Pool {
         @Override
         public boolean has(VmId vm) {
-            return false;
+            return hasVm;
         }
 
         @Override
@@ -84,15 +84,34 @@ class LibvirtDomainsTest {
         try (TestDriver driver = new TestDriver(directory);
                 LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
             define(driver, xml(""));
-            DomainAdoption refused = new DomainAdoption(setup, new Unwilling(CommandResult.refused("")));
+            DomainAdoption refused = new DomainAdoption(setup, new FixedPool(false, CommandResult.refused("")));
             refused.protect(refused.find("db"));
             assertEquals(Map.of(), setup.shared());
             DomainAdoption late =
-                    new DomainAdoption(setup, new Unwilling(new CommandResult(CommandResult.Status.UNKNOWN, "")));
+                    new DomainAdoption(setup, new FixedPool(false, new CommandResult(CommandResult.Status.UNKNOWN, "")));
             late.protect(late.find("db"));
             assertEquals(Map.of("db", VM), setup.shared());
             assertEquals(Optional.empty(), late.unprotect(VM, false));
             assertEquals(Map.of(), setup.shared());
+        }
+    }
+
+    @Test
+    void shouldShareAVmAgainThatAnOlderExportHasBroughtBack() throws Exception {
+        try (TestDriver driver = new TestDriver(directory);
+                LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
+            define(driver, xml(""));
+            setup.share(setup.local("db").orElseThrow());
+            setup.unshare(VM);
+            DomainAdoption restored =
+                    new DomainAdoption(setup, new FixedPool(true, new CommandResult(CommandResult.Status.DONE, "")));
+
+            restored.protect(restored.find("db"));
+            assertEquals(Map.of("db", VM), setup.shared());
+
+            define(driver, xml("<graphics type='vnc' passwd='outdated'/>"));
+            restored.protect(restored.find("db"));
+            assertFalse(Files.readString(directory.resolve(VM + ".xml")).contains("outdated"));
         }
     }
 
