@@ -44,9 +44,13 @@ public final class DiskGuard {
         resolved.put(vm, disks);
     }
 
+    /** Comes before the checks of a start, which look at what these pools mount. */
+    public void startStoragePools(VmId vm) throws IOException, InterruptedException {
+        StoragePools.start(host, host.files.parse(vm));
+    }
+
     /** Throws if the start would harm a disk. In any case, call {@link #endStart} afterwards. */
     public void beginStart(VmId vm, Xml definition) throws IOException, InterruptedException {
-        StoragePools.start(host, definition);
         DiskChains own = DiskChains.of(host, definition);
         OwnDisks ownDisks = new OwnDisks(host, vm);
         ownDisks.requireNoLeftover(own);
