@@ -144,6 +144,15 @@ class PoolWordCodecTest {
     }
 
     @Test
+    void shouldWriteNoTextThatAReaderWouldCutOff() {
+        PoolConfig pool = pool(32, "h".repeat(1_000), 1);
+
+        assertThrows(LivesetException.class, () -> PoolWordCodec.requireRoom(pool, pool));
+        assertThrows(LivesetException.class, () -> PoolWordCodec.content(new PoolWord(0, pool, pool, 1)));
+        assertSame(pool, writtenAndRead(new PoolWord(0, pool, null, 0, null, pool)).held());
+    }
+
+    @Test
     void shouldRefuseNamesThatNoSectionHasRoomFor() {
         Random random = new Random(2);
         List<HostConfig> hosts = new ArrayList<>();

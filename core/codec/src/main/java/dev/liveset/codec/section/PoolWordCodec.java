@@ -129,11 +129,15 @@ public final class PoolWordCodec {
         return word.before() == null ? null : BEFORE + PoolConfigText.of(word.before());
     }
 
-    /** Returns null if the result does not fit in a section. */
+    /** Returns null if the result does not fit in a section, or a reader would cut the text off. */
     private static byte[] deflate(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        if (bytes.length > MOST_TEXT_BYTES) {
+            return null;
+        }
         Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION, true);
         try {
-            deflater.setInput(text.getBytes(StandardCharsets.UTF_8));
+            deflater.setInput(bytes);
             deflater.finish();
             byte[] content = new byte[MOST_BYTES + 1];
             int length = deflater.deflate(content);
