@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import java.util.Arrays;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
@@ -352,7 +353,7 @@ final class PoolPicture {
                 }
             }
         }
-        return List.of(placed);
+        return Arrays.stream(placed).map(this::unlessUnread).toList();
     }
 
     /** The claims that may still hold. A foreign VM ran on the host before the pool knew it. */
@@ -376,7 +377,15 @@ final class PoolPicture {
                 vm = claim.vm().equals(record.vm()) ? withClaim(vm, host, claim) : vm;
             }
         }
-        return vm;
+        return unlessUnread(vm);
+    }
+
+    /** A VM is not down just because the manifest of the member that should run it cannot be read. */
+    private Vm unlessUnread(Vm vm) {
+        int host = assignedHost(vm.record);
+        return vm.state == VmState.DOWN && host != NOWHERE && isIn(host) && manifest(host) == null
+                ? new Vm(vm.record, VmState.UNCLEAR, host)
+                : vm;
     }
 
     private Vm unclaimed(VmRecord vm) {
@@ -456,6 +465,7 @@ final class PoolPicture {
                 if (table().haEnabled()
                         && vm.protection() == Protection.PROTECTED
                         && vm.host() >= 0
+                        && manifest(vm.host()) != null
                         && !manifest(vm.host()).armed()) {
                     gaps.put(place, name(vm.host()) + " has no armed watchdog");
                 }

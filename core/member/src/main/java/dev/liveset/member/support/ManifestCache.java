@@ -1,5 +1,6 @@
 package dev.liveset.member.support;
 
+import java.util.Arrays;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.PoolStatus;
@@ -36,8 +37,7 @@ final class ManifestCache {
     private volatile Known known;
 
     /**
-     * Returns the manifests by host index, with null for one that cannot be read.
-     *
+     * Returns the manifests by host index, with null for one that cannot be read. Returns null if nothing can be read.
      * @param status null while this host is out of the pool
      * @param onProgress called whenever the disk has answered
      */
@@ -61,6 +61,10 @@ final class ManifestCache {
             entries.add(entry);
         }
         known = status == null ? null : new Known(pool, status.master(), sections.maxVms, entries);
+        if (entries.stream().allMatch(entry -> entry.manifest == null)
+                && Arrays.stream(sections.status, 0, pool.hostCount()).allMatch(SectionStatus.UNREADABLE::equals)) {
+            return null;
+        }
         return entries.stream().map(Entry::manifest).toArray(Manifest[]::new);
     }
 

@@ -1,5 +1,8 @@
 package dev.liveset.sim.member;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import dev.liveset.member.VmView;
+import dev.liveset.member.PoolView;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -163,6 +166,24 @@ class StorageOutageTest {
 
             assertTrue(pool.hostOf(vm).isPresent());
             assertEquals(0, resets(pool));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fail-all-storage, 20", "unmount all, 20", "fail-storage h1, 1", "wipe-manifest h2, 0"})
+    void shouldNotCallARunningVmDownBecauseItsManifestCannotBeRead(String fault, int seconds) {
+        try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {
+            pass(pool.play("lose-host h3"), 30);
+            UUID vm = pool.startVm("web", "h2");
+            pass(pool.play(fault), seconds);
+
+            PoolView view = pool.await(pool.member("h1").view());
+            VmView web = view.vm(vm).orElseThrow();
+            assertEquals("web UNKNOWN on h2", web.toString());
+            assertEquals(Problem.Code.VM_STATE_UNKNOWN, web.whyNotRunning().orElseThrow().code());
+            assertEquals(fault.startsWith("wipe"), view.knowsVmStates());
+            assertFalse(web.whyNotCovered().orElse("").contains("watchdog"));
+            assertFalse(view.problems().toString().contains("is down"), view.problems()::toString);
         }
     }
 
