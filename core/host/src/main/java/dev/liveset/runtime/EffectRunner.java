@@ -1,5 +1,6 @@
 package dev.liveset.runtime;
 
+import dev.liveset.agent.PoolEvent;
 import dev.liveset.LivesetException;
 import dev.liveset.agent.ChangeAction;
 import dev.liveset.agent.Effect;
@@ -321,6 +322,9 @@ final class EffectRunner implements Effect.Taker {
 
     @Override
     public void take(Effect.Notify told) {
+        if (told.event() instanceof PoolEvent.StatusChanged changed) {
+            calls.onStatus(changed.status());
+        }
         news.tell(told);
     }
 

@@ -1,5 +1,7 @@
 package dev.liveset.sim;
 
+import dev.liveset.recovery.VmSpec;
+import java.util.stream.IntStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -149,6 +151,27 @@ class PacingTest {
 
             assertEquals("h2", pool.hostOf(lost).orElseThrow().name());
             assertEquals(21, pool.host("h2").runningVms().size());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lose-host h1", "lose-host h3", "cut-network h3"})
+    void shouldRestartALostHostsVmAheadOfAnOperatorsStarts(String fault) {
+        try (TestPool pool = pool(0, 0)) {
+            UUID lost = pool.startVm("db", fault.substring(fault.indexOf(' ') + 1));
+            assertDone(pool, operations(pool).cordon(pool.host("h1").id()));
+            assertDone(pool, operations(pool).cordon(pool.host("h3").id()));
+            pool.play("call-time 10000");
+            IntStream.range(0, 80)
+                    .mapToObj(vm -> VmSpec.builder(new UUID(7, vm), "batch" + vm).memoryMib(64).build())
+                    .map(pool.member("h1").operations()::protect)
+                    .toList()
+                    .forEach(command -> assertDone(pool, command));
+
+            pass(pool.play(fault), 45);
+
+            assertTrue(pool.host("h2").runningVms().contains(lost));
+            assertTrue(pool.host("h2").runningVms().size() < 80);
         }
     }
 

@@ -7,19 +7,23 @@ import java.util.function.Predicate;
 
 /**
  * Limits the number of concurrent hypervisor calls. Planned work gets only three quarters of the slots and waits behind
- * urgent work, so a restart never waits for a shutdown or a migration unless there is only one slot. Pure.
+ * urgent work, so a restart never waits for a shutdown or a migration unless there is only one slot. A lost host's
+ * VMs get the next free slots. Pure.
  */
 final class CallSlots<T> {
     private final int most;
     private final int mostPlanned;
     private final Predicate<T> isPlanned;
+    private final Predicate<T> isFailover;
+    private final ArrayDeque<T> failovers = new ArrayDeque<>();
     private final ArrayDeque<T> urgent = new ArrayDeque<>();
     private final ArrayDeque<T> planned = new ArrayDeque<>();
     private final List<T> holders = new ArrayList<>();
 
-    CallSlots(int most, Predicate<T> isPlanned) {
+    CallSlots(int most, Predicate<T> isPlanned, Predicate<T> isFailover) {
         this.most = most;
         this.isPlanned = isPlanned;
+        this.isFailover = isFailover;
         mostPlanned = Math.max(1, (int) (most * 3L / 4));
     }
 
@@ -39,9 +43,10 @@ final class CallSlots<T> {
         if (holders.size() == most) {
             return null;
         }
+        ArrayDeque<T> first = failovers.isEmpty() ? urgent : failovers;
         boolean admitsPlanned =
-                urgent.isEmpty() && holders.stream().filter(isPlanned).count() < mostPlanned;
-        T next = admitsPlanned ? planned.poll() : urgent.poll();
+                first.isEmpty() && holders.stream().filter(isPlanned).count() < mostPlanned;
+        T next = admitsPlanned ? planned.poll() : first.poll();
         if (next != null) {
             holders.add(next);
         }
@@ -60,6 +65,6 @@ final class CallSlots<T> {
     }
 
     private ArrayDeque<T> queueOf(T call) {
-        return isPlanned.test(call) ? planned : urgent;
+        return isPlanned.test(call) ? planned : isFailover.test(call) ? failovers : urgent;
     }
 }

@@ -1,5 +1,6 @@
 package dev.liveset.runtime.calls;
 
+import dev.liveset.agent.PoolStatus;
 import dev.liveset.HostConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.Effect;
@@ -59,6 +60,7 @@ public final class EmbedderCalls {
     private final List<HostConfig> hosts;
     private final Consumer<Event> answers;
     private final CallSlots<VmCall> slots;
+    private final LostVms lost = new LostVms();
     private final ExecutorService threads;
     private final ExecutorService listThread;
     private final BiConsumer<Collection<VmSight>, Throwable> listed = this::listed;
@@ -99,10 +101,18 @@ public final class EmbedderCalls {
         this.readyLimit = readyLimit;
         this.hosts = hosts;
         this.answers = answers;
-        slots = new CallSlots<>(atOnce, call -> call.kind == Kind.SHUTDOWN || call.kind == Kind.MOVE);
+        slots = new CallSlots<>(
+                atOnce,
+                call -> call.kind == Kind.SHUTDOWN || call.kind == Kind.MOVE,
+                call -> call.kind == Kind.FAILOVER);
         this.threads = threads;
         this.listThread = listThread;
         question = () -> hypervisor.look(listed);
+    }
+
+    /** Takes each new status of the agent, on its thread. */
+    public void onStatus(PoolStatus status) {
+        lost.onStatus(status);
     }
 
     public void start(long nowNanos, VmRecord vm, Permit permit, long callId) {
@@ -110,7 +120,7 @@ public final class EmbedderCalls {
         VmCall call = new VmCall(
                 vm.vm(),
                 deadlines.start().plus(readyLimit).toNanos(),
-                Kind.START,
+                lost.contains(vm.vm()) ? Kind.FAILOVER : Kind.START,
                 end -> startInTime(vm, permit, trouble -> {
                     locked.set(trouble instanceof VmNotStartedException refusal && refusal.isDiskLocked());
                     end.accept(trouble);
@@ -211,7 +221,7 @@ public final class EmbedderCalls {
             VmCall call = pending.get(i);
             if (call.lingers) {
                 call.sinceNanos = call.sinceNanos == 0 ? nowNanos : call.sinceNanos;
-                boolean isOver = call.kind == Kind.START
+                boolean isOver = call.kind.starts()
                         ? nowNanos - call.sinceNanos >= LINGER_NANOS
                         : !inDoubt.containsKey(call.vm);
                 if (isOver) {
@@ -325,7 +335,7 @@ public final class EmbedderCalls {
             } else {
                 end(call, CallOutcome.DONE, why);
             }
-        } else if (call.kind == Kind.START && !(trouble instanceof VmNotStartedException)) {
+        } else if (call.kind.starts() && !(trouble instanceof VmNotStartedException)) {
             linger(call, why);
         } else if (trouble instanceof Error || call.kind == Kind.MOVE) {
             // It is unknown how far the call got, so treat it as one that timed out and then returned.
@@ -341,7 +351,7 @@ public final class EmbedderCalls {
             end(call, CallOutcome.TIMED_OUT, why);
             return;
         }
-        if (call.kind == Kind.START) {
+        if (call.kind.starts()) {
             inDoubt.put(call.vm, call.begunNanos + deadlines.start().toNanos());
         }
         if (!call.timedOut) {
@@ -447,10 +457,16 @@ public final class EmbedderCalls {
 
     private enum Kind {
         START,
+        /** The start of a lost host's VM. */
+        FAILOVER,
         /** A stop that removes a second copy, or what a failed call has left. */
         STOP,
         SHUTDOWN,
-        MOVE
+        MOVE;
+
+        boolean starts() {
+            return this == START || this == FAILOVER;
+        }
     }
 
     private static final class VmCall {
