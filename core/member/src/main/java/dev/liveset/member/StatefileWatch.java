@@ -116,9 +116,9 @@ final class StatefileWatch {
                     disk.read(offset, buffer);
                 }
                 lastFailed = false;
-            } catch (IOException e) {
+            } catch (IOException | RuntimeException e) {
                 failedNanos = clock.getAsLong();
-                reason = IoReason.of(e);
+                reason = e instanceof IOException failure ? IoReason.of(failure) : e.toString();
                 lastFailed = true;
                 throw e;
             } finally {

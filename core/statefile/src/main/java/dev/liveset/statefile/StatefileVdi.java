@@ -9,7 +9,8 @@ import org.jspecify.annotations.NullMarked;
  * every cache between the host and the shared storage.
  *
  * <p>A call may block forever if the disk hangs. Liveset makes one call at a time from a dedicated thread, unless
- * {@link #allowsConcurrentCalls} is true, and never interrupts a call. Check an implementation with {@code StatefileVdiContract}.
+ * {@link #allowsConcurrentCalls} is true, and never interrupts a call. To a running host, a {@link RuntimeException} is
+ * an I/O error like any other. Check an implementation with {@code StatefileVdiContract}.
  */
 @NullMarked
 public interface StatefileVdi extends AutoCloseable {

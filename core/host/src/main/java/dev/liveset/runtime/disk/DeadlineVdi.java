@@ -250,7 +250,7 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     static void closeQuietly(StatefileVdi disk) {
         try {
             disk.close();
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             // Every write was durable when it returned, so nothing is lost.
         }
     }

@@ -51,7 +51,11 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
 
     @Override
     public long sizeBytes() throws IOException {
-        return disk.sizeBytes();
+        try {
+            return disk.sizeBytes();
+        } catch (RuntimeException e) {
+            throw asFailure(e);
+        }
     }
 
     @Override
@@ -89,11 +93,16 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
                 disk.read(offset, buffer);
             }
             isFailing = false;
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             isFailing = true;
             startSearch();
-            throw search.explain(e);
+            throw search.explain(asFailure(e));
         }
+    }
+
+    /** Many storage clients report an outage with unchecked exceptions. Ending the agent would reset every host. */
+    private static IOException asFailure(Exception thrown) {
+        return thrown instanceof IOException failure ? failure : new IOException(thrown);
     }
 
     /** Makes all reads and writes fail with this reason, or work again if it is null. */
@@ -178,7 +187,11 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
 
     @Override
     public String warning() {
-        return disk.warning();
+        try {
+            return disk.warning();
+        } catch (RuntimeException e) {
+            return "The statefile's adapter cannot tell the state of the storage: " + e + ". Check that adapter.";
+        }
     }
 
     @Override
