@@ -1,5 +1,14 @@
 package dev.liveset.member;
 
+import dev.liveset.runtime.FileStatefileVdi;
+import dev.liveset.statefile.StatefileVdi;
+import dev.liveset.StatefilePlace;
+import dev.liveset.Edition;
+import dev.liveset.sim.SimPools;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 
@@ -51,6 +60,21 @@ class FailoverTimeTest {
             pool.play("power-off " + master.name())
                     .run(FailoverTime.of(config).limit().orElseThrow());
             assertNotSame(master, pool.hostOf(vm).orElseThrow());
+        }
+    }
+
+    @Test
+    void shouldStateTheLongerTimeForASerialDiskAndDuringAMove(@TempDir Path directory) throws IOException {
+        PoolConfig pool = SimPools.withTimings(13, TimingPresets.balanced());
+        FailoverTime usual = FailoverTime.of(pool);
+        Optional<Duration> longer = usual.limit().map(time -> time.plusSeconds(12));
+        Edition moving = new Edition(1, 0, 0, null, false, StatefilePlace.GIVEN, new StatefilePlace("new", 100));
+
+        assertEquals(longer, FailoverTime.of(pool.withEdition(moving)).limit());
+        try (StatefileVdi file = FileStatefileVdi.open(Files.write(directory.resolve("disk"), new byte[8192]));
+                TestPool serial = TestPool.of(1).serialDisks().start()) {
+            assertEquals(usual.limit(), usual.withStatefile(file).limit());
+            assertEquals(longer, usual.withStatefile(serial.host("h1").openDisk("")).limit());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import dev.liveset.statefile.StatefileVdi;
 import dev.liveset.MeasuredTimes;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The longest time from a host's power cut or crash until another host can start the first of its VMs. It assumes that the
- * host was the master, and that storage and network are as slow as the timings allow. Immutable.
+ * host was the master, and that storage and network are as slow as the timings allow. A host that is busy starting
+ * other VMs first finishes one of those starts. Immutable.
  */
 @NullMarked
 public final class FailoverTime {
@@ -63,9 +65,18 @@ public final class FailoverTime {
         this.lease = lease;
     }
 
-    /** Returns the time for a statefile in a file or on a block device, and VMs whose storage keeps no locks of a dead host. */
+    /**
+     * Returns the time for a statefile in a file or on a block device, and VMs whose storage keeps no locks of a dead
+     * host. It is longer while the statefile is being moved.
+     */
     public static FailoverTime of(PoolConfig pool) {
-        return new FailoverTime(pool.timings(), pool.policy(), pool.hostCount(), 0, "", Duration.ZERO);
+        FailoverTime usual = new FailoverTime(pool.timings(), pool.policy(), pool.hostCount(), 0, "", Duration.ZERO);
+        return pool.edition().mirror() == null ? usual : usual.withSerialDisk();
+    }
+
+    /** Returns the time if the statefile is on this disk, which is neither read nor closed. */
+    public FailoverTime withStatefile(StatefileVdi disk) {
+        return disk.allowsConcurrentCalls() ? this : withSerialDisk();
     }
 
     /**

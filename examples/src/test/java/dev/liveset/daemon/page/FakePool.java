@@ -1,5 +1,6 @@
 package dev.liveset.daemon.page;
 
+import dev.liveset.member.FailoverTime;
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
@@ -166,7 +167,7 @@ final class FakePool implements PageSource {
 
     @Override
     public String picture(String knownVms) {
-        return new PageJson(view(), config, "/srv/nfs/liveset/statefile", failovers, news).text(knownVms);
+        return new PageJson(view(), config, "/srv/nfs/liveset/statefile", FailoverTime.of(config), failovers, news).text(knownVms);
     }
 
     @Override

@@ -4,7 +4,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.member.JournalEvent;
-import dev.liveset.member.Pool;
+import dev.liveset.member.Member;
 import dev.liveset.member.PoolView;
 import dev.liveset.recovery.CommandResult;
 import java.util.Comparator;
@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Supplies the page and the metrics from a pool. */
+/** Supplies the page and the metrics from a member. */
 public final class HostPage implements PageSource {
     /** A view reads the statefile, so all clients share one for this long. */
     private static final long FRESH_NANOS = 400_000_000;
@@ -27,7 +27,7 @@ public final class HostPage implements PageSource {
     private static final int FAILOVERS = 3;
     private static final int EVENTS = 50;
 
-    private final Pool source;
+    private final Member source;
     private final Supplier<String> metrics;
     private final PoolConfig pool;
     private final String statefile;
@@ -37,7 +37,7 @@ public final class HostPage implements PageSource {
 
     /** @param statefile its location, as an operator would write it */
     public HostPage(
-            Pool source,
+            Member source,
             Supplier<String> metrics,
             PoolConfig pool,
             String statefile,
@@ -60,7 +60,7 @@ public final class HostPage implements PageSource {
         if (last == null || System.nanoTime() - dueNanos >= 0) {
             PoolView view = source.view().join();
             long begun = System.nanoTime();
-            last = new PageJson(view, pool, statefile, failovers(), events());
+            last = new PageJson(view, pool, statefile, source.failoverTime(), failovers(), events());
             dueNanos = begun + Math.max(FRESH_NANOS, IDLE_FACTOR * (System.nanoTime() - begun));
         }
         return last.text(knownVms);

@@ -3,7 +3,6 @@ package dev.liveset.daemon.page;
 import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
-import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.status.ProblemText;
 import dev.liveset.daemon.status.StatusFormatter;
 import dev.liveset.daemon.support.JsonText;
@@ -55,7 +54,7 @@ final class PageJson {
     private final String vms;
 
     /** @param pool gives the timeouts, and the place of each host in the list */
-    PageJson(PoolView view, PoolConfig pool, String statefile, List<Item> failovers, List<Item> news) {
+    PageJson(PoolView view, PoolConfig pool, String statefile, FailoverTime time, List<Item> failovers, List<Item> news) {
         List<UUID> slots = pool.hosts().stream().map(host -> host.id().uuid()).toList();
         vms = JsonText.of(view.vms().stream().map(vm -> vm(vm, slots)).toList());
         version = UUID.nameUUIDFromBytes(vms.getBytes(StandardCharsets.UTF_8)).toString();
@@ -94,8 +93,6 @@ final class PageJson {
                 "news",
                 news.stream().map(item -> List.of(item.atMillis, item.sentence)).toList());
         boolean restarts = view.isOnline() && view.haEnabled() && !view.isLivesetOnly();
-        FailoverTime time =
-                StatefileDisk.isEtcd(statefile) ? FailoverTime.of(pool).withSerialDisk() : FailoverTime.of(pool);
         all.put("failoverTime", restarts ? time.sentence() + LOCKS : "");
         all.put("table", version);
         withoutVms = JsonText.of(all);

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.statefile.StatefileVdi;
 import dev.liveset.HostConfig;
 import dev.liveset.LivesetException;
 import dev.liveset.MeasuredTimes;
@@ -297,7 +298,11 @@ public final class Checkup {
         }
         Path disk = StatefileDisk.locate(file.with(pool).statefile());
         FailoverTime time = machine.failoverTime(pool, StatefileDisk.addDevice(disk, images));
-        time = StatefileDisk.isEtcd(disk) ? time.withSerialDisk() : time;
+        try (StatefileVdi vdi = StatefileDisk.open(disk)) {
+            time = time.withStatefile(vdi);
+        } catch (LivesetException e) {
+            return; // The check of the statefile reports this.
+        }
         time = guests.stream().anyMatch(LibvirtDomains.Domain::usesCeph) ? time.withCeph() : time;
         if (time.limit().isPresent()) {
             findings.add(Finding.ok(time.sentence()));

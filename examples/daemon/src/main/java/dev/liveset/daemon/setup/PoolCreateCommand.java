@@ -116,7 +116,9 @@ public final class PoolCreateCommand implements Callable<Integer> {
                 + settings.get("policy").orElse("xenserver") + ", timings "
                 + settings.get("timings").orElse("custom"));
         FailoverTime time = storage.failoverTime(file.pool(), StatefileDisk.addDevice(disk, List.of(shared)));
-        out.println("  failover   " + (StatefileDisk.isEtcd(disk) ? time.withSerialDisk() : time).sentence());
+        try (StatefileVdi vdi = StatefileDisk.open(disk)) {
+            out.println("  failover   " + time.withStatefile(vdi).sentence());
+        }
         if (!StatefileDisk.isEtcd(disk)) {
             storage.examineStatefile(disk, file.pool().timings())
                     .forEach(
