@@ -113,6 +113,21 @@ class PacingTest {
     }
 
     @Test
+    void shouldBlameTheSuspendedDestinationOfAMoveAndGoOnWhenItIsBack() {
+        try (TestPool pool = pool(1, 60)) {
+            assertDone(pool, operations(pool).cordon(pool.host("h1").id()));
+            var drained = pool.member("h1").enterMaintenance(pool.host("h2").id());
+            pass(pool, 3);
+            pool.await(pool.member("h3").suspend());
+            pass(pool, 60);
+
+            String problems = pool.await(pool.member("h1").view()).problems().toString();
+            assertTrue(problems.contains("may have migrated to h3"), problems);
+            assertEquals(Set.of(), pool.play("power-on h3").await(drained));
+        }
+    }
+
+    @Test
     void shouldKeepThePaceUnderANewMaster() {
         try (TestPool pool = pool(6, 80)) {
             assertDone(pool, operations(pool).cordon(pool.host("h1").id()));
