@@ -167,7 +167,7 @@ final class FakePool implements PageSource {
 
     @Override
     public String picture(String knownVms) {
-        return new PageJson(view(), config, "/srv/nfs/liveset/statefile", FailoverTime.of(config), failovers, news).text(knownVms);
+        return new PageJson(view(), config, "/srv/nfs/liveset/statefile", () -> FailoverTime.of(config), failovers, news).text(knownVms);
     }
 
     @Override

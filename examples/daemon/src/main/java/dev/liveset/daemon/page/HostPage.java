@@ -60,7 +60,7 @@ public final class HostPage implements PageSource {
         if (last == null || System.nanoTime() - dueNanos >= 0) {
             PoolView view = source.view().join();
             long begun = System.nanoTime();
-            last = new PageJson(view, pool, statefile, source.failoverTime(), failovers(), events());
+            last = new PageJson(view, pool, statefile, source::failoverTime, failovers(), events());
             dueNanos = begun + Math.max(FRESH_NANOS, IDLE_FACTOR * (System.nanoTime() - begun));
         }
         return last.text(knownVms);

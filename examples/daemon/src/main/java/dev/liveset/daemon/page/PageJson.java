@@ -1,5 +1,6 @@
 package dev.liveset.daemon.page;
 
+import java.util.function.Supplier;
 import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
@@ -53,8 +54,11 @@ final class PageJson {
     private final String version;
     private final String vms;
 
-    /** @param pool gives the timeouts, and the place of each host in the list */
-    PageJson(PoolView view, PoolConfig pool, String statefile, FailoverTime time, List<Item> failovers, List<Item> news) {
+    /**
+     * @param pool gives the timeouts, and the place of each host in the list
+     * @param time asked only if the host is online
+     */
+    PageJson(PoolView view, PoolConfig pool, String statefile, Supplier<FailoverTime> time, List<Item> failovers, List<Item> news) {
         List<UUID> slots = pool.hosts().stream().map(host -> host.id().uuid()).toList();
         vms = JsonText.of(view.vms().stream().map(vm -> vm(vm, slots)).toList());
         version = UUID.nameUUIDFromBytes(vms.getBytes(StandardCharsets.UTF_8)).toString();
@@ -93,7 +97,7 @@ final class PageJson {
                 "news",
                 news.stream().map(item -> List.of(item.atMillis, item.sentence)).toList());
         boolean restarts = view.isOnline() && view.haEnabled() && !view.isLivesetOnly();
-        all.put("failoverTime", restarts ? time.sentence() + LOCKS : "");
+        all.put("failoverTime", restarts ? time.get().sentence() + LOCKS : "");
         all.put("table", version);
         withoutVms = JsonText.of(all);
     }
