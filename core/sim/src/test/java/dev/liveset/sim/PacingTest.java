@@ -1,5 +1,7 @@
 package dev.liveset.sim;
 
+import dev.liveset.recovery.VmSpec;
+import java.util.stream.IntStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -111,6 +113,21 @@ class PacingTest {
     }
 
     @Test
+    void shouldBlameTheSuspendedDestinationOfAMoveAndGoOnWhenItIsBack() {
+        try (TestPool pool = pool(1, 60)) {
+            assertDone(pool, operations(pool).cordon(pool.host("h1").id()));
+            var drained = pool.member("h1").enterMaintenance(pool.host("h2").id());
+            pass(pool, 3);
+            pool.await(pool.member("h3").suspend());
+            pass(pool, 60);
+
+            String problems = pool.await(pool.member("h1").view()).problems().toString();
+            assertTrue(problems.contains("may have migrated to h3"), problems);
+            assertEquals(Set.of(), pool.play("power-on h3").await(drained));
+        }
+    }
+
+    @Test
     void shouldKeepThePaceUnderANewMaster() {
         try (TestPool pool = pool(6, 80)) {
             assertDone(pool, operations(pool).cordon(pool.host("h1").id()));
@@ -149,6 +166,27 @@ class PacingTest {
 
             assertEquals("h2", pool.hostOf(lost).orElseThrow().name());
             assertEquals(21, pool.host("h2").runningVms().size());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lose-host h1", "lose-host h3", "cut-network h3"})
+    void shouldRestartALostHostsVmAheadOfAnOperatorsStarts(String fault) {
+        try (TestPool pool = pool(0, 0)) {
+            UUID lost = pool.startVm("db", fault.substring(fault.indexOf(' ') + 1));
+            assertDone(pool, operations(pool).cordon(pool.host("h1").id()));
+            assertDone(pool, operations(pool).cordon(pool.host("h3").id()));
+            pool.play("call-time 10000");
+            IntStream.range(0, 80)
+                    .mapToObj(vm -> VmSpec.builder(new UUID(7, vm), "batch" + vm).memoryMib(64).build())
+                    .map(pool.member("h1").operations()::protect)
+                    .toList()
+                    .forEach(command -> assertDone(pool, command));
+
+            pass(pool.play(fault), 45);
+
+            assertTrue(pool.host("h2").runningVms().contains(lost));
+            assertTrue(pool.host("h2").runningVms().size() < 80);
         }
     }
 
