@@ -1,5 +1,6 @@
 package dev.liveset.sim.member;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.liveset.member.VmView;
 import dev.liveset.member.PoolView;
@@ -35,6 +36,7 @@ class StorageOutageTest {
         "3, XENSERVER, reset h3, 'h3 started or had a storage error less than ten minutes ago'",
         "3, MAJORITY, reboot h3, 'h3 started or had a storage error less than ten minutes ago'",
     })
+    @Tag("slow")
     void shouldWarnOfJustTheOutagesThatResetIt(int hosts, PoolConfig.Policy policy, String then, String words) {
         try (TestPool pool = pool(hosts, policy)) {
             pass(pool.play("lose-host h2"), 40);
@@ -55,6 +57,7 @@ class StorageOutageTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndTheWarningAndSurviveTenMinutesAfterABoot() {
         try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {
             pass(pool.play("reset h3"), 40);
@@ -146,6 +149,7 @@ class StorageOutageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"h1", "h2", "h3"})
+    @Tag("slow")
     void shouldRestartAVmAlthoughASurvivorCannotWriteItsRegions(String sick) {
         try (TestPool pool = pool(4, PoolConfig.Policy.XENSERVER)) {
             UUID vm = pool.startVm("web", "h4");
