@@ -225,7 +225,9 @@ class ManualTest {
         for (String source : SOURCES) {
             collect(ROOT.resolve(source), found);
         }
-        return found.stream().filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith)).toList();
+        return found.stream()
+                .filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))
+                .toList();
     }
 
     /** Stays out of the build's folders, in which other modules are deleting files. */

@@ -1,33 +1,33 @@
 package dev.liveset.member;
 
-import dev.liveset.runtime.FileStatefileVdi;
-import dev.liveset.statefile.StatefileVdi;
-import dev.liveset.StatefilePlace;
-import dev.liveset.Edition;
-import dev.liveset.sim.SimPools;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 
+import dev.liveset.Edition;
 import dev.liveset.Generation;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.MeasuredTimes;
 import dev.liveset.PoolConfig;
+import dev.liveset.StatefilePlace;
 import dev.liveset.TimingPresets;
+import dev.liveset.runtime.FileStatefileVdi;
+import dev.liveset.sim.SimPools;
 import dev.liveset.sim.SimSettings;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
+import dev.liveset.statefile.StatefileVdi;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -74,7 +74,8 @@ class FailoverTimeTest {
         try (StatefileVdi file = FileStatefileVdi.open(Files.write(directory.resolve("disk"), new byte[8192]));
                 TestPool serial = TestPool.of(1).serialDisks().start()) {
             assertEquals(usual.limit(), usual.withStatefile(file).limit());
-            assertEquals(longer, usual.withStatefile(serial.host("h1").openDisk("")).limit());
+            assertEquals(
+                    longer, usual.withStatefile(serial.host("h1").openDisk("")).limit());
         }
     }
 

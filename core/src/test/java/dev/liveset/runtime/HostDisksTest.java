@@ -1,6 +1,5 @@
 package dev.liveset.runtime;
 
-import dev.liveset.recovery.ManifestBuilder;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -21,6 +20,7 @@ import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
 import dev.liveset.codec.StatefileStore;
 import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.ManifestBuilder;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.runtime.disk.HostDisks;
 import dev.liveset.runtime.disk.InlineMachine;
@@ -89,7 +89,15 @@ class HostDisksTest {
     }
 
     private static Manifest manifest(int host) {
-        return ManifestBuilder.ofHost(host).incarnation(7).sequence(3).bootIdHigh(1).bootIdLow(2).armed(true).watchdogTimeoutMillis(4000).memoryMib(512).build();
+        return ManifestBuilder.ofHost(host)
+                .incarnation(7)
+                .sequence(3)
+                .bootIdHigh(1)
+                .bootIdLow(2)
+                .armed(true)
+                .watchdogTimeoutMillis(4000)
+                .memoryMib(512)
+                .build();
     }
 
     private void write(StatefileVdi disk, int host) throws IOException {

@@ -1,8 +1,5 @@
 package dev.liveset.examples;
 
-import java.time.Instant;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.daemon.admin.PackagedTool;
@@ -12,11 +9,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Hosts on this machine that a test works by what it types into a shell. */
 public final class CliPool {
@@ -66,7 +66,7 @@ public final class CliPool {
             if (fits.test(last)) {
                 return last;
             }
-            
+
             LockSupport.parkNanos(POLL_NANOS);
         }
         throw new AssertionError("'" + question + "' still says:\n" + last + logs());

@@ -149,7 +149,8 @@ class PoolWordCodecTest {
 
         assertThrows(LivesetException.class, () -> PoolWordCodec.requireRoom(pool, pool));
         assertThrows(LivesetException.class, () -> PoolWordCodec.content(new PoolWord(0, pool, pool, 1)));
-        assertSame(pool, writtenAndRead(new PoolWord(0, pool, null, 0, null, pool)).held());
+        assertSame(
+                pool, writtenAndRead(new PoolWord(0, pool, null, 0, null, pool)).held());
     }
 
     @Test

@@ -1,12 +1,12 @@
 package dev.liveset.runtime;
 
-import dev.liveset.agent.PoolEvent;
 import dev.liveset.LivesetException;
 import dev.liveset.agent.ChangeAction;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.Input;
 import dev.liveset.agent.Output;
+import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.fencing.Watchdog;

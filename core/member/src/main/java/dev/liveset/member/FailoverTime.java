@@ -1,10 +1,10 @@
 package dev.liveset.member;
 
-import dev.liveset.statefile.StatefileVdi;
 import dev.liveset.MeasuredTimes;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
+import dev.liveset.statefile.StatefileVdi;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;

@@ -122,7 +122,8 @@ record PoolOutage(long fromMillis, long untilMillis) {
                         + TIME.format(Instant.ofEpochMilli(fromMillis)) + " and ";
         return Problem.of(
                         Problem.Code.POOL_WAS_DOWN,
-                        "The whole pool was down " + span + TIME.format(Instant.ofEpochMilli(untilMillis)) + " UTC by the hosts' clocks.",
+                        "The whole pool was down " + span + TIME.format(Instant.ofEpochMilli(untilMillis))
+                                + " UTC by the hosts' clocks.",
                         "Check the power, the network and the storage that the hosts share.")
                 .about("down " + lastJoin, "", null, null)
                 .withSince(fromMillis);

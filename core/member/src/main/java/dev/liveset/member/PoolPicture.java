@@ -1,6 +1,5 @@
 package dev.liveset.member;
 
-import java.util.Arrays;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
@@ -26,6 +25,7 @@ import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.LivesetHost;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.liveset.member;
 
-import java.util.TreeSet;
-import java.util.Set;
 import dev.liveset.Words;
 import dev.liveset.member.PoolPicture.VmState;
 import dev.liveset.recovery.VmRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Checks whether it is safe to restart a host's process. A restart leaves the VMs running, but the watchdog resets the

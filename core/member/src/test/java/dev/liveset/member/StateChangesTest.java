@@ -1,18 +1,15 @@
 package dev.liveset.member;
 
-import dev.liveset.recovery.ManifestBuilder;
-import dev.liveset.agent.PoolStatusBuilder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Generation;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
-import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
-import dev.liveset.PoolState;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.PoolStatusBuilder;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
@@ -21,6 +18,7 @@ import dev.liveset.member.journal.JournalLog;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.ManifestBuilder;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
@@ -70,9 +68,21 @@ class StateChangesTest {
     private boolean lookAfter(int seconds) {
         now += seconds * 1_000L;
         PoolTable table = new PoolTable(64, now, true, 0, List.of(), List.copyOf(vms.values()));
-        PoolStatus status = PoolStatusBuilder.ofLiveset(liveset).master(1).weight(1).planExistsFor(-1).table(table).build();
+        PoolStatus status = PoolStatusBuilder.ofLiveset(liveset)
+                .master(1)
+                .weight(1)
+                .planExistsFor(-1)
+                .table(table)
+                .build();
         List<Manifest> manifests = IntStream.range(0, 3)
-                .mapToObj(host -> ManifestBuilder.ofHost(host).incarnation(incarnations[host]).bootIdLow(host).armed(true).watchdogTimeoutMillis(4000).memoryMib(1024).claims(claims.get(host)).build())
+                .mapToObj(host -> ManifestBuilder.ofHost(host)
+                        .incarnation(incarnations[host])
+                        .bootIdLow(host)
+                        .armed(true)
+                        .watchdogTimeoutMillis(4000)
+                        .memoryMib(1024)
+                        .claims(claims.get(host))
+                        .build())
                 .toList();
         picture = new PoolPicture(POOL, status, manifests);
         moves.onTable(table);

@@ -3,13 +3,10 @@ package dev.liveset.agent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.Phase;
-import dev.liveset.PoolState;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolTable;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -44,6 +41,10 @@ class PoolStatusTest {
 
     private static PoolStatus status(boolean online, boolean hasStatefile, ClaimState state) {
         List<Claim> claims = List.of(new Claim(VM, new Permit(64, 1, 0, 1), state));
-        return PoolStatusBuilder.ofLiveset(1).statefileAccess(hasStatefile).claims(claims).online(online).build();
+        return PoolStatusBuilder.ofLiveset(1)
+                .statefileAccess(hasStatefile)
+                .claims(claims)
+                .online(online)
+                .build();
     }
 }

@@ -1,7 +1,5 @@
 package dev.liveset.sim;
 
-import dev.liveset.recovery.VmSpec;
-import java.util.stream.IntStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +12,7 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSpec;
 import dev.liveset.recovery.VmState;
 import dev.liveset.sim.world.SimPool;
 import java.io.IOException;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -178,7 +178,9 @@ class PacingTest {
             assertDone(pool, operations(pool).cordon(pool.host("h3").id()));
             pool.play("call-time 10000");
             IntStream.range(0, 80)
-                    .mapToObj(vm -> VmSpec.builder(new UUID(7, vm), "batch" + vm).memoryMib(64).build())
+                    .mapToObj(vm -> VmSpec.builder(new UUID(7, vm), "batch" + vm)
+                            .memoryMib(64)
+                            .build())
                     .map(pool.member("h1").operations()::protect)
                     .toList()
                     .forEach(command -> assertDone(pool, command));

@@ -116,7 +116,7 @@ class PlantedBugTest {
             Violation violation = ours.withBug(bug).run(seed).violation();
             if (violation != null && checker.equals(violation.checker())) {
                 System.out.println(bug + " is first seen in schedule " + seed);
-Violation without = ours.run(seed).violation();
+                Violation without = ours.run(seed).violation();
                 assertNull(without, () -> "without the bug: " + without);
                 return;
             } else if (violation != null) {
@@ -263,8 +263,8 @@ Violation without = ours.run(seed).violation();
             assertNull(without.violation(), () -> String.join("\n", without.story()));
             Violation violation = ours.withBug(bug).play(timeline, seed).violation();
             if (violation != null && checker.equals(violation.checker())) {
-System.out.println(bug + " is first seen in schedule " + seed);
-return;
+                System.out.println(bug + " is first seen in schedule " + seed);
+                return;
             } else if (violation != null) {
                 others.add(seed + ": " + violation.checker());
             }

@@ -1,6 +1,5 @@
 package dev.liveset.sim;
 
-import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,6 +18,7 @@ import dev.liveset.recovery.TakeoverStoriesTest;
 import dev.liveset.runtime.DeadlineWatchTest;
 import dev.liveset.runtime.state.IncarnationFileTest;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.AssertionFailedError;

@@ -69,7 +69,8 @@ class RegressionsTest {
 
     /** Each change of timing gives a seed another story, so these are sampled like any random schedules. */
     static Stream<Regression> foundBySchedules() throws IOException {
-        List<Regression> all = regressions().filter(regression -> regression.hosts() > 0).toList();
+        List<Regression> all =
+                regressions().filter(regression -> regression.hosts() > 0).toList();
         return all.stream().limit(Campaign.share(all.size()));
     }
 

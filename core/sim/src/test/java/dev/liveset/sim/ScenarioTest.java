@@ -80,7 +80,8 @@ class ScenarioTest {
                 .filter(folder -> folder.matches(ONLY))
                 .map(folder -> dynamicContainer(
                         folder,
-                        scenarios(folder).stream().filter(scenario -> chosen.test(folder, scenario))
+                        scenarios(folder).stream()
+                                .filter(scenario -> chosen.test(folder, scenario))
                                 .map(scenario -> dynamicTest(
                                         scenario.name().isEmpty() ? folder : scenario.name(),
                                         () -> play(folder, scenario)))));

@@ -1,10 +1,10 @@
 package org.example.kubernetes;
 
-import org.junit.jupiter.api.Tag;
 import dev.liveset.TimingPresets;
 import dev.liveset.sim.PairMatrix;
 import dev.liveset.sim.PairReport;
 import dev.liveset.sim.TestPool;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PairsTest {

@@ -1,6 +1,5 @@
 package dev.liveset.daemon.page;
 
-import dev.liveset.member.FailoverTime;
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
@@ -13,6 +12,7 @@ import dev.liveset.agent.PoolStatus;
 import dev.liveset.daemon.control.Request;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
+import dev.liveset.member.FailoverTime;
 import dev.liveset.member.PaperViews;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
@@ -167,7 +167,9 @@ final class FakePool implements PageSource {
 
     @Override
     public String picture(String knownVms) {
-        return new PageJson(view(), config, "/srv/nfs/liveset/statefile", () -> FailoverTime.of(config), failovers, news).text(knownVms);
+        return new PageJson(
+                        view(), config, "/srv/nfs/liveset/statefile", () -> FailoverTime.of(config), failovers, news)
+                .text(knownVms);
     }
 
     @Override

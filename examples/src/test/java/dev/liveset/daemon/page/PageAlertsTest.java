@@ -1,14 +1,13 @@
 package dev.liveset.daemon.page;
 
-import dev.liveset.agent.PoolStatusBuilder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
-import dev.liveset.PoolState;
 import dev.liveset.agent.HostReport;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.PoolStatusBuilder;
 import dev.liveset.member.FailoverTime;
 import dev.liveset.member.PoolView;
 import dev.liveset.recovery.PoolTable;
@@ -32,7 +31,17 @@ class PageAlertsTest {
     private PoolTable table = pool.table();
 
     private List<String> alerts() {
-        PoolStatus status = PoolStatusBuilder.ofLiveset(liveset).phase(phase).hbdomain(heard).sfdomain(heard).excluded(excluded).statefileAccess(!rule2).sr2(rule2).armed(armed).planExistsFor(tolerates).table(table).build();
+        PoolStatus status = PoolStatusBuilder.ofLiveset(liveset)
+                .phase(phase)
+                .hbdomain(heard)
+                .sfdomain(heard)
+                .excluded(excluded)
+                .statefileAccess(!rule2)
+                .sr2(rule2)
+                .armed(armed)
+                .planExistsFor(tolerates)
+                .table(table)
+                .build();
         List<HostReport> reports = IntStream.range(0, 3)
                 .map(host -> HostSet.contains(heard, host) ? 100 : 60_000)
                 .mapToObj(age -> new HostReport(age, age, -1, "", ALL, ALL, ALL, ALL, true, false))

@@ -42,7 +42,7 @@ class RbdGuestTest {
             ceph.rbd("create --size 64M --image-feature layering vms/statefile");
             String script = SCRIPT.formatted(ceph.ports().get(0), Files.readString(directory.resolve("secret")));
             try (ScriptedMachine machine =
-                    ScriptedMachine.start("rbd",MachineHardware.client(directory), RbdGuest.class, script)) {
+                    ScriptedMachine.start("rbd", MachineHardware.client(directory), RbdGuest.class, script)) {
                 machine.expect("refused: The RBD image vms/default has the feature exclusive-lock", SECONDS);
                 machine.expect("formatted, policy MAJORITY", SECONDS);
                 machine.expect("Ceph's wait", SECONDS);

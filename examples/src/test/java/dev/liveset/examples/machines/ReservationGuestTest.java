@@ -41,7 +41,8 @@ class ReservationGuestTest {
                 /jre/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx48m -Xshare:auto \\
                     dev.liveset.io.ReservationGuest /dev/sda /dev/sdb
                 """;
-        try (ScriptedMachine machine = ScriptedMachine.start("reservations", MachineHardware.standalone(directory, List.of()), ReservationGuest.class, script)) {
+        try (ScriptedMachine machine = ScriptedMachine.start(
+                "reservations", MachineHardware.standalone(directory, List.of()), ReservationGuest.class, script)) {
             machine.expect("at first: h0 writes, h1 writes, the disk has h1", BOOT_SECONDS);
             machine.expect("started on h0: h0 writes, h1 is refused, the disk has h0", SECONDS);
             machine.expect("taken over in ", SECONDS);

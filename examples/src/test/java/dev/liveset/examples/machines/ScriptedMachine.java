@@ -27,7 +27,8 @@ final class ScriptedMachine implements AutoCloseable {
      *
      * @param script a busybox script; {@code $CLASSPATH} contains the program and the library
      */
-    static ScriptedMachine start(String name, MachineHardware hardware, Class<?> program, String script) throws Exception {
+    static ScriptedMachine start(String name, MachineHardware hardware, Class<?> program, String script)
+            throws Exception {
         MachineImage.writeStandaloneInitrd(hardware.directory().resolve("initrd"), program, script);
         Path logs = Files.createDirectories(Path.of("target/machines"));
         Timeline timeline = new Timeline(logs.resolve(name + ".log"));

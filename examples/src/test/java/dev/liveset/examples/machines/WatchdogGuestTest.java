@@ -1,13 +1,10 @@
 package dev.liveset.examples.machines;
 
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.api.parallel.Execution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.examples.machines.Timeline.Entry;
 import dev.liveset.io.WatchdogGuest;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +12,8 @@ import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Tests the hardware watchdog against a real kernel. Two emulated machines are each reset twice, one by an i6300esb
@@ -75,8 +74,7 @@ class WatchdogGuestTest {
             machine.expect("killed now", 30);
             measured("i6300esb, its host killed late,", fed, machine.expect("WATCHDOG", 30), machine);
             machine.expect("RESET", 30);
-
-            }
+        }
     }
 
     @Test
@@ -102,7 +100,8 @@ class WatchdogGuestTest {
     private ScriptedMachine start(String driver, String lastStep) throws Exception {
         Path disk = Files.write(directory.resolve("vda"), new byte[1 << 20]);
         String script = "driver=" + driver + " last=" + lastStep + "\n" + SCRIPT;
-        return ScriptedMachine.start(driver, MachineHardware.standalone(directory, List.of(disk)), WatchdogGuest.class, script);
+        return ScriptedMachine.start(
+                driver, MachineHardware.standalone(directory, List.of(disk)), WatchdogGuest.class, script);
     }
 
     private static Entry drillUntilFedNoMore(ScriptedMachine machine, String identity) {

@@ -57,8 +57,9 @@ class UpgradeIT {
         hosts.program("begin", BEGIN);
         hosts.program(
                 "released",
-                "#!/bin/sh\nexec '" + PackagedTool.command(64).get(0) + "' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx64m -jar '"
-                        + System.getProperty(RELEASED_JAR) + "' \"$@\"\n");
+                "#!/bin/sh\nexec '" + PackagedTool.command(64).get(0)
+                        + "' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx64m -jar '" + System.getProperty(RELEASED_JAR)
+                        + "' \"$@\"\n");
         try (DatagramSocket free = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             Files.writeString(directory.resolve("pool.conf"), POOL.replace("PORT", "" + free.getLocalPort()));
         }

@@ -1,11 +1,11 @@
 package dev.liveset.tools.lab;
 
-import dev.liveset.daemon.admin.PackagedTool;
 import static dev.liveset.tools.lab.LibvirtPair.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.LivesetException;
 import dev.liveset.ShellWords;
+import dev.liveset.daemon.admin.PackagedTool;
 import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.OwnProcess;

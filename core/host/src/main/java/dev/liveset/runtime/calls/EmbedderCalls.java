@@ -1,10 +1,10 @@
 package dev.liveset.runtime.calls;
 
-import dev.liveset.agent.PoolStatus;
 import dev.liveset.HostConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
+import dev.liveset.agent.PoolStatus;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CallOutcome;
@@ -221,9 +221,8 @@ public final class EmbedderCalls {
             VmCall call = pending.get(i);
             if (call.lingers) {
                 call.sinceNanos = call.sinceNanos == 0 ? nowNanos : call.sinceNanos;
-                boolean isOver = call.kind.starts()
-                        ? nowNanos - call.sinceNanos >= LINGER_NANOS
-                        : !inDoubt.containsKey(call.vm);
+                boolean isOver =
+                        call.kind.starts() ? nowNanos - call.sinceNanos >= LINGER_NANOS : !inDoubt.containsKey(call.vm);
                 if (isOver) {
                     pending.remove(i--);
                     answers.accept(call.answer.of(CallOutcome.RETURNED_LATE, call.words));

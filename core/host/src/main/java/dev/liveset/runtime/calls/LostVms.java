@@ -19,7 +19,8 @@ final class LostVms {
             vms = last.table().vms().stream()
                     .filter(vm -> vm.shouldRun()
                             && vm.assignment() != null
-                            && !HostSet.contains(status.liveset(), vm.assignment().host()))
+                            && !HostSet.contains(
+                                    status.liveset(), vm.assignment().host()))
                     .map(VmRecord::vm)
                     .collect(Collectors.toSet());
         }

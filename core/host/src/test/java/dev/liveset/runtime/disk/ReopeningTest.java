@@ -1,6 +1,5 @@
 package dev.liveset.runtime.disk;
 
-import dev.liveset.agent.PoolStatusBuilder;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,18 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.Generation;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
-import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.TimingPresets;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.PoolStatusBuilder;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileStore;
 import dev.liveset.heartbeat.HeartbeatMessage;
-import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.support.HostPorts;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;
@@ -358,7 +356,12 @@ public class ReopeningTest {
 
     private static PoolStatus amongAll(int self) {
         long all = POOL.allHosts();
-        return PoolStatusBuilder.ofLiveset(all).host(self).sfdomain(0).statefileAccess(false).sr2(true).build();
+        return PoolStatusBuilder.ofLiveset(all)
+                .host(self)
+                .sfdomain(0)
+                .statefileAccess(false)
+                .sr2(true)
+                .build();
     }
 
     private static PoolConfig pool(String generation) {

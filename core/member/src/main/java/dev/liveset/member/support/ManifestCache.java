@@ -1,6 +1,5 @@
 package dev.liveset.member.support;
 
-import java.util.Arrays;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.PoolStatus;
@@ -16,6 +15,7 @@ import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,23 +1,21 @@
 package dev.liveset.member.lifecycle;
 
-import dev.liveset.recovery.ManifestBuilder;
-import dev.liveset.agent.PoolStatusBuilder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.liveset.Generation;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
-import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
-import dev.liveset.PoolState;
 import dev.liveset.TimingPresets;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.PoolStatusBuilder;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.ManifestBuilder;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmSpec;
@@ -56,14 +54,26 @@ class DrainTest {
                 List.of(),
                 List.of(VmSpec.builder(VM, "db").memoryMib(1).build().record(POOL)));
         List<Claim> claims = List.of(new Claim(VM, new Permit(65, 1, 0, 1), ClaimState.RUNNING));
-        PoolStatus status = PoolStatusBuilder.ofLiveset(3).master(1).table(table).claims(claims).build();
+        PoolStatus status = PoolStatusBuilder.ofLiveset(3)
+                .master(1)
+                .table(table)
+                .claims(claims)
+                .build();
         Situation now = new Situation(0, Situation.Stage.ONLINE, POOL, 0, status, true, false, null, master, false);
         Drain drain = new Drain(0, Drain.SELF, true, -1);
         return drain.next(now, drain.next(now, Step.Plain.WAIT, CommandResult.OK), NOT_TAKEN);
     }
 
     private static Manifest master(boolean isRecent) {
-        return ManifestBuilder.ofHost(1).incarnation(1).armed(true).watchdogTimeoutMillis(1).memoryMib(1).mayClaim(true).followed(true).knowsAttributes(isRecent).build();
+        return ManifestBuilder.ofHost(1)
+                .incarnation(1)
+                .armed(true)
+                .watchdogTimeoutMillis(1)
+                .memoryMib(1)
+                .mayClaim(true)
+                .followed(true)
+                .knowsAttributes(isRecent)
+                .build();
     }
 
     private static HostConfig host(int index) {

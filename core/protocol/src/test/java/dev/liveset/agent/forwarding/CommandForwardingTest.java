@@ -1,24 +1,21 @@
 package dev.liveset.agent.forwarding;
 
-import dev.liveset.agent.PoolStatusBuilder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.Phase;
-import dev.liveset.PoolState;
 import dev.liveset.agent.Command;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.PoolStatusBuilder;
 import dev.liveset.recovery.CommandPacket;
 import dev.liveset.recovery.CommandPacket.State;
 import dev.liveset.recovery.CommandPacket.Ticket;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.PoolCommand;
-import dev.liveset.recovery.PoolTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -79,7 +76,13 @@ class CommandForwardingTest {
     }
 
     private static PoolStatus status(int self, int master, long liveset, long heard) {
-        return PoolStatusBuilder.ofLiveset(liveset).host(self).hbdomain(heard).master(master).weight(1).planExistsFor(-1).build();
+        return PoolStatusBuilder.ofLiveset(liveset)
+                .host(self)
+                .hbdomain(heard)
+                .master(master)
+                .weight(1)
+                .planExistsFor(-1)
+                .build();
     }
 
     private CommandPacket last() {

@@ -1,11 +1,11 @@
 package dev.liveset.sim.checkers;
 
-import org.junit.jupiter.api.Tag;
 import dev.liveset.sim.faults.RecoveryTimes;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NeedlessResetTest {

@@ -1,17 +1,17 @@
 package dev.liveset.sim.member;
 
-import java.util.Map;
-import dev.liveset.member.RestartRisk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Problem;
+import dev.liveset.member.RestartRisk;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;

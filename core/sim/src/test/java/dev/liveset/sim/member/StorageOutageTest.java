@@ -1,22 +1,22 @@
 package dev.liveset.sim.member;
 
-import org.junit.jupiter.api.Tag;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import dev.liveset.member.VmView;
-import dev.liveset.member.PoolView;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
+import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
+import dev.liveset.member.VmView;
 import dev.liveset.sim.SimPools;
 import dev.liveset.sim.SimSettings;
 import dev.liveset.sim.TestPool;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -184,7 +184,9 @@ class StorageOutageTest {
             PoolView view = pool.await(pool.member("h1").view());
             VmView web = view.vm(vm).orElseThrow();
             assertEquals("web UNKNOWN on h2", web.toString());
-            assertEquals(Problem.Code.VM_STATE_UNKNOWN, web.whyNotRunning().orElseThrow().code());
+            assertEquals(
+                    Problem.Code.VM_STATE_UNKNOWN,
+                    web.whyNotRunning().orElseThrow().code());
             assertEquals(fault.startsWith("wipe"), view.knowsVmStates());
             assertFalse(web.whyNotCovered().orElse("").contains("watchdog"));
             assertFalse(view.problems().toString().contains("is down"), view.problems()::toString);

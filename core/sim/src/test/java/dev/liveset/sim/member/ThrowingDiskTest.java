@@ -2,6 +2,7 @@ package dev.liveset.sim.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.liveset.member.Problem;
 import dev.liveset.sim.TestPool;
 import dev.liveset.statefile.StatefileVdi;

@@ -1,6 +1,5 @@
 package dev.liveset.daemon.page;
 
-import java.util.function.Supplier;
 import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
@@ -20,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * The pool as JSON for the page's script:
@@ -58,7 +58,13 @@ final class PageJson {
      * @param pool gives the timeouts, and the place of each host in the list
      * @param time asked only if the host is online
      */
-    PageJson(PoolView view, PoolConfig pool, String statefile, Supplier<FailoverTime> time, List<Item> failovers, List<Item> news) {
+    PageJson(
+            PoolView view,
+            PoolConfig pool,
+            String statefile,
+            Supplier<FailoverTime> time,
+            List<Item> failovers,
+            List<Item> news) {
         List<UUID> slots = pool.hosts().stream().map(host -> host.id().uuid()).toList();
         vms = JsonText.of(view.vms().stream().map(vm -> vm(vm, slots)).toList());
         version = UUID.nameUUIDFromBytes(vms.getBytes(StandardCharsets.UTF_8)).toString();

@@ -1,6 +1,5 @@
 package dev.liveset.daemon.setup;
 
-import dev.liveset.statefile.StatefileVdi;
 import dev.liveset.HostConfig;
 import dev.liveset.LivesetException;
 import dev.liveset.MeasuredTimes;
@@ -22,6 +21,7 @@ import dev.liveset.io.libvirt.LibvirtDomains;
 import dev.liveset.io.storage.HostStorage;
 import dev.liveset.member.FailoverTime;
 import dev.liveset.runtime.files.SystemdUnits;
+import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

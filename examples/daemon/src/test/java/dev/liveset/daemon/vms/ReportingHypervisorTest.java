@@ -1,6 +1,7 @@
 package dev.liveset.daemon.vms;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.liveset.VmId;
 import dev.liveset.daemon.output.PlainOutput;
 import dev.liveset.daemon.support.TestPool;

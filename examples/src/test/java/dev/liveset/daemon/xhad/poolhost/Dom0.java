@@ -1,9 +1,9 @@
 package dev.liveset.daemon.xhad.poolhost;
 
-import dev.liveset.daemon.admin.PackagedTool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.daemon.admin.PackagedTool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -84,7 +84,8 @@ final class Dom0 {
         String archive = " -Xlog:disable -XX:SharedArchiveFile=" + PackagedTool.archive() + " ";
         program(
                 stack.resolve("runtime/bin/java"),
-                "#!/bin/bash\necho >>" + file("jvms") + "\n" + String.join("\n", before) + "\nexec " + java + archive + arguments + "\n");
+                "#!/bin/bash\necho >>" + file("jvms") + "\n" + String.join("\n", before) + "\nexec " + java + archive
+                        + arguments + "\n");
     }
 
     private static void program(Path file, String text) throws IOException {

@@ -28,7 +28,9 @@ final class StrandedSources {
         Map<VmId, Long> found = new HashMap<>();
         active.forEach((vm, state) -> {
             if (state.isPausedForMigration()
-                    && status.apply(vm).filter(text -> !text.contains("async='migration")).isPresent()) {
+                    && status.apply(vm)
+                            .filter(text -> !text.contains("async='migration"))
+                            .isPresent()) {
                 found.put(vm, sinceNanos.getOrDefault(vm, nowNanos));
             }
         });

@@ -3,12 +3,13 @@ package dev.liveset.io.libvirt;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.DomainState;
-import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 class BrokenMigrationTest {
     private static final VmId VM = VmId.parse("11111111-0000-4000-8000-000000000001");

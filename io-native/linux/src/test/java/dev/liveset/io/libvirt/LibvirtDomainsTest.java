@@ -87,8 +87,8 @@ class LibvirtDomainsTest {
             DomainAdoption refused = new DomainAdoption(setup, new FixedPool(false, CommandResult.refused("")));
             refused.protect(refused.find("db"));
             assertEquals(Map.of(), setup.shared());
-            DomainAdoption late =
-                    new DomainAdoption(setup, new FixedPool(false, new CommandResult(CommandResult.Status.UNKNOWN, "")));
+            DomainAdoption late = new DomainAdoption(
+                    setup, new FixedPool(false, new CommandResult(CommandResult.Status.UNKNOWN, "")));
             late.protect(late.find("db"));
             assertEquals(Map.of("db", VM), setup.shared());
             assertEquals(Optional.empty(), late.unprotect(VM, false));

@@ -1,23 +1,23 @@
 package dev.liveset.io.libvirt.checks;
 
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.FutureTask;
-import dev.liveset.runtime.support.DaemonThreads;
-import java.util.HashMap;
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Domains;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.io.libvirt.files.HomeRecord;
 import dev.liveset.io.libvirt.home.LibvirtHost;
+import dev.liveset.runtime.support.DaemonThreads;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /**

@@ -1,9 +1,5 @@
 package dev.liveset.io.libvirt.files;
 
-import java.util.Optional;
-import java.util.LinkedHashMap;
-import java.util.HashSet;
-import java.util.Set;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Xml;
 import java.io.IOException;
@@ -11,9 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;

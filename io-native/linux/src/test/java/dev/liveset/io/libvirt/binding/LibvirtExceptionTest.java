@@ -1,6 +1,7 @@
 package dev.liveset.io.libvirt.binding;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import org.junit.jupiter.api.Test;
 
 class LibvirtExceptionTest {

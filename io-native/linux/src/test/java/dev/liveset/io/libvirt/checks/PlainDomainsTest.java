@@ -2,9 +2,9 @@ package dev.liveset.io.libvirt.checks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.liveset.io.libvirt.binding.LibvirtLibrary;
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Libvirt;
+import dev.liveset.io.libvirt.binding.LibvirtLibrary;
 import dev.liveset.io.libvirt.binding.LibvirtLinks;
 import dev.liveset.io.libvirt.binding.TestDriver;
 import dev.liveset.io.libvirt.binding.Xml;

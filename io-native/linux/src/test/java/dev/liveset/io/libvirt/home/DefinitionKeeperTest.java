@@ -1,6 +1,5 @@
 package dev.liveset.io.libvirt.home;
 
-import dev.liveset.io.libvirt.files.LibvirtPaths;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,6 +10,7 @@ import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.io.libvirt.files.DomainFile;
 import dev.liveset.io.libvirt.files.FirmwareState;
+import dev.liveset.io.libvirt.files.LibvirtPaths;
 import dev.liveset.io.libvirt.files.LocalCopies;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -363,7 +363,8 @@ class DefinitionKeeperTest {
         alpha.keeper.follow();
 
         Files.writeString(
-                Files.createDirectories(beta.state.resolve("etc/libvirt/storage")).resolve("vms.xml"),
+                Files.createDirectories(beta.state.resolve("etc/libvirt/storage"))
+                        .resolve("vms.xml"),
                 "<pool type='netfs'><target><path>" + directory + "</path></target></pool>");
         assertTrue(beta.refusal().contains("does not see the disks"), beta::refusal);
         runPool(beta);
@@ -372,7 +373,8 @@ class DefinitionKeeperTest {
 
     private Path runPool(Host host) throws IOException {
         return Files.writeString(
-                Files.createDirectories(host.state.resolve("run/libvirt/storage")).resolve("vms.xml"),
+                Files.createDirectories(host.state.resolve("run/libvirt/storage"))
+                        .resolve("vms.xml"),
                 "<!-- generated -->\n<poolstate><pool type='dir'><target><path>"
                         + Files.createDirectories(directory.resolve("images")) + "</path></target></pool></poolstate>");
     }
