@@ -116,6 +116,7 @@
                 <version>3.6.1</version>
                 <configuration>
                     <useModulePath>false</useModulePath>
+                    <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
                 </configuration>
             </plugin>
             <plugin>

@@ -169,6 +169,9 @@ class ManualTest {
 
     private static List<String> citedWithPage(String text) {
         List<String> cited = new ArrayList<>();
+        if (!text.contains(".md")) {
+            return cited;
+        }
         for (MatchResult page : all(PAGE, text)) {
             String name = page.group(1);
             String rest = page.group(2);

@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 
@@ -48,6 +49,7 @@ class FailoverTimeTest {
 
     @ParameterizedTest
     @CsvSource({"fast, XENSERVER", "balanced, MAJORITY"})
+    @Tag("slow")
     void shouldRestartTheMastersVmWithinTheStatedTimeOnASlowDisk(String preset, PoolConfig.Policy policy) {
         PoolConfig config = config(preset, policy);
         SimSettings slow = SimSettings.builder()

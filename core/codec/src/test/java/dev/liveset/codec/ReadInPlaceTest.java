@@ -1,5 +1,6 @@
 package dev.liveset.codec;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -78,6 +79,7 @@ class ReadInPlaceTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldShowWhatWasLastValidWhateverComesLaterAndWhileItArrives() throws IOException {
         Randoms random = new Randoms(11, 3);
         StatefileSnapshot other = new StatefileSnapshot(3);

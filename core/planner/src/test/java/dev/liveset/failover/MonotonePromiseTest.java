@@ -1,5 +1,6 @@
 package dev.liveset.failover;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
@@ -18,6 +19,7 @@ class MonotonePromiseTest {
     private final FailoverPlanner planner = new SearchingPlanner();
 
     @Test
+    @Tag("slow")
     void shouldNeverDropWhenAHostIsAddedOrMemoryGrows() {
         for (int seed = 0; seed < POOLS; seed++) {
             Random random = new Random(seed);
@@ -27,6 +29,7 @@ class MonotonePromiseTest {
 
     /** Where searches are long and few VMs leave them much to do. */
     @Test
+    @Tag("slow")
     void shouldNeverDropInPoolsOfTwelveToTwentyHosts() {
         for (int seed = 0; seed < POOLS / 10; seed++) {
             Random random = new Random(~seed);

@@ -1,5 +1,6 @@
 package dev.liveset.failover;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -39,6 +40,7 @@ class RackToleranceTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEqualBruteForceOnTenThousandPools() {
         int surviving = 0;
         for (long seed = 0; seed < 10_000; seed++) {

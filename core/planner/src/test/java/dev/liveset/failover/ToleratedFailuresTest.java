@@ -1,5 +1,6 @@
 package dev.liveset.failover;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Random;
@@ -9,6 +10,7 @@ class ToleratedFailuresTest {
     private final SearchingPlanner planner = new SearchingPlanner();
 
     @Test
+    @Tag("slow")
     void shouldBeTheNumberOfTheFullGuarantee() {
         Random random = new Random(5);
         for (int round = 0; round < 150; round++) {
