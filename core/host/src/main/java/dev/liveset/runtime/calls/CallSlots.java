@@ -8,22 +8,22 @@ import java.util.function.Predicate;
 /**
  * Limits the number of concurrent hypervisor calls. Planned work gets only three quarters of the slots and waits behind
  * urgent work, so a restart never waits for a shutdown or a migration unless there is only one slot. A lost host's
- * VMs get the next free slots. Pure.
+ * VMs and the stops of second copies get the next free slots. Pure.
  */
 final class CallSlots<T> {
     private final int most;
     private final int mostPlanned;
     private final Predicate<T> isPlanned;
-    private final Predicate<T> isFailover;
-    private final ArrayDeque<T> failovers = new ArrayDeque<>();
+    private final Predicate<T> isCritical;
+    private final ArrayDeque<T> critical = new ArrayDeque<>();
     private final ArrayDeque<T> urgent = new ArrayDeque<>();
     private final ArrayDeque<T> planned = new ArrayDeque<>();
     private final List<T> holders = new ArrayList<>();
 
-    CallSlots(int most, Predicate<T> isPlanned, Predicate<T> isFailover) {
+    CallSlots(int most, Predicate<T> isPlanned, Predicate<T> isCritical) {
         this.most = most;
         this.isPlanned = isPlanned;
-        this.isFailover = isFailover;
+        this.isCritical = isCritical;
         mostPlanned = Math.max(1, (int) (most * 3L / 4));
     }
 
@@ -43,7 +43,7 @@ final class CallSlots<T> {
         if (holders.size() == most) {
             return null;
         }
-        ArrayDeque<T> first = failovers.isEmpty() ? urgent : failovers;
+        ArrayDeque<T> first = critical.isEmpty() ? urgent : critical;
         boolean admitsPlanned =
                 first.isEmpty() && holders.stream().filter(isPlanned).count() < mostPlanned;
         T next = admitsPlanned ? planned.poll() : first.poll();
@@ -65,6 +65,6 @@ final class CallSlots<T> {
     }
 
     private ArrayDeque<T> queueOf(T call) {
-        return isPlanned.test(call) ? planned : isFailover.test(call) ? failovers : urgent;
+        return isPlanned.test(call) ? planned : isCritical.test(call) ? critical : urgent;
     }
 }

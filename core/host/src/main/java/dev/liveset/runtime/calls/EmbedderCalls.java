@@ -104,7 +104,7 @@ public final class EmbedderCalls {
         slots = new CallSlots<>(
                 atOnce,
                 call -> call.kind == Kind.SHUTDOWN || call.kind == Kind.MOVE,
-                call -> call.kind == Kind.FAILOVER);
+                call -> call.kind == Kind.FAILOVER || call.kind == Kind.STOP);
         this.threads = threads;
         this.listThread = listThread;
         question = () -> hypervisor.look(listed);

@@ -152,6 +152,33 @@ class EmbedderCallsTest {
     }
 
     @Test
+    void shouldStopASecondCopyAheadOfQueuedStarts() throws Exception {
+        EmbedderCalls serial = new EmbedderCalls(
+                new BlockingHypervisor(hypervisor),
+                deadlines(VmDeadlines.USUAL),
+                Duration.ZERO,
+                List.of(),
+                1,
+                DaemonThreads.pool("lab1", 1, EmbedderCalls.MAX_PENDING),
+                new DirectExecutor(),
+                answers::add,
+                () -> false);
+        try {
+            serial.start(0, vm(MINION), PERMIT, 1);
+            assertEquals("start 1", hypervisor.next());
+            serial.start(0, vm(OTHER), PERMIT, 2);
+            Effect.StopVm copy = new Effect.StopVm(new VmId(0, 3), PERMIT, 3, VmStop.Reason.SECOND_COPY, -1, null);
+            serial.stop(0, copy, Attributes.NONE);
+            hypervisor.letGo.countDown();
+
+            assertEquals("stop 3", hypervisor.next());
+            assertEquals("start 2", hypervisor.next());
+        } finally {
+            serial.close(() -> {});
+        }
+    }
+
+    @Test
     void shouldStartNoVmAnyMoreOnceTheWatchdogShouldHaveResetThisHost() throws Exception {
         overdue = true;
         calls.start(0, vm(MINION), PERMIT, 1);
