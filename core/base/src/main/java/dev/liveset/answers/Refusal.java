@@ -59,6 +59,7 @@ public enum Refusal {
     SOURCE_AWAY(
             Reason.WRONG_STATE,
             "VM %s cannot be moved: it may still be running on host %s, which is not in the liveset."),
+    SOURCE_UNSURE(Reason.WRONG_STATE, "VM %s cannot be moved now: its state on host %s is unknown."),
     NOTHING_TO_RESTART(
             Reason.WRONG_STATE, "VM %s is not running under the pool's control, so it cannot be restarted. %s"),
     RUNS_TWICE(

@@ -69,10 +69,10 @@ class UnsettledVmTest {
     @Test
     void shouldRefuseToMoveAVmThatIsMissingOrShuttingDown() {
         MasterFixture.claims(fixture, ONE, ClaimState.UNKNOWN);
-        assertTrue(refused(fixture, new PoolCommand.MoveVm(ONE, 2)).contains("does not run"));
+        assertTrue(refused(fixture, new PoolCommand.MoveVm(ONE, 2)).contains("is unknown"));
         MasterFixture.claims(fixture, ONE, ClaimState.RUNNING);
         done(fixture, new PoolCommand.ShutdownVm(ONE));
-        assertTrue(refused(fixture, new PoolCommand.MoveVm(ONE, 2)).contains("does not run"));
+        assertTrue(refused(fixture, new PoolCommand.MoveVm(ONE, 2)).contains("may still run"));
     }
 
     @Test

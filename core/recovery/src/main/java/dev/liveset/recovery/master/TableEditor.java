@@ -338,7 +338,14 @@ final class TableEditor {
             return Refusal.SOURCE_AWAY.of(record.name(), settings.name(assignment.host()));
         }
         Claim source = assignmentFacts.assignedClaim(record, view);
-        if (source != null && source.state() == ClaimState.STOPPING) {
+        if (source != null
+                && source.state() == ClaimState.UNKNOWN
+                && source.problem() != Claim.Problem.KEEPS_ENDING
+                && source.problem() != Claim.Problem.DISK_LOCKED) {
+            return Refusal.SOURCE_UNSURE.of(record.name(), settings.name(assignment.host()));
+        }
+        boolean awaitsStop = !record.isToRunNow() && assignmentFacts.runsAsAssigned(record, view);
+        if (awaitsStop || (source != null && source.state() == ClaimState.STOPPING)) {
             return Refusal.MAY_STILL_RUN.of(record.name());
         }
         if (!record.isToRunNow() || source == null || source.state() != ClaimState.RUNNING) {
