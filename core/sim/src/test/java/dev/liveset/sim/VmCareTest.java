@@ -148,6 +148,17 @@ class VmCareTest {
     }
 
     @Test
+    void aHostThatFailsTheStartCheckIsStillAllowed() {
+        obstacles.put("h2", "no bridge");
+        pool.runUntil(() -> record().attributes().get(Attribute.CANNOT_START_ON).equals("1"));
+        pool.run(Duration.ofSeconds(2));
+
+        String problems = pool.await(pool.member("h1").view()).problems().toString();
+
+        assertTrue(problems.contains("db runs on h2, which could not start it again."), problems);
+    }
+
+    @Test
     void aVmIsStillTriedIfNoSurvivorPassesTheCheck() {
         obstacles.putAll(Map.of("h1", "no volume", "h3", "no volume"));
         pool.runUntil(() -> record().attributes().get(Attribute.CANNOT_START_ON).equals("0,2"));
