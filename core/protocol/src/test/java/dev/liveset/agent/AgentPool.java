@@ -67,6 +67,8 @@ final class AgentPool {
     boolean overwriteFails;
     /** Why no watchdog can be armed, or null. */
     String armingFails;
+    /** Whether the watchdogs reset nothing. */
+    boolean shadow;
     /** Hosts that are switched off. */
     long off;
     /** Hosts whose network is cut. */
@@ -147,6 +149,10 @@ final class AgentPool {
 
     Fates fates(int host) {
         return links[host].fates();
+    }
+
+    String outageWarning(int host) {
+        return links[host].outageWarning();
     }
 
     long key(int host) {
@@ -272,7 +278,7 @@ final class AgentPool {
             step(host, new Event.RegionWritten(RegionKind.MASTER, write.regionSequence(), true));
         } else if (effect instanceof Effect.ArmWatchdog arm) {
             long timeout = armingFails == null ? arm.timeoutNanos() : 0;
-            step(host, new Event.WatchdogArmed(timeout, 0, true, armingFails == null ? "" : armingFails));
+            step(host, new Event.WatchdogArmed(timeout, 0, !shadow, armingFails == null ? "" : armingFails));
         } else if (effect instanceof Effect.StartVm start) {
             running.get(host).add(start.vm().vm());
             step(host, new Event.VmStarted(start.vm().vm(), start.callId(), CallOutcome.DONE, ""));

@@ -49,6 +49,20 @@ class HostAgentTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldForecastAResetOnlyWithARealWatchdog(boolean shadow) {
+        AgentPool pool = new AgentPool(2);
+        pool.shadow = shadow;
+        pool.run(20 * SECOND);
+        pool.off = 0b10;
+        pool.run(200 * SECOND);
+
+        String warning = pool.outageWarning(0);
+
+        assertTrue(warning.contains(shadow ? "would take every host out" : "would reset every host"), warning);
+    }
+
     @Test
     void shouldAllocateNothingOnTheBeatPathOfAnIdlePool() {
         AgentPool pool = new AgentPool(3);

@@ -38,6 +38,7 @@ public final class OutageForecast {
     private long down;
     private long limitNanos;
     private boolean isInOutage;
+    private boolean isSpared;
 
     /** Null if no outage would reset a host. */
     private String warning;
@@ -95,7 +96,10 @@ public final class OutageForecast {
         long limit = wait ? timings.diskOutageNanos() : timings.statefileWatchdogTimeoutNanos();
         long open = isMajority ? HostSet.EMPTY : out & ~quorum.listed();
         long silent = open & ~quorum.hbdomain();
+        // In shadow mode, the agent feeds a watchdog that resets nothing.
+        boolean spared = arming.armed() && !arming.endsEveryVm();
         if (hosts != warnedOf
+                || spared != isSpared
                 || silent != down
                 || out != absent
                 || open != unlisted
@@ -107,15 +111,18 @@ public final class OutageForecast {
             down = silent;
             limitNanos = limit;
             isInOutage = inOutage;
+            isSpared = spared;
             warning = describe(lease.isMajority(members & ~hosts) ? names(hosts) : "every host");
         }
     }
 
     private String describe(String victims) {
         String limit = "about " + (limitNanos + SECOND / 2) / SECOND + " s";
+        String loss = victims + " out of the pool (with a reset only where a watchdog is armed)";
         String what = isInOutage
-                ? "After " + limit + " without the statefile, the watchdog resets " + victims
-                : "A storage outage of " + limit + " would reset " + victims;
+                ? "After " + limit + " without the statefile, "
+                        + (isSpared ? "the outage takes " + loss : "the watchdog resets " + victims)
+                : "A storage outage of " + limit + " would " + (isSpared ? "take " + loss : "reset " + victims);
         String why;
         String advice;
         if (unlisted == HostSet.EMPTY) {
