@@ -30,7 +30,7 @@ final class Notices {
             if (status != null && status.table().find(failed.vm()) == null) {
                 return Optional.empty(); // It is being added and has never run. Its problem will tell why.
             }
-            sentence = nameOf(failed.vm(), status) + " could not be restarted: " + failed.why() + ".";
+            sentence = nameOf(failed.vm(), status) + " could not be started: " + failed.why() + ".";
             return Optional.of(ofVm(failed.vm(), status, sentence, nowMillis));
         } else if (event instanceof PoolEvent.WouldHaveFenced fenced) {
             sentence = "This host would have been fenced: "

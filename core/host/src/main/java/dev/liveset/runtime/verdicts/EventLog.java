@@ -42,7 +42,7 @@ public final class EventLog {
             log.info("The pool can tolerate " + dropped.planExistsFor() + " host failures now, before it were "
                     + dropped.before() + ".");
         } else if (event instanceof PoolEvent.RestartFailed failed) {
-            log.warn("VM " + failed.vm() + " could not be restarted: " + failed.why());
+            log.warn("VM " + failed.vm() + " could not be started: " + failed.why());
         } else if (event instanceof PoolEvent.SectionRolledBack older) {
             log.warn("The statefile shows an older section of host " + name(older.host()) + " (start "
                     + older.incarnation() + ", write " + older.sequence() + ") than it showed before, which is not"

@@ -40,7 +40,7 @@ public final class VmHistory {
 
     void take(PoolEvent event) {
         if (event instanceof PoolEvent.RestartFailed failed) {
-            add(failed.vm(), "It could not be restarted: " + failed.why() + ".");
+            add(failed.vm(), "It could not be started: " + failed.why() + ".");
         }
     }
 

@@ -25,7 +25,7 @@ class VmHistoryTest {
         histories.take((PoolNews) null);
         assertEquals(
                 List.of(
-                        "It could not be restarted: its start failed on host h1: no such disk.",
+                        "It could not be started: its start failed on host h1: no such disk.",
                         "VM db on host h1 could not be started: no such disk"),
                 told(DB));
         assertEquals(List.of(), told(new VmId(0, 2)));
