@@ -1,16 +1,15 @@
 package dev.liveset.codec;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
+import java.util.zip.GZIPInputStream;
 
-/** Captures of a real xhad pool, in a folder {@code shared/xhad} beside the repository or above it; tests that want them are skipped where it is not. */
+/** Captures of a real xhad pool. The README beside the resources says how they were made. */
 public final class Captures {
     private static final int PCAP_FILE_HEADER = 24;
     private static final int PCAP_RECORD_HEADER = 16;
@@ -18,8 +17,8 @@ public final class Captures {
 
     private Captures() {}
 
-    static byte[] statefile(String folder) {
-        return read(folder + "/statefile.bin");
+    public static byte[] statefile(String name) {
+        return read(name + ".bin");
     }
 
     /** The UDP payloads of the captured heartbeats. */
@@ -36,15 +35,11 @@ public final class Captures {
         return payloads;
     }
 
-    /** A file of the captures; skips the test where they are not. */
+    /** Returns the uncompressed content of a file. */
     public static byte[] read(String name) {
-        Path above = Path.of("").toAbsolutePath();
-        while (above != null && !Files.isDirectory(above.resolve("shared/xhad"))) {
-            above = above.getParent();
-        }
-        Assumptions.assumeTrue(above != null, "no captures: no folder shared/xhad beside or above the repository");
-        try {
-            return Files.readAllBytes(above.resolve("shared/xhad").resolve(name));
+        try (InputStream file =
+                new GZIPInputStream(Captures.class.getResourceAsStream("/xhad/captures/" + name + ".gz"))) {
+            return file.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

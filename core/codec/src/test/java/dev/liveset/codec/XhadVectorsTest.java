@@ -17,13 +17,14 @@ import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** What xhad writes, decoded and encoded again byte for byte: our own vectors always, the captures where they are. */
+/** What xhad writes, decoded and encoded again byte for byte. */
 class XhadVectorsTest {
     private static final PoolConfig POOL =
             TestPool.of(XhadVectors.GENERATION, XhadVectors.IDS, PoolConfig.Mode.INTEROP);
@@ -113,46 +114,30 @@ class XhadVectorsTest {
         }
     }
 
-    @Test
-    void shouldReadWhatXhadsOwnDumpToolPrints() throws IOException {
-        for (String capture : CAPTURES) {
-            StatefileSnapshot seen = read(TestPool.interop(), Captures.statefile(capture));
-            String dump = new String(Captures.read(capture + "/dump.txt"), StandardCharsets.UTF_8);
-            for (int host = 0; host < 3; host++) {
-                HostSection section = seen.section[host];
-                // The image was copied a moment before the dump: what may have moved since is left out.
-                assertEquals(set(dump, host, "current_liveset"), section.currentLiveset, capture);
-                assertEquals(set(dump, host, "hbdomain"), section.hbdomain, capture);
-                assertEquals(set(dump, host, "sfdomain"), section.sfdomain, capture);
-                assertEquals(set(dump, host, "lock_grant"), section.lockGrant & 0b111, capture);
-                assertEquals(number(dump, host, "lock_request") == 1, section.lockRequest, capture);
-                assertEquals(number(dump, host, "excluded") == 1, section.excluded, capture);
-                long moved = number(dump, host, "sequence") - section.sequence;
-                assertTrue(moved >= 0 && moved <= 2, capture + " host " + host + " moved by " + moved);
-            }
-        }
-    }
+    @ParameterizedTest
+    @CsvFileSource(resources = "/xhad/captures/sections.csv", numLinesToSkip = 1)
+    void shouldReadWhatXhadsOwnDumpToolPrints(
+            String capture,
+            int host,
+            long liveset,
+            long hbdomain,
+            long sfdomain,
+            long lockGrant,
+            boolean lockRequest,
+            boolean excluded,
+            long sequence)
+            throws IOException {
+        HostSection section = read(TestPool.interop(), Captures.statefile(capture)).section[host];
 
-    private static long set(String dump, int host, String field) {
-        String line = line(dump, host, field);
-        String bits = line.substring(line.indexOf('(') + 1, line.indexOf(')'));
-        long set = 0;
-        for (int i = 0; i < bits.length(); i++) {
-            set |= bits.charAt(i) == '1' ? 1L << i : 0;
-        }
-        return set;
-    }
-
-    private static long number(String dump, int host, String field) {
-        String line = line(dump, host, field);
-        return Long.parseLong(line.substring(line.indexOf('=') + 1).strip());
-    }
-
-    private static String line(String dump, int host, String field) {
-        return dump.lines()
-                .filter(line -> line.strip().startsWith("host[ " + host + "]." + field + " ="))
-                .findFirst()
-                .orElseThrow();
+        assertEquals(liveset, section.currentLiveset);
+        assertEquals(hbdomain, section.hbdomain);
+        assertEquals(sfdomain, section.sfdomain);
+        assertEquals(lockGrant, section.lockGrant & 0b111);
+        assertEquals(lockRequest, section.lockRequest);
+        assertEquals(excluded, section.excluded);
+        // The image was copied a moment before the dump.
+        long moved = sequence - section.sequence;
+        assertTrue(moved >= 0 && moved <= 2, "the sequence number moved by " + moved);
     }
 
     private static StatefileSnapshot read(PoolConfig pool, byte[] image) throws IOException {

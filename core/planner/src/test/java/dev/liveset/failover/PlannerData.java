@@ -1,35 +1,29 @@
 package dev.liveset.failover;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
+import java.util.zip.GZIPInputStream;
 
-/** The pools measured elsewhere, when the folder {@code shared/planner} lies beside the repository. */
+/** Generated pools with measured answers. The README beside the resources describes them. */
 final class PlannerData {
 
     private PlannerData() {}
 
-    /** The lines of a file of the folder; the test is skipped, and says so, when it is not there. */
     static List<String> lines(String name) {
-        for (Path dir = Path.of("").toAbsolutePath(); dir != null; dir = dir.getParent()) {
-            Path file = dir.resolve("shared").resolve("planner").resolve(name);
-            if (Files.isReadable(file)) {
-                try {
-                    return Files.readAllLines(file);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }
+        try (InputStream file = new GZIPInputStream(PlannerData.class.getResourceAsStream("/pools/" + name + ".gz"))) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        Assumptions.abort("no folder shared/planner beside the repository: " + name + " is not checked");
-        return List.of();
     }
 
     static long[] numbers(String line, String field) {

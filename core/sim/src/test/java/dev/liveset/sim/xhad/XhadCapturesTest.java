@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The model's byte maps on statefiles and heartbeats of a real pool; skipped where the captures are not. */
+/** The model's byte maps on statefiles and heartbeats of a real pool. */
 class XhadCapturesTest {
     private static final XhadIdentity HOST_1 = new XhadIdentity(
             "c0ffee001234456789abcdef01234567",
@@ -32,7 +32,7 @@ class XhadCapturesTest {
 
     @Test
     void shouldReadARealPoolThatHasLostAHost() {
-        byte[] statefile = Captures.read("07-host2-removed/statefile.bin");
+        byte[] statefile = Captures.statefile("07-host2-removed");
         GlobalMap global = new GlobalMap();
         byte[] first = Arrays.copyOf(statefile, GlobalMap.BYTES);
         assertEquals(GlobalMap.Verdict.VALID, global.take(first, HOST_1));
@@ -51,7 +51,7 @@ class XhadCapturesTest {
 
     @Test
     void shouldReadTheMasterLockOfARealPool() {
-        byte[] statefile = Captures.read("04-active-master-host1/statefile.bin");
+        byte[] statefile = Captures.statefile("04-active-master-host1");
         for (int host = 0; host < 3; host++) {
             assertEquals(host == 1, section(statefile, host).lockRequest());
             assertEquals(0b010, section(statefile, host).lockGrant() & 0b111);
@@ -60,7 +60,7 @@ class XhadCapturesTest {
 
     @Test
     void shouldWriteTheSameSectionAsTheRealHostThatWasInTheSameState() {
-        byte[] statefile = Captures.read("04-active-master-host1/statefile.bin");
+        byte[] statefile = Captures.statefile("04-active-master-host1");
         int at = (int) SectionMap.offset(1);
         byte[] real = Arrays.copyOfRange(statefile, at, at + SectionMap.BYTES);
         ByteBuffer fields = ByteBuffer.wrap(real).order(ByteOrder.LITTLE_ENDIAN);

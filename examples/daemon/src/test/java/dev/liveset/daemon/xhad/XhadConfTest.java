@@ -12,8 +12,6 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -209,22 +207,11 @@ class XhadConfTest {
 
     @Test
     void shouldReadTheCapturedConfigurations() throws IOException {
-        Path above = Path.of("").toAbsolutePath();
-        while (above != null && !Files.isDirectory(above.resolve("shared/xhad"))) {
-            above = above.getParent();
-        }
-        Assumptions.assumeTrue(above != null, "no captures: no folder shared/xhad beside or above the repository");
-        try (Stream<Path> folders = Files.list(above.resolve("shared/xhad"))) {
-            int read = 0;
-            for (Path folder : folders.filter(Files::isDirectory).toList()) {
-                XhadConf conf = XhadConf.read(folder.resolve("xhad0.conf"), Mode.INTEROP);
-                assertEquals(3, conf.pool().hostCount());
-                assertEquals(0, conf.selfIndex());
-                assertEquals(20_000_000_000L, conf.pool().timings().bootJoinTimeoutNanos());
-                assertEquals(1, conf.warnings().size(), "R2: " + conf.warnings());
-                read++;
-            }
-            assertEquals(5, read);
-        }
+        XhadConf conf = XhadConf.read(Path.of("src/test/resources/xhad/captured.conf"), Mode.INTEROP);
+
+        assertEquals(3, conf.pool().hostCount());
+        assertEquals(0, conf.selfIndex());
+        assertEquals(20_000_000_000L, conf.pool().timings().bootJoinTimeoutNanos());
+        assertEquals(1, conf.warnings().size(), "R2: " + conf.warnings());
     }
 }
