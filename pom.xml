@@ -44,6 +44,7 @@
         <module>examples/spring</module>
         <module>examples/kubernetes</module>
         <module>benchmarks</module>
+        <module>.ci/summary</module>
     </modules>
 
     <properties>
@@ -51,12 +52,14 @@
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
-        <!-- The README's test command leaves out the tests with this tag; -Pfull runs them too. -->
-        <excludedGroups>slow</excludedGroups>
-        <!-- Test classes share no port and no file, so they can run in several JVMs at once. -->
-        <forkCount>2</forkCount>
+        <!-- The README's test command leaves out the tests with these tags; -Pfull runs them too. -->
+        <excludedGroups>slow,release</excludedGroups>
+        <!-- Test classes share no port and no file, so they may run in several JVMs. But each JVM costs seconds of CPU. -->
+        <forkCount>1</forkCount>
         <!-- Quick tests end before the optimizing compiler pays off. -->
         <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+        <!-- Further options for the test JVMs of one module. -->
+        <test.options/>
         <!-- The coverage profile sets this. -->
         <test.agent/>
         <!-- Tests provoke errors on purpose. Their output goes to target/*-reports. -->
@@ -368,7 +371,7 @@
                         <!-- Tests run as an embedder without modules would; the module path has a test of its own. -->
                         <useModulePath>false</useModulePath>
                         <trimStackTrace>false</trimStackTrace>
-                        <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} @{test.agent}</argLine>
+                        <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} --enable-native-access=ALL-UNNAMED ${test.options} @{test.agent}</argLine>
                         <properties>
                             <!-- jqwik prints a failing seed, which then goes into a test; it keeps no database beside the sources. -->
                             <configurationParameters>
@@ -384,7 +387,7 @@
                     <configuration>
                         <useModulePath>false</useModulePath>
                         <trimStackTrace>false</trimStackTrace>
-                        <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+                        <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED</argLine>
                         <skipTests>${skipTests}</skipTests>
                     </configuration>
                     <executions>
@@ -414,6 +417,9 @@
                                 <requireJavaVersion>
                                     <version>[17,)</version>
                                 </requireJavaVersion>
+                                <requireMavenVersion>
+                                    <version>[3.8.7,)</version>
+                                </requireMavenVersion>
                                 <bannedDependencies>
                                     <message>Banned artifact: see the exclusions and comments in the top pom.xml.</message>
                                     <excludes>
@@ -692,6 +698,9 @@
         <!-- Instead of the other tests those on emulated machines, see core/docs/internals/TESTING.md. -->
         <profile>
             <id>e2e</id>
+            <properties>
+                <excludedGroups/>
+            </properties>
             <build>
                 <pluginManagement>
                     <plugins>

@@ -14,6 +14,8 @@
     <description>Encodes the statefile and the heartbeats, and reads them in place.</description>
 
     <properties>
+        <!-- Otherwise the JVM warns that Jazzer restricts class sharing, and that Chronicle uses Unsafe. -->
+        <test.options>-Xshare:off -Dsun.misc.unsafe.memory.access=allow</test.options>
         <!-- javac's own default. The names of local variables would add a tenth to the jars that every embedder carries. -->
         <maven.compiler.debuglevel>source,lines</maven.compiler.debuglevel>
     </properties>

@@ -13,6 +13,11 @@
     <name>Liveset member</name>
     <description>Runs one host of a pool for the life of a process. Applications start here.</description>
 
+    <properties>
+        <!-- Otherwise the JVM warns that Jazzer restricts class sharing. -->
+        <test.options>-Xshare:off</test.options>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.liveset</groupId>

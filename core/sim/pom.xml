@@ -13,6 +13,11 @@
     <name>Liveset sim</name>
     <description>Simulates a whole pool in one thread, with faults drawn from a seed.</description>
 
+    <properties>
+        <!-- This module has the most tests, and nearly all other modules come before or after it. -->
+        <forkCount>2</forkCount>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.liveset</groupId>

@@ -14,7 +14,7 @@
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
-        <excludedGroups>slow</excludedGroups>
+        <excludedGroups>slow,release</excludedGroups>
         <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
         <spring-boot.version>4.2.1</spring-boot.version>
     </properties>

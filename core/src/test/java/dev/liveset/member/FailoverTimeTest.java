@@ -66,6 +66,7 @@ class FailoverTimeTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStateTheLongerTimeForASerialDiskAndDuringAMove(@TempDir Path directory) throws IOException {
         PoolConfig pool = SimPools.withTimings(13, TimingPresets.balanced());
         FailoverTime usual = FailoverTime.of(pool);

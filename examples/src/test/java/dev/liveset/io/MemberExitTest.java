@@ -8,6 +8,7 @@ import dev.liveset.member.MemberState;
 import dev.liveset.sim.TestPool;
 import java.time.Duration;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MemberExitTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void shouldKeepItsVmsRunningUnlessTheMachineStops(boolean machineStops) {
         try (TestPool pool = TestPool.of(2)) {
             UUID vm = pool.startVm("db", "h2");
@@ -44,6 +46,7 @@ class MemberExitTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cut-network h3", "hang-storage h3", "fail-storage h3", "unmount 001"})
+    @Tag("slow")
     void shouldRejoinToMoveItsVmsBeforeTheMachineStops(String fault) {
         try (TestPool pool = TestPool.of(3)) {
             UUID vm = restartWith(fault + " for 10", pool);

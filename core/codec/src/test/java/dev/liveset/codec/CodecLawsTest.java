@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /** What holds for every content and for every sequence of bytes; always for both kinds of memory at once. */
@@ -97,6 +98,7 @@ class CodecLawsTest {
     }
 
     @Property(tries = 200)
+    @Tag("slow")
     void decodingAnEncodedRegionGivesItsContent(
             @ForAll long seed, @ForAll @IntRange(min = 0, max = 200) int entries, @ForAll boolean keyed) {
         PoolIds ids = new PoolIds(TestPool.strict());
@@ -151,6 +153,7 @@ class CodecLawsTest {
     }
 
     @Property(tries = 500)
+    @Tag("slow")
     void noBytesWhateverBreakADecoder(@ForAll long seed, @ForAll boolean strict) {
         PoolConfig pool = strict ? TestPool.strict() : TestPool.interop();
         Randoms random = new Randoms(seed, 3);

@@ -29,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Flipped bits and torn writes, all of them: refused, or harmless because the content is the same. */
@@ -48,6 +49,7 @@ class DamageTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseAnyFlippedBitOfAHostSectionOrReadTheSameFromIt() {
         HostSection written = new Randoms(1, 3).section();
         sections.encode(1, written, memory, 0);
@@ -108,6 +110,7 @@ class DamageTest {
 
     /** Every byte of a code counts, and of what it covers; where it lies the disk says, so zeros behind it may be anything. */
     @Test
+    @Tag("slow")
     void shouldRefuseEveryFlippedBitOfWhatIsSigned() {
         Seal signing = PoolKeys.of("the key of the pool".getBytes(StandardCharsets.US_ASCII))
                 .seal();

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StatefileWritersTest {
@@ -62,6 +63,7 @@ class StatefileWritersTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWaitAsLongAsAStalledHostCanSurvive() throws IOException {
         heartbeat(POOL, 0, 85_000);
         assertThrows(LivesetException.class, () -> watch(Duration.ofSeconds(1), 80_000, () -> heartbeat(POOL, 0, 0)));

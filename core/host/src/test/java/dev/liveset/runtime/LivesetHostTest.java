@@ -56,6 +56,7 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -147,6 +148,7 @@ class LivesetHostTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldOfferTheNextConfigurationAgainWhenTheEmbedderCouldNotTakeIt(@TempDir Path memory) throws Exception {
         List<PoolConfig> offered = new CopyOnWriteArrayList<>();
         LivesetHost host = builder()
@@ -169,6 +171,7 @@ class LivesetHostTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldHaveGivenEverythingBackWhenItHasEnded() throws Exception {
         LivesetHost host = builder().watchdog(watchdog).build();
         assertInstanceOf(StartResult.Joined.class, get(host.start()));
@@ -181,6 +184,7 @@ class LivesetHostTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSayInOneSentenceThatTheDiskCannotBeAccessed() throws Exception {
         disk.cable = new CountDownLatch(1);
         StartResult result = get(host().start());
@@ -190,6 +194,7 @@ class LivesetHostTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotStartASecondAgentInOneStateDirectory() throws Exception {
         LivesetHost first = host();
         assertInstanceOf(StartResult.Joined.class, get(first.start()));
@@ -201,6 +206,7 @@ class LivesetHostTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLiveWithoutAThreadAsLongAsItIsInvoked() throws Exception {
         LivesetHost host = host();
         CompletableFuture<StartResult> started = host.startInvoked();
@@ -244,6 +250,7 @@ class LivesetHostTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellAfterTheRebootWhyItFenced() throws Exception {
         LivesetHost host = host();
         assertInstanceOf(StartResult.Joined.class, get(host.start()));
@@ -299,6 +306,7 @@ class LivesetHostTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBeArmedFromShadowByOneCall() throws Exception {
         LivesetHost host = builder().shadow().build();
         assertEquals(CommandResult.Status.REFUSED, get(host.arm(watchdog)).status(), "it does not run yet");
@@ -328,6 +336,7 @@ class LivesetHostTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldResetWhateverTheDisksDo() throws Exception {
         LivesetHost host = host();
         assertInstanceOf(StartResult.Joined.class, get(host.start()));
@@ -342,6 +351,7 @@ class LivesetHostTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellARunningFlightRecorderOfTheDiskAndOfEveryDecision() throws Exception {
         Path file = directory.resolve("flight.jfr");
         List<String> names = List.of("dev.liveset.StatefileAccess", "dev.liveset.AgentPause", "dev.liveset.LogLine");
@@ -368,6 +378,7 @@ class LivesetHostTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStartAVmDespiteAHungPlannerAndReplayThatWithTheBuiltInModules() throws Exception {
         Semaphore never = new Semaphore(0);
         List<PoolEvent> events = new CopyOnWriteArrayList<>();

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -48,6 +49,7 @@ class UdpHeartbeatChannelInNamespaceTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellOfAMissingRouteAndOfACableThatIsOutBelowABridge() throws Exception {
         String ready;
         try {

@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -47,6 +48,7 @@ class UdpHeartbeatChannelTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRunOnOneNetworkAndBindTheOtherWhenItCan() throws Exception {
         PoolConfig pool = pool(2);
         DatagramSocket squatter = new DatagramSocket(pool.host(0).addresses().get(1));

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members and clients are real processes that stay away. {@code -Dliveset.away=300} makes that five minutes. */
-@Tag("slow")
+@Tag("release")
 @EnabledOnOs(OS.LINUX)
 class AbsentProcessesTest {
     private static final int AWAY_SECONDS = Integer.getInteger("liveset.away", 9);

@@ -118,6 +118,7 @@ class GoodGuestTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAnswerCallbacksThatWaitForAnotherCommand() {
         member = builder.join().join();
 
@@ -132,6 +133,7 @@ class GoodGuestTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportTheHypervisorsExceptionWithItsCauseUntilItWorks() {
         vms.failure = new IOException("no connection", new IOException("vmm.sock: permission denied"));
         member = builder.vms(vms, 4096).start();
@@ -170,6 +172,7 @@ class GoodGuestTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWarnOfSettingsThatCancelEachOther() {
         member = builder.shadow().livesetOnly(() -> false).join().join();
 

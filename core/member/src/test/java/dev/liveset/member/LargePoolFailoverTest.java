@@ -40,13 +40,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members with real threads lose their master, on a disk that is nearly as slow as the timings allow. */
-@Tag("slow")
+@Tag("release")
 @Timeout(600)
-@EnabledIfSystemProperty(named = "liveset.large", matches = "true", disabledReason = "measures real time")
 class LargePoolFailoverTest {
     private static final int HOSTS = 32;
     private static final int VMS = 4 * HOSTS;

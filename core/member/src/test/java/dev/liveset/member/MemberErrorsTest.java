@@ -176,6 +176,7 @@ class MemberErrorsTest {
 
     @Test
     @EnabledForJreRange(max = JRE.JAVA_19, disabledReason = "later JDKs cannot throw into another thread")
+    @Tag("release")
     void shouldCarryOnAfterAnErrorInEachThread() throws ReflectiveOperationException, IOException {
         // An error that is thrown into the JDK's hand-off queues corrupts them, so those threads get a failing task.
         Set<String> done =

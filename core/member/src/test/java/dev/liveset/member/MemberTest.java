@@ -375,6 +375,7 @@ class MemberTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFindMistakesInTheSettingsOfTheNextProcessWhileTheOldOneRuns() {
         TestMachine a = machine("a", 1);
         Member old = start(creating(a)).joined().join();
@@ -389,6 +390,7 @@ class MemberTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldJoinOnceAWrongAddressIsCorrected() throws IOException {
         TestMachine a = machine("a", 1);
         try (DatagramSocket taken = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
@@ -403,6 +405,7 @@ class MemberTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCreateOnePoolWhenSeveralHostsFindNoFile() throws IOException {
         assertOneCreates();
         try (Stream<Path> files = Files.list(root)) {
@@ -500,6 +503,7 @@ class MemberTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWaitForItsStorageInsteadOfCreatingASecondPool() throws IOException {
         TestMachine a = machine("a", 1);
         Member first = creating(a).join().join();
@@ -547,6 +551,7 @@ class MemberTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportAWrongKey() {
         start(creating(machine("a", 1)).keys(PoolKeys.of(new byte[16])))
                 .joined()

@@ -231,6 +231,7 @@ class PoolClientTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldMoveOnFromAHostThatHangs() {
         PoolClient.Transport hanging = request -> new LinkedBlockingQueue<String>().take();
         try (PoolClient pool = PoolClient.overAny(List.of(hanging, request -> "0\nhost\tid=" + HOST + "\nend"))) {

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,7 @@ class PoolServerTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Timeout(60)
+    @Tag("slow")
     void shouldWaitForAllOpenCommandsWithOneRequest(boolean isOlderHost) throws Exception {
         BlockingQueue<CompletableFuture<CommandResult>> commands = new LinkedBlockingQueue<>();
         PoolServer server = serverOf(commands);
@@ -208,6 +210,7 @@ class PoolServerTest {
 
     @Test
     @Timeout(60)
+    @Tag("slow")
     void shouldSendCommandsWhileTheHostOfEarlierOrdersIsSilent() throws Exception {
         PoolServer server = serverOfOrders(new RealWorld());
         AtomicBoolean isSilent = new AtomicBoolean();

@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Where waiting VMs start, and which migrations restore rules and balance. */
@@ -120,6 +121,7 @@ class PlacementTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldOnlyProposeMovesThatArePossibleAndKeepTheTarget() {
         int moves = 0;
         for (long seed = 0; seed < 300; seed++) {

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PlannerSessionTest {
@@ -70,6 +71,7 @@ class PlannerSessionTest {
     }
 
     @Property(tries = 3000)
+    @Tag("slow")
     void shouldAdmitExactlyWhatTheWholePlannerPromises(@ForAll long seed) {
         Random random = new Random(seed);
         PlannerPool pool = seed % 3 == 0 ? RandomPools.ruled(seed, 5, 12) : RandomPools.plain(seed, 6, 20, 12);

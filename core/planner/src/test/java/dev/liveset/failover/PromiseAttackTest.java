@@ -11,6 +11,7 @@ import java.util.Random;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Whatever is promised, the plan delivers: attacked through the public interface on pools too large for brute force. */
 class PromiseAttackTest {
@@ -59,6 +60,7 @@ class PromiseAttackTest {
     }
 
     @Property(tries = 400)
+    @Tag("slow")
     void shouldSurviveEveryPromisedLossAtOnce(@ForAll long seed) {
         Random random = new Random(seed);
         PlannerPool pool = pool(random);
@@ -73,6 +75,7 @@ class PromiseAttackTest {
     }
 
     @Property(tries = 400)
+    @Tag("slow")
     void shouldSurviveEveryPromisedLossInSequence(@ForAll long seed) {
         Random random = new Random(seed);
         PlannerPool pool = pool(random);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RemediesTest {
@@ -26,6 +27,7 @@ class RemediesTest {
     }
 
     @Property(tries = 300)
+    @Tag("slow")
     void shouldRestoreThePromiseAndNoSmallerHostWould(@ForAll long seed) {
         PlannerPool pool = RandomPools.plain(seed, 4, 10, 20);
         SearchingPlanner planner = new SearchingPlanner();

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ class HostAgentTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 8, 64})
+    @Tag("slow")
     void shouldBringAllHostsOnlineInOneLivesetWithOneMaster(int hosts) {
         AgentPool pool = new AgentPool(hosts);
         pool.run(20 * SECOND);

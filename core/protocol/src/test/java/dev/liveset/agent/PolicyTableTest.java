@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,7 @@ class PolicyTableTest {
     /** For all cut links, dead hosts and hosts without the statefile: no two survivors are cut off from each other. */
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
+    @Tag("slow")
     void shouldNeverLetTwoSidesSurviveByMajority(int hosts) {
         long survived = 0;
         for (long liveset = 1; liveset <= HostSet.firstHosts(hosts); liveset++) {

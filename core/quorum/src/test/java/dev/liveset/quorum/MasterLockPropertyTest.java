@@ -7,6 +7,7 @@ import dev.liveset.HostSet;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /**
@@ -15,6 +16,7 @@ import net.jqwik.api.constraints.IntRange;
  */
 class MasterLockPropertyTest {
     @Property(tries = 2_000)
+    @Tag("slow")
     void shouldNeverHaveTwoMasters(@ForAll @IntRange(min = 2, max = 5) int hosts, @ForAll long seed) {
         Hosts pool = new Hosts(hosts);
         long random = seed;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.HostSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +18,7 @@ public class SurvivalRulesExhaustiveTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
+    @Tag("slow")
     void shouldNeverLetTwoDisjointSidesSurvive(int hosts) {
         long cases = 0;
         long survived = 0;

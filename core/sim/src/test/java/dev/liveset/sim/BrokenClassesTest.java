@@ -2,6 +2,7 @@ package dev.liveset.sim;
 
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
 import java.net.URL;
@@ -29,6 +30,16 @@ class BrokenClassesTest {
                 .map(found -> found.group(1))
                 .collect(toSet());
         assertEquals(edited, shipped, "correct the resources in core/sim/pom.xml");
+    }
+
+    /** Most bugs are planted only in the release check, which would be late to learn that a line has changed. */
+    @Test
+    void shouldFindTheLineOfEveryEdit() {
+        for (PlantedBug bug : PlantedBug.values()) {
+            for (SourceEdit edit : bug.edits()) {
+                assertNotEquals(edit.original(), edit.applyTo(edit.original()), bug::name);
+            }
+        }
     }
 
     @Test

@@ -109,6 +109,7 @@ class ConformanceTest {
         "DISARMED_BEFORE_IT_IS_DURABLE, 2, DISARM",
         "CLAIMS_NOT_TAKEN_OVER, 1, TAKE-OVER"
     })
+    @Tag("release")
     void shouldRejectAPlantedBug(PlantedBug bug, long first, String decision) throws Exception {
         for (long seed = first; seed < first + SEEDS_FOR_A_BUG; seed++) {
             String verdict = spin.replay((String) Planted.call(bug, ConformanceTest.class, "trace", seed));

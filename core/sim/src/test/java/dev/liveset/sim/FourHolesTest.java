@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  * The four holes of xhad (XHAD.md): with its rules a host is removed that lives; with ours the same
  * timeline harms nobody, whatever the seed.
  */
-@Tag("slow")
+@Tag("release")
 @Tag("planted")
 class FourHolesTest {
     private static final int SEEDS = 12;

@@ -34,6 +34,7 @@ class InteropPoolTest {
     }
 
     @Test
+    @Tag("release")
     void shouldHold64HostsAndThenLoseOne() {
         int end = 40 + Campaign.share(600);
         List<String> story = play(

@@ -38,6 +38,7 @@ class MisconfiguredHostsTest {
         "LOST_ANSWER_TAKEN_FOR_A_FAILURE, 2, 1, 20",
         "LATER_START_FORGOTTEN, 2, 1, 20"
     })
+    @Tag("release")
     void shouldSeeABugThatIsBack(PlantedBug bug, int hosts, int first, int atMost) {
         Simulation ours = simulation(hosts);
         for (long seed = first; seed < first + atMost; seed++) {

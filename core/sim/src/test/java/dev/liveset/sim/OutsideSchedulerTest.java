@@ -56,6 +56,7 @@ class OutsideSchedulerTest {
         "4, 3709211, two hosts join a member that they last heard while it was starting",
         "2, 3702291, a cable is pulled just after the other host has resumed"
     })
+    @Tag("slow")
     void shouldSurviveAScheduleThatOnceFailed(int hosts, long seed, String unusedTitle) {
         Simulation restarting = new Simulation(
                         SimPools.fast(hosts), SimSettings.rough().withPowerFencers())

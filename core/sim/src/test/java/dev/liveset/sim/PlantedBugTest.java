@@ -5,14 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.liveset.PoolConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,6 +59,7 @@ class PlantedBugTest {
 
     @ParameterizedTest
     @MethodSource("bugsOfRandomSchedules")
+    @Tag("release")
     void shouldBeSeenInRandomSchedules(PlantedBug bug, int hosts, long first, int atMost, String checker) {
         // These two need a coincidence that is rare with any disk, and the known seeds have serial ones.
         boolean isSerial = bug == PlantedBug.WAIT_FROM_VERDICT || bug == PlantedBug.MAJORITY_NOT_ASKED;
@@ -78,8 +85,39 @@ class PlantedBugTest {
 
     @ParameterizedTest
     @MethodSource("bugsOfOperations")
+    @Tag("release")
     void shouldBeSeenAmongOrdinaryOperations(PlantedBug bug, int hosts, long first, String checker) {
         isSeen(simulation(bug, hosts).withOperations(), bug, first, OPERATION_SEEDS, checker);
+    }
+
+    /** The first bug of each checker in the tables of this class. The release check plants all of them. */
+    @TestFactory
+    Stream<DynamicTest> shouldSeeOneBugWithEachChecker() {
+        Map<String, Executable> first = new TreeMap<>();
+        bugsOfRandomSchedules()
+                .map(Arguments::get)
+                .forEach(row -> first.putIfAbsent(
+                        (String) row[4],
+                        () -> shouldBeSeenInRandomSchedules(
+                                (PlantedBug) row[0], (int) row[1], (int) row[2], (int) row[3], (String) row[4])));
+        bugsOfOperations()
+                .map(Arguments::get)
+                .forEach(row -> first.putIfAbsent(
+                        (String) row[3],
+                        () -> shouldBeSeenAmongOrdinaryOperations(
+                                (PlantedBug) row[0], (int) row[1], (int) row[2], (String) row[3])));
+        bugsOfDirectedSchedules()
+                .map(Arguments::get)
+                .forEach(row -> first.putIfAbsent(
+                        (String) row[3],
+                        () -> shouldBeSeenInDirectedSchedules(
+                                (PlantedBug) row[0],
+                                (int) row[1],
+                                (int) row[2],
+                                (String) row[3],
+                                ((List<?>) row[4])
+                                        .stream().map(String.class::cast).toList())));
+        return first.entrySet().stream().map(test -> dynamicTest(test.getKey(), test.getValue()));
     }
 
     @Test
@@ -241,6 +279,7 @@ class PlantedBugTest {
 
     @ParameterizedTest
     @MethodSource("bugsOfDirectedSchedules")
+    @Tag("release")
     void shouldBeSeenInDirectedSchedules(
             PlantedBug bug, int first, int lateSeconds, String checker, List<String> faults) {
         int hosts = 3;

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What holds for three hosts holds for many full ones. All times are virtual. */
 class PoolSizeTest {
     @Test
+    @Tag("slow")
     void shouldRunAHundredVmsInTheTestKit() {
         try (TestPool pool = TestPool.of(3)) {
             for (int vm = 0; vm < 100; vm++) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dliveset.sim.months=12} a year, and draws it in {@code target/quiet-year.svg}. What happens lies further apart than the
  * pool needs to get over it; the quiet time between is left out.
  */
-@Tag("slow")
+@Tag("release")
 class QuietYearTest {
     private static final int MONTHS = Integer.getInteger("liveset.sim.months", 1);
     private static final int HOSTS = 16;

@@ -35,6 +35,7 @@ class RepeatedResetsTest {
     }
 
     @Test
+    @Tag("slow")
     void aPoolThatWasResetAsAWholeFormsAgain() {
         try (TestPool pool = TestPool.of(2)) {
             UUID vm = resetFiveTimes(pool, "fail-all-storage for 4", "cut-all-links for 4");

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The test kit with an application's scheduler. */
@@ -82,6 +83,7 @@ class TestPoolSchedulerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldPassRandomSchedulesWithACorrectScheduler() {
         TestPool.randomSchedules(3, 6, TestPoolSchedulerTest::correctStack);
     }

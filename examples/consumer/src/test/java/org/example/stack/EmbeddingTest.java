@@ -87,6 +87,7 @@ class EmbeddingTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRunOnTheModulePath() throws Exception {
         runsQuietly(
                 "-p",
@@ -98,11 +99,13 @@ class EmbeddingTest {
 
     /** The native module needs native code, which newer JVMs allow to a program whose jar says so. */
     @Test
+    @Tag("slow")
     void shouldRunWithTheNativeModuleFromAJarThatAllowsNativeCode() throws Exception {
         runsQuietly("-jar", jar(places()), port(), "native");
     }
 
     @Test
+    @Tag("slow")
     void shouldLogThroughSlf4j17AndCallNativeCodeThroughJna55() throws Exception {
         List<String> places = new ArrayList<>(places());
         places.removeIf(place -> Path.of(place).getFileName().toString().matches("(slf4j|logback|jna)-.*"));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the manifests start on many machines, as processes of this one, with fewer schedules and hosts. */
-@Tag("slow")
+@Tag("release")
 class CampaignPartsIT {
     private static final int PARTS = 2;
     private static final int SCHEDULES = 3;

@@ -26,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class FormatCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldChangeNothingWhileAHostWritesAndNotSuggestItForAWrongKey() throws Exception {
         PoolOfOne pool = new PoolOfOne(directory);
         pool.format();

@@ -22,6 +22,7 @@ class LabIT {
     Path directory;
 
     @Test
+    @Tag("release")
     void shouldSurviveThePulledPlugStorageCableAndNetworkCable() throws Exception {
         try (ToolProcess lab =
                 ToolProcess.start("lab", "--state-dir", directory.resolve("lab").toString())) {

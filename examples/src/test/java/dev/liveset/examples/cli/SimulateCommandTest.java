@@ -93,6 +93,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("release")
     void shouldRunPartsAndJoinThem(@TempDir Path folder) throws IOException {
         String[] all = {
             "simulate",

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * hits the master, which takes longest to replace, and adds a line to {@link #RESULTS}, which
  * {@code benchmarks/failover.sh} sums up.
  */
+@Tag("release")
 class BesidePacemakerE2E {
     private static final Path RESULTS = Path.of("target/machines/beside-pacemaker.txt");
     private static final int ROUNDS = Integer.getInteger("liveset.rounds", 2);

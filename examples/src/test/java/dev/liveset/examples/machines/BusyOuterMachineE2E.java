@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Machines that are starved of CPU must not be taken for dead. */
+@Tag("release")
 class BusyOuterMachineE2E extends MachinesTest {
     /** {@code -Dliveset.loops=0} where something else makes the load, such as a simulation campaign. */
     private static final int BUSY_LOOPS = Integer.getInteger("liveset.loops", 8);

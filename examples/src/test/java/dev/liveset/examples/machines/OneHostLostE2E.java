@@ -22,54 +22,59 @@ class OneHostLostE2E extends MachinesTest {
     }
 
     @Test
+    @Tag("release")
     void shouldRunTheVmElsewhereWhenAHostLosesItsPower() {
         survive(Fault.POWER_CUT, ordinaryHost());
     }
 
     @Test
-    @Tag("short")
+    @Tag("release")
     void shouldResetOnlyTheHostWhoseNetworkCableIsPulled() {
         survive(Fault.NETWORK_CABLE_PULLED, ordinaryHost());
     }
 
     @Test
-    @Tag("short")
+    @Tag("release")
     void shouldResetOnlyTheHostWhoseStorageFails() {
         survive(Fault.STORAGE_FAILS, ordinaryHost());
     }
 
     @Test
+    @Tag("release")
     void shouldResetOnlyTheHostWhoseStorageHangs() {
         survive(Fault.STORAGE_HANGS, ordinaryHost());
     }
 
     @Test
+    @Tag("release")
     void shouldResetOnlyTheHostWhoseStorageIsPulledAndComesBack() {
         survive(Fault.STORAGE_PULLED, ordinaryHost());
     }
 
     @Test
+    @Tag("release")
     void shouldResetTheHostWhoseProgramIsKilled() {
         survive(Fault.HOST_PROGRAM_KILLED, ordinaryHost());
     }
 
     @Test
-    @Tag("short")
+    @Tag("release")
     void shouldWaitForTheWatchdogOfAHostWhoseProgramIsKilledLate() {
         survive(Fault.HOST_PROGRAM_STOPPED_AND_KILLED_LATE, ordinaryHost());
     }
 
     @Test
+    @Tag("release")
     void shouldRunTheVmElsewhereWhenAKernelCrashes() {
         survive(Fault.KERNEL_CRASH, ordinaryHost());
     }
 
     @Test
+    @Tag("release")
     void shouldFenceAFrozenMachineWhenItGoesOn() {
         survive(Fault.MACHINE_FROZEN, ordinaryHost());
     }
 
-    @Tag("short")
     @ParameterizedTest
     @EnumSource(names = "POWER_CUT")
     void shouldRunTheVmElsewhereWhenTheMasterLosesItsPower(Fault fault) {
@@ -91,6 +96,7 @@ class OneHostLostE2E extends MachinesTest {
 
     @ParameterizedTest
     @EnumSource(mode = Mode.EXCLUDE, names = "POWER_CUT")
+    @Tag("release")
     void shouldRunTheVmElsewhereWhenTheMasterIsLost(Fault fault) {
         survive(fault, pool().master());
     }

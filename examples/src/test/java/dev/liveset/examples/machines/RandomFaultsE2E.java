@@ -3,6 +3,7 @@ package dev.liveset.examples.machines;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * One random fault after the other; {@code -Dliveset.rounds} and {@code -Dliveset.seed} set their number and their
  * order.
  */
+@Tag("release")
 class RandomFaultsE2E extends MachinesTest {
     RandomFaultsE2E() {
         super(3, MachinePool.SHORT_TIMINGS, 0);

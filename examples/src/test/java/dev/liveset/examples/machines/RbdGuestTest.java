@@ -8,12 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Maps images of a real Ceph with a real kernel, whose sysfs is all that Liveset knows of them. */
-@Tag("slow")
-@EnabledIfSystemProperty(named = "liveset.storage.failover", matches = "true", disabledReason = "needs Ceph")
+@Tag("release")
 class RbdGuestTest {
     private static final int SECONDS = 120;
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The README's example creates its pool on a blank disk, and protects its VM with the machines' hardware watchdogs. */
+@Tag("release")
 class ReadmeExampleE2E {
     private static final String VM = "db1";
     private static final double JOIN_SECONDS = 300;
@@ -19,7 +20,6 @@ class ReadmeExampleE2E {
     private static final double RESTART_SECONDS = 45;
 
     @Test
-    @Tag("short")
     void shouldKeepItsVmThroughAPowerCutAStopAndAShutdown() throws Exception {
         survive(ReadmeImage.withBuiltJar(), "readme-built", Fault.POWER_CUT);
     }

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An overloaded array answers every request, but late. */
+@Tag("release")
 class SlowStorageE2E extends MachinesTest {
     /** A host writes its section of 4 KiB and reads all four, so the two I/Os take 8 s together. */
     private static final int BYTES_PER_SECOND = (4096 + 4 * 4096) / 8;

@@ -1,9 +1,11 @@
 package dev.liveset.examples.machines;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A pool of two has no majority: the healthy host survives, whether it was master or not. */
+@Tag("release")
 class TwoHostsE2E extends MachinesTest {
     TwoHostsE2E() {
         super(2, MachinePool.SHORT_TIMINGS, 0);

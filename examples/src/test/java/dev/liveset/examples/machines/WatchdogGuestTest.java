@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * Tests the hardware watchdog against a real kernel. Two emulated machines are each reset twice, one by an i6300esb
  * and one by softdog. The test is skipped unless {@code .ci/guest} has been run.
  */
-@Tag("slow")
+@Tag("release")
 @Execution(ExecutionMode.CONCURRENT)
 class WatchdogGuestTest {
     private static final int BOOT_SECONDS = 120;

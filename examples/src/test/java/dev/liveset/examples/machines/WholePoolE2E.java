@@ -7,9 +7,11 @@ import dev.liveset.examples.machines.Timeline.Entry;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Faults that hit the whole pool, and operator commands. */
+@Tag("release")
 class WholePoolE2E extends MachinesTest {
     private static final Set<String> ALL_VMS = Set.of("vm1", "vm2", "vm3");
 

@@ -6,6 +6,7 @@ import dev.liveset.examples.machines.Timeline.Entry;
 import java.util.List;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two Xen hosts with a PV guest. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("release")
 class XenHostsE2E extends XenMachinesTest {
     XenHostsE2E() {
         super(false);

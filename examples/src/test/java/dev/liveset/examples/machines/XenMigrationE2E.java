@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.liveset.examples.machines.Timeline.Entry;
 import java.util.Locale;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guest is PVH, because Debian's Xen lacks the shadow paging that the live migration of a PV guest needs. */
+@Tag("release")
 class XenMigrationE2E extends XenMachinesTest {
     XenMigrationE2E() {
         super(true);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(240)
-@Tag("slow")
+@Tag("release")
 class ClassArchiveIT {
     private static final String LIVESET = "usr/local/bin/liveset";
 

@@ -12,13 +12,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real daemons with the balanced timings, whose statefile is in an etcd that stalls when a host leaves. */
-@Tag("slow")
+@Tag("release")
 @Timeout(900)
-@EnabledIfSystemProperty(named = "liveset.etcd.pools", matches = "true", disabledReason = "takes several minutes")
 class EtcdPoolIT {
     @TempDir
     Path directory;

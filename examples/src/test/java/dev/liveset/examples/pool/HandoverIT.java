@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three hosts on one machine whose agents crash, are started again and are all restarted, under a VM that runs on. */
 @Timeout(400)
-@Tag("slow")
+@Tag("release")
 class HandoverIT {
     private static final String POOL = """
             pool       = Trial

@@ -72,6 +72,7 @@ class HostIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseToLeaveWhileAVmRunsAndFenceOnTheSecondSignal() throws Exception {
         try (ToolProcess host = ToolProcess.start(pool.host())) {
             awaitMaster(host);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Maintenance and {@code pool off} with two real daemons, and no way from one machine to the other but the pool. */
-@Tag("slow")
+@Tag("release")
 @Timeout(400)
 class IntentIT {
     private static final String POOL = """

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Daemons change their disk, their policy and their hosts under a VM that notices nothing. */
-@Tag("slow")
+@Tag("release")
 @Timeout(400)
 class PoolChangesIT {
     private static final String POOL = """

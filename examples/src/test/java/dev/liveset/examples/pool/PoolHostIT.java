@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pools of two and three {@code pool-host} processes: start, kill, rejoin, change of master, end. */
-@Tag("slow")
+@Tag("release")
 @Timeout(400)
 class PoolHostIT {
     private static final Pattern LINE = Pattern.compile("[0-9]+\\.[0-9]{3} (STARTING|ONLINE|FENCED|STOPPED)"

@@ -18,16 +18,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Fails a real guest over from the master, on each kind of storage, and holds the pool to the time that it states. The
  * times and the hosts' logs go to {@code target/storage-failover}.
  */
-@Tag("slow")
+@Tag("release")
 @Timeout(400)
-@EnabledIfSystemProperty(named = "liveset.storage.failover", matches = "true", disabledReason = "takes several minutes")
 class StorageFailoverIT {
     /** Each machine has its own server, which stands for its path to the storage. */
     private static final String ATTACH_NBD = "qemu-nbd --fork --pid-file /run/nbd.pid -t -e 0 -k /run/nbd"

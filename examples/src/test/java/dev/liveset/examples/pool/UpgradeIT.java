@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(
         named = UpgradeIT.RELEASED_JAR,
         matches = ".+",
-        disabledReason = "needs the last release: -Dliveset.released.jar=$(.ci/release)")
+        disabledReason = "needs the last release: -Dliveset.released.jar=$(.ci/released-jar)")
 class UpgradeIT {
     static final String RELEASED_JAR = "liveset.released.jar";
 

@@ -25,19 +25,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Restarts and kills a daemon beside six busy loops for each processor. It needs root for the unit's priority, and the
- * whole machine, so it runs only with {@code -Dliveset.busy.rounds=20}.
+ * whole machine. {@code -Dliveset.busy.rounds} sets the length of the run.
  */
-@Tag("slow")
+@Tag("release")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
-@EnabledIfSystemProperty(named = "liveset.busy.rounds", matches = "[0-9]+")
 class BusyHostIT {
-    private static final int ROUNDS = Integer.getInteger("liveset.busy.rounds", 0);
+    private static final int ROUNDS = Integer.getInteger("liveset.busy.rounds", 20);
 
     /** The unit's {@code RestartSec}. */
     private static final long RESTART_MILLIS = 200;

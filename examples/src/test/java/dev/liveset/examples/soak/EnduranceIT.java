@@ -27,21 +27,24 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Looks for leaks in a daemon that stays up, as shipped, among commands, clients, scrapes and the failovers of two other
- * hosts. It runs only with {@code -Dliveset.endurance.minutes=120}, because bounded histories take long to fill.
+ * hosts. {@code -Dliveset.endurance.minutes} sets how long it measures.
  */
-@Tag("slow")
+@Tag("release")
 @Timeout(value = 24, unit = TimeUnit.HOURS)
-@EnabledIfSystemProperty(named = "liveset.endurance.minutes", matches = "[0-9]+")
 class EnduranceIT {
     private static final int VMS = 200;
     private static final Duration ROUND = Duration.ofMinutes(3);
     private static final int PORT = 21996;
+
+    /** Each command leaves at least one entry in the journal, which is trimmed at 12,000. */
+    private static final int COMMANDS_TO_FILL = 24_000;
+
+    private static final int BATCH = 40;
 
     /** How far the last third of the run may exceed the third before it: threads and buffers come and go. */
     private static final double SLACK = 1.1;
@@ -76,9 +79,10 @@ class EnduranceIT {
 
     @Test
     void shouldLevelOff() throws Exception {
+        fillTheJournal();
         List<Map<String, Long>> samples = new ArrayList<>();
-        long rounds =
-                Duration.ofMinutes(Long.getLong("liveset.endurance.minutes")).dividedBy(ROUND);
+        long rounds = Duration.ofMinutes(Long.getLong("liveset.endurance.minutes", 27))
+                .dividedBy(ROUND);
         Instant begun = Instant.now();
         for (int round = 1; round <= rounds; round++) {
             failOver(pool.hosts.get(1 + round % 2));
@@ -91,6 +95,23 @@ class EnduranceIT {
             List<Long> all = samples.stream().map(sample -> sample.get(amount)).toList();
             long before = most(all.subList(third, 2 * third));
             assertTrue(most(all.subList(2 * third, all.size())) <= before * SLACK, amount + " grows: " + all);
+        }
+    }
+
+    /** The heap grows until the bounded histories are full. At the pace of the rounds, that would take hours. */
+    private void fillTheJournal() throws Exception {
+        try (PoolClient client = pool.client()) {
+            for (int commands = 0; commands < COMMANDS_TO_FILL; commands += 2 * BATCH) {
+                List<CompletableFuture<CommandResult>> results = new ArrayList<>();
+                for (int vm = 0; vm < BATCH; vm++) {
+                    UUID id = new UUID(1, ++added);
+                    results.add(client.operations().add(id, "vm" + added, 128, Map.of()));
+                    results.add(client.operations().remove(id));
+                }
+                for (CompletableFuture<CommandResult> result : results) {
+                    result.get().orThrow();
+                }
+            }
         }
     }
 

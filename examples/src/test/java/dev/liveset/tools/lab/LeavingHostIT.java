@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of the domains when the real daemons leave the pool. */
-@Tag("slow")
+@Tag("release")
 class LeavingHostIT {
     @TempDir
     Path directory;

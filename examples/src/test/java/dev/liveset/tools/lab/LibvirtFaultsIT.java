@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real QEMU guests that fail while their host is fine. */
-@Tag("slow")
+@Tag("release")
 @Timeout(120)
 class LibvirtFaultsIT {
     private static final Permit PERMIT = new Permit(64, 1, 0, 1);

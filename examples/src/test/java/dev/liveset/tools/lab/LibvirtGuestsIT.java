@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real QEMU guests under two libvirtds. */
-@Tag("slow")
+@Tag("release")
 class LibvirtGuestsIT extends HypervisorContract {
     @TempDir
     static Path directory;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How the real daemons tell a VM's disk from an old copy. */
-@Tag("slow")
+@Tag("release")
 class OwnDisksIT {
     @TempDir
     Path directory;

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The table of virsh commands in LIBVIRT.md, on real guests. Each change is followed by a start on the other host. */
-@Tag("slow")
+@Tag("release")
 @Timeout(90)
 class VirshTableIT {
     private static final Permit PERMIT = new Permit(64, 1, 0, 1);

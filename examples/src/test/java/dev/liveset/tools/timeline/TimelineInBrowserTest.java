@@ -113,6 +113,7 @@ class TimelineInBrowserTest {
     }
 
     @Test
+    @Tag("release")
     void shouldBeReadableWith64HostsAndInTheDark() throws Exception {
         Incident incident = crash(64);
         String html = IncidentPage.html("64 hosts", List.of(incident));

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -230,6 +231,7 @@ class HardwareWatchdogTest extends WatchdogContract {
     }
 
     @Test
+    @Tag("slow")
     void shouldNeverFireAfterTheLatestDeadlineWhereverThePausesFall() throws IOException {
         Random random = new Random(42);
         for (int life = 0; life < 2_000; life++) {
@@ -300,6 +302,7 @@ class HardwareWatchdogTest extends WatchdogContract {
     }
 
     @Test
+    @Tag("slow")
     void shouldReplaceAHolderThatWasKilledAndTellIt() {
         watchdog.arm(20 * SECOND);
         assertEquals(List.of(WatchdogDoubt.UNDRILLED), doubts());
@@ -311,6 +314,7 @@ class HardwareWatchdogTest extends WatchdogContract {
     }
 
     @Test
+    @Tag("slow")
     void shouldFireInTimeWhenItsHolderWasKilledAndCannotBeReplaced() {
         watchdog.arm(20 * SECOND);
         driver.holders = false;
@@ -339,6 +343,7 @@ class HardwareWatchdogTest extends WatchdogContract {
     }
 
     @Test
+    @Tag("slow")
     void shouldGoOnTellingOfTheLongerWaitWhenAHolderComesOnlyLater() {
         driver.holders = false;
         watchdog.arm(20 * SECOND);

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,6 +141,7 @@ public class VerdictStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotHoldUpAnybodyWhenTheLocalDiskHangs() throws Exception {
         hang(directory);
         VerdictStore verdictStore = verdictStore();

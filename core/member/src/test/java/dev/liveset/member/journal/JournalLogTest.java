@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +78,7 @@ class JournalLogTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAgreeOverABadNetworkWhateverTheText() {
         for (int count = 0; count < 100; count++) {
             record(

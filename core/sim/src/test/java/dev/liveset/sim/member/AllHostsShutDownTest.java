@@ -128,6 +128,7 @@ class AllHostsShutDownTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWaitForALateHostAfterPoolOff() {
         start(3);
         List<String> before = layout();
@@ -138,6 +139,7 @@ class AllHostsShutDownTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldForgetTheHomeOfAVmOnceItsHostIsBack() {
         start(3);
         pool.play("reboot h1").run(Duration.ofMinutes(2));

@@ -93,6 +93,7 @@ class EvidenceTest extends SmallPool {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void shouldCallAHostWithoutAWatchdogEmptyOnlyOnceItIsConfirmedOff(boolean ownScheduler) {
         begin(ownScheduler);
         done(operations().enableHa(false));

@@ -13,6 +13,7 @@ import dev.liveset.sim.TestPool;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,7 @@ class MeasuredProblemsTest {
         "lose-on-card 50 h1, h1, PACKETS_LOST, loses up to [3-6]. % of the heartbeats from h2.* h3 to h1",
         "lose-on-link 15 h2 h3, h3, PACKETS_LOST, loses [12]?. % of the heartbeats from h2 to h3",
     })
+    @Tag("slow")
     void raisesOneProblemWhileTheFaultLasts(String fault, String observer, Problem.Code code, String text) {
         pool.play(fault + " for 120").run(Duration.ofSeconds(60));
         for (int look = 0; look < 10; look++) {

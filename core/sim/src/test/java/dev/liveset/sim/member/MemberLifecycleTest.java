@@ -27,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -215,6 +216,7 @@ class MemberLifecycleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"fast", "balanced", "patient"})
+    @Tag("slow")
     void shouldSurviveAGapAsLongAsTheTakeoverLimit(String preset) {
         try (TestPool timed = TestPool.of(SimPools.withTimings(3, TimingPresets.named(preset)), SimSettings.calm())) {
             timed.startVm("db1", "h3");
@@ -239,6 +241,7 @@ class MemberLifecycleTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void shouldShowThePoolAndTakeCommandsWhileItChanges(boolean isHaOn) {
         pool.await(first.orders().enableHa(isHaOn));
         pool.run(Duration.ofMillis(5_300));

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -111,6 +112,7 @@ class OwnSchedulerOperationsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepHaOffThroughAChangeANewMasterAndAPowerFailure() {
         enableHa(false);
         pool.await(pool.member("h1").change(config -> config.withPolicy(PoolConfig.Policy.MAJORITY)));
@@ -145,6 +147,7 @@ class OwnSchedulerOperationsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"h1", "h3"})
+    @Tag("slow")
     void shouldEnterMaintenanceAndRejoin(String asked) {
         stopVm(pool.host("h3"));
         for (int round = 0; round < 2; round++) {
@@ -171,6 +174,7 @@ class OwnSchedulerOperationsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepAFenceThroughManyCleanReboots() {
         pool.play("reset h3");
         pass(120);

@@ -39,6 +39,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -192,6 +193,7 @@ class PoolOperationsTest {
     }
 
     @Test
+    @Tag("slow")
     void anExportRestoresEverySetting() {
         done(operations().add(ONE, "web", 64, Map.of()));
         done(operations().add(TWO, "odd to-run=yes \\ ", 64, Map.of("apart", "always")));

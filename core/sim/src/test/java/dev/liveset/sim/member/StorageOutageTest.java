@@ -81,6 +81,7 @@ class StorageOutageTest {
         "3, MAJORITY, hang-all-storage for 30; hang-handle h1 for 35; hang-handle h2 for 35, lose-host h3",
         "3, MAJORITY, hang-all-storage for 30; hang-handle h1 for 35; hang-handle h2 for 600, lose-host h3",
     })
+    @Tag("slow")
     void shouldLoseOnlyTheHostThatDoesNotReturnToTheDisk(
             int hosts, PoolConfig.Policy policy, String outage, String loss) {
         try (TestPool pool = pool(hosts, policy)) {
@@ -131,6 +132,7 @@ class StorageOutageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"hang-storage", "fail-storage"})
+    @Tag("slow")
     void shouldSurviveTheStatedStallAndNotTheGracePeriod(String fault) {
         try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {
             for (int turn = 0; turn < 5; turn++) {
@@ -162,6 +164,7 @@ class StorageOutageTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldResetNobodyIfNoHostCanWriteItsRegions() {
         try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {
             UUID vm = pool.startVm("web", "h3");
@@ -175,6 +178,7 @@ class StorageOutageTest {
 
     @ParameterizedTest
     @CsvSource({"fail-all-storage, 20", "unmount all, 20", "fail-storage h1, 1", "wipe-manifest h2, 0"})
+    @Tag("slow")
     void shouldNotCallARunningVmDownBecauseItsManifestCannotBeRead(String fault, int seconds) {
         try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {
             pass(pool.play("lose-host h3"), 30);

@@ -96,6 +96,7 @@ class SuspensionTest {
 
     @ParameterizedTest
     @CsvSource({"false, h1", "false, h3", "true, h1", "true, h3"})
+    @Tag("slow")
     void shouldShowTheHostAsSuspendedAndProtectItAgainAfterwards(boolean ownScheduler, String host) {
         begin(ownScheduler);
         pool.await(pool.member(host).suspend());
@@ -150,6 +151,7 @@ class SuspensionTest {
 
     @ParameterizedTest
     @CsvSource({"false, true", "false, false", "true, true", "true, false"})
+    @Tag("slow")
     void shouldKeepTheVmsOfADeadMachineWaitingUntilItRebootsOrIsConfirmedOff(boolean ownScheduler, boolean reboots) {
         begin(ownScheduler);
         pool.await(pool.member("h3").suspend());

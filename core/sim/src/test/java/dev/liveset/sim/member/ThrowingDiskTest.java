@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,6 +20,7 @@ class ThrowingDiskTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"read", "write", "open size read write close", "read close", "warning"})
+    @Tag("slow")
     void shouldResetNoHost(String calls) {
         try (TestPool pool = TestPool.of(3)) {
             pool.eachHost((host, member) -> member.statefiles(place -> new Disk(host.openDisk(place))));

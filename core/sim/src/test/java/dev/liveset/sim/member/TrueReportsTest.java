@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The view, the journal and the metrics say only what is so. The matrix checks the same for every pair. */
@@ -97,6 +98,7 @@ class TrueReportsTest extends SmallPool {
     }
 
     @Test
+    @Tag("slow")
     void shouldNeverCountOrResolveAVmWhoseStartsFail() {
         run(db(64), "h3");
         startsFail = true;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The models hold, and fail without any one of their rules (MODELS.md). */
 class ModelsTest {
-    @Tag("slow")
+    @Tag("release")
     @Test
     void shouldGiveTheExpectedResultForEverySmallConfiguration() throws Exception {
         Spin.assumeInstalled();
@@ -23,6 +24,21 @@ class ModelsTest {
         assertEquals(0, result.status(), result.output());
         long expected = runs().lines().filter(line -> line.startsWith("small")).count();
         assertEquals(expected, result.output().lines().count(), result.output());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldProveTheMasterLockAndRefuteItWithoutARule() throws Exception {
+        Spin.assumeInstalled();
+        assertEquals("holds", verdict("lock"));
+        assertEquals("unsafe", verdict("lock", "WITHOUT=LOWER_INDEX_WINS"));
+    }
+
+    private static String verdict(String... configuration) throws IOException, InterruptedException {
+        ProcessBuilder check =
+                new ProcessBuilder("bash", Spin.MODELS.resolve("check").toString());
+        check.command().addAll(List.of(configuration));
+        return Spin.run(check).output().replaceFirst(" [0-9]+$", "");
     }
 
     @ParameterizedTest

@@ -78,6 +78,7 @@ class ModulesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRestartOnTheHostThatItsOwnPlannerChooses() {
         for (String standby : List.of("h2", "h3")) {
             try (TestPool pool = TestPool.of(4).eachHost((host, member) -> member.planner(new StandbyFirst(standby)))) {

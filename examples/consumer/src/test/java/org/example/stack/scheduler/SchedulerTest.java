@@ -87,6 +87,7 @@ class SchedulerTest {
     }
 
     @Test
+    @Tag("release")
     void shouldHearOfADeadHostAndAgainAfterItsOwnReboot() throws Exception {
         try (LivesetHost survivor =
                 host(0).livesetOnly().listener(new DeadHosts(stack)).build()) {

@@ -133,6 +133,7 @@ class ProgramHypervisorTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndAProgramThatDoesNotSayInTimeThatItRuns() throws Exception {
         program("echo $$ >\"$0.silent\"\nexec sleep 1003", Duration.ofSeconds(1));
         IOException thrown = assertThrows(IOException.class, () -> hypervisor.start(RECORD, PERMIT));

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -95,6 +96,7 @@ class ReplayCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRepeatTheReplacementOfALostStatefile() {
         record("9 enable-ha", "12 lose-statefile for 20");
         String output = replay(directory.resolve("h1"));

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ class InputLimitTest {
     }
 
     @Test
+    @Tag("slow")
     void namesTheLimitThatATextExceeds() throws IOException {
         assertRefused(file("<vm>" + "<a b='c'>".repeat(100_000)), "64 levels");
         assertRefused(file("<a>".repeat(100_000)), "64 levels");

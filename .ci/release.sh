@@ -1,0 +1,125 @@
+# Part of .ci/run: runs the stages of the release check one by one, and keeps their results and logs in .ci/results.
+
+# A stage should take less than an hour, which is then all that an interruption loses. This limit ends one that hangs.
+readonly STAGE_SECONDS=7200
+
+release_stages() {
+    printf '%s\n' quick lint jdk25 simulations planted libraries processes libvirt takeovers models seeds:{A-O,P-Z} \
+        matrix:{2,3}/{xenserver,majority}/{pool,outside} sweep:{2,3,5} campaign:{xenserver,majority,large} \
+        days:{1-25,26-50,51-75,76-100} soak endurance busy large storage drivers
+    # Xen has one stage for all its classes, and the comparison with Pacemaker is a benchmark.
+    find examples/src/test -name '*E2E.java' ! -name 'Xen*' ! -name 'BesidePacemaker*' |
+        sed 's|.*/\(.*\)E2E.java|machines:\1|' | sort
+    echo xen
+    examples/debian/run list | sed 's/^/debian:/'
+}
+
+version() { sed -n 's|^    <version>\(.*\)</version>|\1|p' pom.xml; }
+
+# Prints the commit that is checked out, with a "+" if any file differs from it.
+commit() { echo "$(git rev-parse --short=8 HEAD)$(git status --porcelain | sed -n '1s/.*/+/p')"; }
+
+file_of_stage() { echo "$results/$(file_name_of_stage).$1"; }
+
+# usage: record SECONDS RESULT
+record() { echo "$built $*" >"$(file_of_stage result)"; }
+
+# Prints the stage's commit, seconds and result. A pass counts only for a commit in the history of the current one.
+result_of_stage() {
+    local commit=- seconds=- result='not run'
+    [[ -s $(file_of_stage result) ]] && read -r commit seconds result <"$(file_of_stage result)"
+    if [[ $result == passed && $commit == *+ ]]; then
+        result='passed, but with uncommitted changes'
+    elif [[ $result == passed ]] && ! git merge-base --is-ancestor "$commit" HEAD 2>/dev/null; then
+        result='passed, but on another branch'
+    fi
+    echo "$commit $seconds $result"
+}
+
+open_stages() {
+    local stage
+    for stage in $(release_stages); do
+        [[ $(result_of_stage) == *' passed' ]] || echo "$stage"
+    done
+}
+
+print_table() {
+    local stage commit seconds result open format='%-30s %-10s %7s  %s\n'
+    printf "\n$format" Stage Commit Seconds Result
+    for stage in $(release_stages); do
+        read -r commit seconds result < <(result_of_stage)
+        printf "$format" "$stage" "$commit" "$seconds" "$result"
+    done
+    open=$(open_stages | wc -l)
+    if ((open)); then
+        echo "RED: $open of $(release_stages | wc -l) stages of $(version) have not passed. The logs are in $results."
+        return 1
+    fi
+    echo "GREEN: every stage of $(version) has passed. The current commit is $(commit)."
+}
+
+# A stage of tests must have passed at least one, or a renamed class would go unnoticed.
+has_evidence() {
+    [[ $stage =~ ^(lint|models|matrix|campaign|debian) || $(reports_of_stage count) == [1-9]* ]]
+}
+
+# Runs the stage, and records its result. Until then, the record says that it is unfinished.
+run_and_record() {
+    local began=$SECONDS deadline=$((SECONDS + STAGE_SECONDS)) log result=passed
+    log=$(file_of_stage log)
+    record - unfinished
+    echo "$(date +%T) $stage has started; its log is $log"
+    {
+        install_for "$stage"
+        run "$stage" || result=failed
+        reports_of_stage skips
+        reports_of_stage failures
+        reports_of_stage count
+    } >"$log" 2>&1
+    if [[ $result == passed ]] && grep -aq '^Skipped: ' "$log"; then
+        result='failed: a test was skipped'
+    elif [[ $result == passed ]] && ! has_evidence; then
+        result='failed: no test has run'
+    fi
+    record $((SECONDS - began)) "$result"
+    [[ $result == passed ]] || tail -n 80 "$log"
+    echo "$(date +%T) $stage $result"
+    [[ $result == passed ]]
+}
+
+# usage: stages_named NAME...   A name such as "matrix" stands for all parts of that stage.
+stages_named() {
+    local name
+    for name; do
+        if ! release_stages | awk -F: -v name="$name" '$0 == name || $1 == name { print; found = 1 } END { exit !found }'; then
+            echo "The release check has no stage \"$name\". To list its stages, run: .ci/run release table" >&2
+            return 1
+        fi
+    done
+}
+
+# usage: check_release [table | STAGE...]   With stages, the exit code is about those alone.
+check_release() {
+    local stage stages built='' status=0 tags='any() | none()' jdk25_tests=()
+    results=.ci/results/$(version)
+    case ${1:-} in
+        table) print_table; return ;;
+        '') stages=$(open_stages) ;;
+        *) stages=$(stages_named "$@") || return 2 ;;
+    esac
+    prepare
+    mkdir -p "$results"
+    # An interruption arrives while the output goes to a stage's log.
+    exec 3>&1
+    trap 'print_table >&3; exit 130' INT TERM
+    for stage in $stages; do
+        # The sources may change between two stages, and each result must name the commit that was tested.
+        if [[ $built != "$(commit)" ]]; then
+            built=$(commit)
+            deadline=$((SECONDS + STAGE_SECONDS)) run build || { record - 'failed to build'; status=1; break; }
+        fi
+        run_and_record || status=1
+    done
+    print_table || (($#)) || status=1
+    return $status
+}

@@ -1,0 +1,178 @@
+# Part of .ci/run: what each stage runs. The stage NAME:PART calls the function stage_NAME with PART as its argument.
+
+readonly CHANGE_STAGES=(quick lint simulations planted libraries processes libvirt takeovers jdk25 machines)
+
+# Tags decide whether a test runs, and these paths only decide in which stage. "libraries" and "processes" take the rest.
+readonly SIMULATIONS='dev/liveset/sim/**/*Test.java,dev/liveset/failover/*Test.java'
+readonly LIBVIRT='dev/liveset/tools/lab/*IT.java'
+readonly TAKEOVERS='**/SystemdIT.java,**/HandoverIT.java'
+readonly DRIVERS='**/machines/*GuestTest.java'
+readonly STORAGE='**/EtcdPoolIT.java,**/StorageFailoverIT.java'
+readonly ENDURANCE='**/EnduranceIT.java'
+readonly BUSY='**/BusyHostIT.java'
+readonly LARGE='**/LargePoolFailoverTest.java'
+
+readonly QUICK_JIT=-Dtest.jit=-XX:TieredStopAtLevel=1
+readonly FIRST_RELEASE=390f687
+
+# The release check changes these three.
+tags='!release'
+deadline=5100
+jdk25_tests=(-pl core/codec -am '-Dsurefire.includes=dev/liveset/codec/**/*Test.java')
+
+# Runs a command until the deadline at most.
+bounded() {
+    echo "+ $*"
+    nice -n "${NICE:-0}" timeout --verbose --foreground --kill-after=10 $((deadline > SECONDS ? deadline - SECONDS : 1)) \
+        "$@" </dev/null
+}
+
+file_name_of_stage() { echo "${stage//[^A-Za-z0-9]/_}"; }
+
+# usage: reports_of_stage COMMAND
+reports_of_stage() { .ci/reports "$1" -name "*-$(file_name_of_stage).*"; }
+
+# The reports are named after the stage. Stages run side by side, so a log is printed in one piece, and only on failure.
+maven() {
+    local log name
+    name=$(file_name_of_stage)
+    echo "+ mvn $*"
+    log=$(MAVEN_OPTS="${MAVEN_OPTS:-} -Dsurefire.reportNameSuffix=$name -DtempDir=$name" bounded mvn "$@" 2>&1) && return
+    printf '%s\n' "This command failed:" "$log"
+    return 1
+}
+
+# Runs the classes *Test, without those that the quick stage has run.
+slow_tests() { maven -q package -Pfull,built -Dgroups="(slow | release) & ($tags)" "$@"; }
+
+# Does the same for the classes *IT.
+slow_its() { maven -q verify -Pfull,built -Dgroups="(slow | release) & ($tags)" -Dsurefire.excludes='**/*' "$@"; }
+
+# usage: its_of PATHS [OPTION...]
+its_of() { slow_its -pl examples -am -Dfailsafe.includes="$1" "${@:2}"; }
+
+simulate() { bounded "$JAVA_HOME/bin/java" -XX:+UseParallelGC -jar examples/target/liveset.jar simulate "$@"; }
+
+stage_build() { maven -q -DskipTests -Pkubernetes package; }
+
+stage_quick() { maven -q verify; }
+
+# In a copy, so that every file is compiled, and no class changes under another stage.
+stage_lint() (
+    # A quiet Maven would hide the warnings that fail the build. Error Prone runs long enough for the optimizing compiler.
+    logger=-Dorg.slf4j.simpleLogger.log.org.apache.maven.plugin.compiler
+    MAVEN_OPTS="${MAVEN_OPTS:-} $logger.CompilerMojo=warn $logger.TestCompilerMojo=warn -XX:TieredStopAtLevel=4"
+    MAVEN_OPTS+=" -XX:MaxInlineLevel=3 -XX:InlineSmallCode=500 -XX:FreqInlineSize=60"
+    copy=$(mktemp -d)
+    trap 'rm -rf "$copy"' EXIT
+    tar c --exclude=target --exclude=.git --exclude=.ci/results . | tar x -C "$copy" &&
+        cd "$copy" && maven -q verify -Plint -DskipTests -T1
+)
+
+stage_simulations() {
+    slow_tests -pl core/sim -am -Dsurefire.includes="$SIMULATIONS" -DforkCount=1 -DexcludedGroups=planted
+}
+
+# Each bug loads all classes again, so the optimizing compiler would start over each time.
+stage_planted() {
+    tags="planted & ($tags)" slow_tests -pl core/sim -am -Dsurefire.includes="$SIMULATIONS" -DforkCount=1 "$QUICK_JIT"
+}
+
+stage_libraries() { slow_tests -Dsurefire.excludes="$SIMULATIONS,$DRIVERS,$LARGE" -DforkCount=3 "$QUICK_JIT"; }
+
+stage_processes() {
+    local released
+    released=$(.ci/released-jar) &&
+        slow_its -Dliveset.released.jar="$released" -Dit.forks=3 \
+            -Dfailsafe.excludes="$LIBVIRT,$TAKEOVERS,$STORAGE,$ENDURANCE,$BUSY"
+}
+
+stage_libvirt() { its_of "$LIBVIRT" -Dit.forks=2; }
+
+# One at a time: a JVM that shares two cores with the daemons of other tests can start too late.
+stage_takeovers() { its_of "$TAKEOVERS"; }
+
+stage_jdk25() {
+    if [[ -n $newer_jdk ]]; then
+        maven -q verify -Pbuilt -Djvm="$newer_jdk/bin/java" "${jdk25_tests[@]}"
+    else
+        echo "Skipped: there is no JDK 25 in $JVMS. Install one, or set LIVESET_JVMS to the directory that has it."
+    fi
+}
+
+# usage: scenarios PATTERN
+scenarios() {
+    maven -q verify -Pe2e,built -pl examples -am -Dgroups="$tags" -Dit.test="$1E2E" -Dfailsafe.failIfNoSpecifiedTests=false
+}
+
+stage_machines() {
+    if [[ $stage == *:* ]]; then
+        scenarios "$1"
+    else
+        scenarios '*' && stage_drivers
+    fi
+}
+
+stage_drivers() {
+    slow_tests -pl examples -am -Dsurefire.includes="$DRIVERS" -Djunit.jupiter.execution.parallel.enabled=true "$QUICK_JIT"
+}
+
+# Only the release check runs the stages below.
+
+stage_models() { bounded core/models/check all; }
+
+# The tests that share the budget of the class Campaign, with all their seeds. The part is a range of initials.
+stage_seeds() {
+    local classes
+    classes=$(LC_ALL=C grep -rlE 'Campaign\.(play|seeds|share)' core/sim/src/test/java --include="[$1]*Test.java" |
+        sed 's|.*/|**/|' | paste -sd,)
+    slow_tests -pl core/sim -am -Dsurefire.includes="${classes:?no test has these initials}" -Dliveset.sim.percent=100
+}
+
+stage_matrix() { simulate --pairs "$1/*"; }
+
+stage_sweep() { slow_tests -pl core/sim -am -Dsurefire.includes='**/SweepTest.java' -Dliveset.sweep="$1/*"; }
+
+# Each version has seeds of its own, and a repeated stage plays the same ones again.
+first_seed() { echo $(($(version | cksum | cut -d' ' -f1) % 100000 * 10000)); }
+
+stage_campaign() {
+    local all=(--seed "$(first_seed)" --other-hands --strange-hosts --successors --changes --operations --guest-faults
+        --sick-parts --remounts)
+    case $1 in
+        xenserver | majority) simulate "${all[@]}" --policy "$1" --hosts 2-5 --schedules 1000 ;;
+        large) simulate "${all[@]}" --full-hosts --hosts 16 --schedules 20 ;;
+    esac
+}
+
+stage_days() {
+    local first
+    first=$(first_seed)
+    its_of '**/RandomDaysIT.java' -Dliveset.days=$((first + ${1%-*}))-$((first + ${1#*-}))
+}
+
+stage_soak() { its_of '**/SoakIT.java' -Dliveset.soak.rounds=50 -Dliveset.soak.seed="$(first_seed)"; }
+
+stage_endurance() { its_of "$ENDURANCE"; }
+
+stage_busy() { its_of "$BUSY"; }
+
+stage_storage() { its_of "$STORAGE"; }
+
+stage_large() { slow_tests -pl core/member -am -Dsurefire.includes="$LARGE"; }
+
+stage_xen() { scenarios 'Xen*'; }
+
+# The machines are stopped after a failure too, because the next stage needs the cores. Their consoles go into the log.
+stage_debian() (
+    if [[ $1 == iscsi ]]; then
+        released=$(.ci/released-jar $FIRST_RELEASE) || exit
+    else
+        released=$(.ci/released-jar) || exit
+        released=${released%.jar}.deb
+    fi
+    trap 'examples/debian/run "$released" stop' EXIT
+    bounded examples/debian/run "$released" "$1" && exit
+    tail -n 100 "${LIVESET_DEBIAN_DIR:-/var/tmp/liveset-debian}"/run/*.console
+    exit 1
+)
