@@ -57,7 +57,7 @@ unpack_promtool() {
 # usage: install_for STAGE
 install_for() {
     case ${1%%:*} in
-        quick | jdk25)
+        quick)
             install_optional libvirtd libvirt-daemon libvirt-daemon-driver-qemu libvirt-clients qemu-system-x86 qemu-utils
             install_optional etcd etcd-server
             install_optional ip iproute2
@@ -66,7 +66,7 @@ install_for() {
             ;;
         simulations | planted | seeds | models) install_optional spin spin gcc libc6-dev ;;
         takeovers) install_optional systemctl systemd ;;
-        libraries | processes | libvirt | days)
+        libraries | processes | libvirt | days | jdk25)
             install_for quick
             install_for machines
             install_for takeovers

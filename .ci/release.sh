@@ -4,8 +4,8 @@
 readonly STAGE_SECONDS=7200
 
 release_stages() {
-    printf '%s\n' quick lint jdk25 simulations planted libraries processes libvirt takeovers models seeds:{A-O,P-Z} \
-        matrix:{2,3}/{xenserver,majority}/{pool,outside} sweep:{2,3,5} campaign:{xenserver,majority,large} \
+    printf '%s\n' quick lint jdk25:{quick,slow} simulations planted libraries processes libvirt takeovers models \
+        seeds:{A-O,P-Z} matrix:{2,3}/{xenserver,majority}/{pool,outside} sweep:{2,3,5} campaign:{xenserver,majority,large} \
         days:{1-25,26-50,51-75,76-100} soak endurance busy large storage drivers
     # Xen has one stage for all its classes, and the comparison with Pacemaker is a benchmark.
     find examples/src/test -name '*E2E.java' ! -name 'Xen*' ! -name 'BesidePacemaker*' |
@@ -100,7 +100,7 @@ stages_named() {
 
 # usage: check_release [table | STAGE...]   With stages, the exit code is about those alone.
 check_release() {
-    local stage stages built='' status=0 tags='any() | none()' jdk25_tests=()
+    local stage stages built='' status=0 tags='any() | none()'
     results=.ci/results/$(version)
     case ${1:-} in
         table) print_table; return ;;

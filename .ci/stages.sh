@@ -11,14 +11,15 @@ readonly STORAGE='**/EtcdPoolIT.java,**/StorageFailoverIT.java'
 readonly ENDURANCE='**/EnduranceIT.java'
 readonly BUSY='**/BusyHostIT.java'
 readonly LARGE='**/LargePoolFailoverTest.java'
+readonly CODEC='dev/liveset/codec/**/*Test.java'
+readonly JDK_BOUND="$CODEC,dev/liveset/io/**/*Test.java,dev/liveset/modulepath/*Test.java,**/MemberTest.java,**/EmbeddingTest.java"
 
 readonly QUICK_JIT=-Dtest.jit=-XX:TieredStopAtLevel=1
 readonly FIRST_RELEASE=390f687
 
-# The release check changes these three.
+# The release check changes these two.
 tags='!release'
 deadline=5100
-jdk25_tests=(-pl core/codec -am '-Dsurefire.includes=dev/liveset/codec/**/*Test.java')
 
 # Runs a command until the deadline at most.
 bounded() {
@@ -92,11 +93,17 @@ stage_libvirt() { its_of "$LIBVIRT" -Dit.forks=2; }
 # One at a time: a JVM that shares two cores with the daemons of other tests can start too late.
 stage_takeovers() { its_of "$TAKEOVERS"; }
 
+# A change tests only the codec, which chooses its memory access by the JDK.
 stage_jdk25() {
-    if [[ -n $newer_jdk ]]; then
-        maven -q verify -Pbuilt -Djvm="$newer_jdk/bin/java" "${jdk25_tests[@]}"
-    else
+    local jvm=-Djvm=$newer_jdk/bin/java
+    if [[ -z $newer_jdk ]]; then
         echo "Skipped: there is no JDK 25 in $JVMS. Install one, or set LIVESET_JVMS to the directory that has it."
+    elif [[ $stage == jdk25:quick ]]; then
+        maven -q verify -Pbuilt "$jvm"
+    elif [[ $stage == jdk25:slow ]]; then
+        maven -q verify -Pfull,built "$jvm" -Dgroups=slow -Dsurefire.includes="$JDK_BOUND" -Dfailsafe.includes='**/HostIT.java'
+    else
+        maven -q package -Pfull,built "$jvm" -pl core/codec -am -Dgroups="$tags" -Dsurefire.includes="$CODEC" "$QUICK_JIT"
     fi
 }
 
