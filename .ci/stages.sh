@@ -93,17 +93,17 @@ stage_libvirt() { its_of "$LIBVIRT" -Dit.forks=2; }
 # One at a time: a JVM that shares two cores with the daemons of other tests can start too late.
 stage_takeovers() { its_of "$TAKEOVERS"; }
 
-# A change tests only the codec, which chooses its memory access by the JDK.
+# A change tests only the codec, which chooses its memory access by the JDK. It gets no flag that would change that.
 stage_jdk25() {
-    local jvm=-Djvm=$newer_jdk/bin/java
+    local jvm=("-Djvm=$newer_jdk/bin/java" -Dtest.options=)
     if [[ -z $newer_jdk ]]; then
         echo "Skipped: there is no JDK 25 in $JVMS. Install one, or set LIVESET_JVMS to the directory that has it."
     elif [[ $stage == jdk25:quick ]]; then
-        maven -q verify -Pbuilt "$jvm"
+        maven -q verify -Pbuilt "${jvm[@]}"
     elif [[ $stage == jdk25:slow ]]; then
-        maven -q verify -Pfull,built "$jvm" -Dgroups=slow -Dsurefire.includes="$JDK_BOUND" -Dfailsafe.includes='**/HostIT.java'
+        maven -q verify -Pfull,built "${jvm[@]}" -Dgroups=slow -Dsurefire.includes="$JDK_BOUND" -Dfailsafe.includes='**/HostIT.java'
     else
-        maven -q package -Pfull,built "$jvm" -pl core/codec -am -Dgroups="$tags" -Dsurefire.includes="$CODEC" "$QUICK_JIT"
+        maven -q package -Pfull,built "${jvm[@]}" -pl core/codec -am -Dgroups="$tags" -Dsurefire.includes="$CODEC" "$QUICK_JIT"
     fi
 }
 

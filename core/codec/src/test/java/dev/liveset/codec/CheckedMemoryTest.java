@@ -114,7 +114,8 @@ class CheckedMemoryTest {
 
     @Test
     void shouldUseChronicleWhereItStarts() {
-        boolean starts = Runtime.version().feature() < NoJvmFlagsTest.FIRST_THAT_WARNS;
+        boolean starts = Runtime.version().feature() < NoJvmFlagsTest.FIRST_THAT_WARNS
+                || "allow".equals(System.getProperty("sun.misc.unsafe.memory.access"));
         assertEquals(starts, CheckedMemory.allocate(SIZE) instanceof ChronicleMemory);
     }
 }
