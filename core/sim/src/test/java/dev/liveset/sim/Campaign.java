@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The budget that all tests over many seeds share. A build plays 5 % of each test's full count.
+ * The budget that all tests over many seeds share. CI plays 5 % of each test's full count.
  * {@code -Dliveset.sim.percent=100} plays all of it, and {@code -Dliveset.sim.seed=S} starts at another seed.
  */
 final class Campaign {
