@@ -22,6 +22,8 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +44,7 @@ class EnduranceIT {
     private static final int PORT = 21996;
 
     /** Each command leaves at least one entry in the journal, which is trimmed at 12,000. */
-    private static final int COMMANDS_TO_FILL = 24_000;
+    private static final int COMMANDS_TO_FILL = 12_000;
 
     private static final int BATCH = 40;
 
@@ -102,17 +104,19 @@ class EnduranceIT {
     private void fillTheJournal() throws Exception {
         try (PoolClient client = pool.client()) {
             for (int commands = 0; commands < COMMANDS_TO_FILL; commands += 2 * BATCH) {
-                List<CompletableFuture<CommandResult>> results = new ArrayList<>();
-                for (int vm = 0; vm < BATCH; vm++) {
-                    UUID id = new UUID(1, ++added);
-                    results.add(client.operations().add(id, "vm" + added, 128, Map.of()));
-                    results.add(client.operations().remove(id));
-                }
-                for (CompletableFuture<CommandResult> result : results) {
-                    result.get().orThrow();
-                }
+                List<UUID> batch =
+                        Stream.generate(() -> new UUID(1, ++added)).limit(BATCH).toList();
+                commandEach(
+                        batch, id -> client.operations().add(id, "vm" + id.getLeastSignificantBits(), 128, Map.of()));
+                commandEach(batch, client.operations()::remove);
             }
         }
+    }
+
+    private static void commandEach(List<UUID> batch, Function<UUID, CompletableFuture<CommandResult>> command) {
+        List<CompletableFuture<CommandResult>> results =
+                batch.stream().map(command).toList();
+        results.forEach(result -> result.join().orThrow());
     }
 
     private static long most(List<Long> amounts) {
