@@ -2,6 +2,7 @@
 
 # A stage should take less than an hour, which is then all that an interruption loses. This limit ends one that hangs.
 readonly STAGE_SECONDS=7200
+readonly RUNNING=.ci/results/pid
 
 release_stages() {
     printf '%s\n' quick lint jdk25:{quick,slow} simulations planted libraries processes libvirt takeovers models \
@@ -63,6 +64,11 @@ has_evidence() {
     [[ $stage =~ ^(lint|models|matrix|campaign|debian) || $(reports_of_stage count) == [1-9]* ]]
 }
 
+# An interrupted test leaves its daemons running, with ports that the next run needs. They have inherited this variable.
+end_leftovers() {
+    grep -lzxF "LIVESET_CHECKED_CLONE=$PWD" /proc/[0-9]*/environ 2>/dev/null | cut -d/ -f3 | xargs -r kill -KILL 2>/dev/null
+}
+
 # Runs the stage, and records its result. Until then, the record says that it is unfinished.
 run_and_record() {
     local began=$SECONDS deadline=$((SECONDS + STAGE_SECONDS)) log result=passed
@@ -71,7 +77,8 @@ run_and_record() {
     echo "$(date +%T) $stage has started; its log is $log"
     {
         install_for "$stage"
-        run "$stage" || result=failed
+        LIVESET_CHECKED_CLONE=$PWD run "$stage" || result=failed
+        end_leftovers
         reports_of_stage skips
         reports_of_stage failures
         reports_of_stage count
@@ -107,11 +114,18 @@ check_release() {
         '') stages=$(open_stages) ;;
         *) stages=$(stages_named "$@") || return 2 ;;
     esac
-    prepare
     mkdir -p "$results"
+    if [[ -s $RUNNING ]] && grep -qsa release "/proc/$(<$RUNNING)/cmdline"; then
+        echo "The release check is already running in this clone, as process $(<$RUNNING)." >&2
+        return 2
+    fi
+    echo $$ >$RUNNING
+    trap 'rm -f $RUNNING' EXIT
+    end_leftovers
+    prepare
     # An interruption arrives while the output goes to a stage's log.
     exec 3>&1
-    trap 'print_table >&3; exit 130' INT TERM
+    trap 'unset LIVESET_CHECKED_CLONE; end_leftovers; print_table >&3; exit 130' INT TERM
     for stage in $stages; do
         # The sources may change between two stages, and each result must name the commit that was tested.
         if [[ $built != "$(commit)" ]]; then
