@@ -82,12 +82,12 @@ install_for() {
             install_optional ceph-osd ceph-mon ceph-osd ceph-common qemu-block-extra
             ;;
         machines) timeout --kill-after=10 240 .ci/guest ;;
-        xen) update_package_lists && .ci/xen ;;
+        xen) update_package_lists && timeout 900 .ci/xen ;;
         debian)
             update_package_lists
-            DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends debootstrap qemu-system-x86 \
-                qemu-utils e2fsprogs iproute2 openssh-client socat binutils cpio xz-utils jq rpcbind nfs-ganesha \
-                nfs-ganesha-vfs tgt openssl >/dev/null
+            DEBIAN_FRONTEND=noninteractive timeout 900 apt-get install -y -qq --no-install-recommends debootstrap \
+                qemu-system-x86 qemu-utils e2fsprogs iproute2 openssh-client socat binutils cpio xz-utils jq rpcbind \
+                nfs-ganesha nfs-ganesha-vfs tgt openssl >/dev/null
             ;;
     esac
 }

@@ -23,7 +23,7 @@ commit() { echo "$(git rev-parse --short=8 HEAD)$(git status --porcelain | sed -
 file_of_stage() { echo "$results/$(file_name_of_stage).$1"; }
 
 # usage: record SECONDS RESULT
-record() { echo "$built $*" >"$(file_of_stage result)"; }
+record() { echo "$built $*" >"$(file_of_stage result)" || exit; }
 
 # Prints the stage's commit, seconds and result. A pass counts only for a commit in the history of the current one.
 result_of_stage() {
@@ -55,6 +55,9 @@ print_table() {
     if ((open)); then
         echo "RED: $open of $(release_stages | wc -l) stages of $(version) have not passed. The logs are in $results."
         return 1
+    elif [[ $(commit) == *+ ]]; then
+        echo "RED: every stage has passed, but this clone has uncommitted changes."
+        return 1
     fi
     echo "GREEN: every stage of $(version) has passed. The current commit is $(commit)."
 }
@@ -75,14 +78,17 @@ run_and_record() {
     log=$(file_of_stage log)
     record - unfinished
     echo "$(date +%T) $stage has started; its log is $log"
-    {
-        install_for "$stage"
-        LIVESET_CHECKED_CLONE=$PWD run "$stage" || result=failed
-        end_leftovers
-        reports_of_stage skips
-        reports_of_stage failures
-        reports_of_stage count
-    } >"$log" 2>&1
+    # In a process group of its own, so that a signal to this script can end the stage at once.
+    set -m
+    { install_for "$stage"; LIVESET_CHECKED_CLONE=$PWD run "$stage"; } </dev/null >"$log" 2>&1 &
+    job=$!
+    set +m
+    wait $job || result=failed
+    job=
+    end_leftovers
+    { reports_of_stage skips; reports_of_stage failures; reports_of_stage count; echo "The stage has ended."; } >>"$log" ||
+        result='failed: its log cannot be written'
+    [[ $built == "$(commit)" ]] || built=${built%+}+
     if [[ $result == passed ]] && grep -aq '^Skipped: ' "$log"; then
         result='failed: a test was skipped'
     elif [[ $result == passed ]] && ! has_evidence; then
@@ -92,6 +98,13 @@ run_and_record() {
     [[ $result == passed ]] || tail -n 80 "$log"
     echo "$(date +%T) $stage $result"
     [[ $result == passed ]]
+}
+
+on_interruption() {
+    [[ -n $job ]] && kill -TERM -- "-$job" && wait "$job"
+    end_leftovers
+    print_table
+    exit 130
 }
 
 # usage: stages_named NAME...   A name such as "matrix" stands for all parts of that stage.
@@ -107,8 +120,9 @@ stages_named() {
 
 # usage: check_release [table | STAGE...]   With stages, the exit code is about those alone.
 check_release() {
-    local stage stages built='' status=0 tags='any() | none()'
+    local stage stages built='' job='' status=0 tags='any() | none()'
     results=.ci/results/$(version)
+    release_stages >/dev/null || return
     case ${1:-} in
         table) print_table; return ;;
         '') stages=$(open_stages) ;;
@@ -123,12 +137,12 @@ check_release() {
     trap 'rm -f $RUNNING' EXIT
     end_leftovers
     prepare
-    # An interruption arrives while the output goes to a stage's log.
-    exec 3>&1
-    trap 'unset LIVESET_CHECKED_CLONE; end_leftovers; print_table >&3; exit 130' INT TERM
+    trap on_interruption INT TERM HUP
+    # A stage that is to be repeated must not keep its old pass if the check ends before its turn.
+    for stage in $stages; do rm -f "$(file_of_stage result)"; done
     for stage in $stages; do
         # The sources may change between two stages, and each result must name the commit that was tested.
-        if [[ $built != "$(commit)" ]]; then
+        if [[ $built == *+ || $built != "$(commit)" ]]; then
             built=$(commit)
             deadline=$((SECONDS + STAGE_SECONDS)) run build || { record - 'failed to build'; status=1; break; }
         fi

@@ -37,9 +37,12 @@ reports_of_stage() { .ci/reports "$1" -name "*-$(file_name_of_stage).*"; }
 maven() {
     local log name
     name=$(file_name_of_stage)
+    log=target/$name.log
+    mkdir -p target
     echo "+ mvn $*"
-    log=$(MAVEN_OPTS="${MAVEN_OPTS:-} -Dsurefire.reportNameSuffix=$name -DtempDir=$name" bounded mvn "$@" 2>&1) && return
-    printf '%s\n' "This command failed:" "$log"
+    MAVEN_OPTS="${MAVEN_OPTS:-} -Dsurefire.reportNameSuffix=$name -DtempDir=$name" bounded mvn "$@" >"$log" 2>&1 && return
+    echo "This command failed:"
+    cat "$log"
     return 1
 }
 
@@ -133,7 +136,8 @@ stage_seeds() {
     local classes
     classes=$(LC_ALL=C grep -rlE 'Campaign\.(play|seeds|share)' core/sim/src/test/java --include="[$1]*Test.java" |
         sed 's|.*/|**/|' | paste -sd,)
-    slow_tests -pl core/sim -am -Dsurefire.includes="${classes:?no test has these initials}" -Dliveset.sim.percent=100
+    maven -q package -Pfull,built -pl core/sim -am -Dsurefire.includes="${classes:?no test has these initials}" \
+        -Dliveset.sim.percent=100
 }
 
 stage_matrix() { simulate --pairs "$1/*"; }
