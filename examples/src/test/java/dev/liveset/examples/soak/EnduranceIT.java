@@ -34,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Looks for leaks in a daemon that stays up, as shipped, among commands, clients, scrapes and the failovers of two other
- * hosts. {@code -Dliveset.endurance.minutes} sets how long it measures.
+ * hosts. {@code -Dliveset.endurance.minutes} sets how long it measures. The heap rises and falls as the journal is
+ * trimmed, so each third of the run should span several rounds.
  */
 @Tag("release")
 @Timeout(value = 24, unit = TimeUnit.HOURS)
@@ -83,7 +84,7 @@ class EnduranceIT {
     void shouldLevelOff() throws Exception {
         fillTheJournal();
         List<Map<String, Long>> samples = new ArrayList<>();
-        long rounds = Duration.ofMinutes(Long.getLong("liveset.endurance.minutes", 27))
+        long rounds = Duration.ofMinutes(Long.getLong("liveset.endurance.minutes", 54))
                 .dividedBy(ROUND);
         Instant begun = Instant.now();
         for (int round = 1; round <= rounds; round++) {
