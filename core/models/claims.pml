@@ -3,13 +3,16 @@
  * The model has one VM, because the rules treat each VM separately. The master lock and the silence rule are assumed:
  * there is one master at a time, and a host whose watchdog runs is removed only after a reset. The master is a process
  * of its own, which knows the hosts only from their manifests.
+ *
+ *   -DLATE_ARMED  a write that says "armed" may fail, and land within the next ten minutes
  */
 #include "common.pml"
 
 mtype = { PROMISE_IS_KEPT, ALL_PROMISED, CLAIM_BEFORE_START, NO_OTHER_CLAIM, CALL_IS_AWAITED, DISARM_IS_DURABLE,
           DISARM_IS_ANNOUNCED, UNARMED_IS_NOT_FENCED, CLAIMS_ARE_TAKEN_OVER, PERMIT_INCARNATION, ANSWER_IS_FINAL,
           ANSWER_IS_AWAITED, READ_AFTER_LEAVING, OLD_MANIFEST_IS_IGNORED, CONFIRMATION_EXPIRES, WATCHDOG_BEFORE_ARMED,
-          PERMIT_NEVER_EXPIRES, STOP_BEFORE_RELEASE, READ_AFTER_CLAIM, LEAVE_IS_KEPT };
+          PERMIT_NEVER_EXPIRES, STOP_BEFORE_RELEASE, READ_AFTER_CLAIM, LEAVE_IS_KEPT, READ_BEGINS_AFTER_CLAIM,
+          REMOVAL_IS_WRITTEN, LATE_ARMED_IS_AWAITED, DISARM_AFTER_THE_WAIT };
 
 #ifndef TRACE
 #define PERMITS (2 * FAULTS + 3)
@@ -91,7 +94,11 @@ bool member[N], confirmed[N], readSinceLeft[N];
 Table published, late;               /* the table on the disk, and a previous master's write that landed late */
 byte permits;
 bool down[N], watchdog[N];
-bool stillMember[N];                 /* a read has shown it since the claim became durable */
+bool listed[N];                      /* the host was removed, but the master's section does not say so yet */
+bool reading[N];                     /* a read of the sections has begun that shows the host as a member */
+bool stillMember[N];                 /* such a read has ended since the claim became durable */
+bool armedMayLand[N];                /* a write of "armed" has failed less than ten minutes ago */
+bool armedHasLanded[N];              /* it has replaced the durable manifest, and a late section hides that */
 bool wasArmed[N], unannounced[N];    /* an older manifest says "armed"; the section does not name the newer one yet */
 
 #define SAME_TABLE(a, b) (a.epoch == b.epoch && a.assignment == b.assignment && a.move == b.move)
@@ -111,7 +118,10 @@ bool wasArmed[N], unannounced[N];    /* an older manifest says "armed"; the sect
     : own[me].claim != 0 && followed[me].assignment > own[me].claim && HOLDER(followed[me].assignment) != me)
 
 inline follow(t) { own[me].promise = MAX(own[me].promise, t.epoch); COPY_TABLE(followed[me], t) }
-inline claimUnder(p, isIncoming) { own[me].claim = p; own[me].incoming = isIncoming; stillMember[me] = false }
+inline claimUnder(p, isIncoming) {
+    own[me].claim = p; own[me].incoming = isIncoming; stillMember[me] = false;
+    reading[me] = reading[me] && OFF(READ_BEGINS_AFTER_CLAIM)
+}
 inline release() { own[me].answer = own[me].claim; claimUnder(0, false) }
 
 /* E8. A new agent on the same boot also lists the running VMs, but cannot see a start that is under way. */
@@ -130,7 +140,7 @@ proctype agent(byte me) {
 end:do
     :: d_step { !down[me] && !SAME(own[me], durable[me]) ->
                 unannounced[me] = !own[me].armed && (unannounced[me] || durable[me].armed) && watchdog[me];
-                COPY(durable[me], own[me]) }
+                COPY(durable[me], own[me]); armedHasLanded[me] = false }
 
     /* E2 to E6. */
     :: d_step { ONLINE && !SAME_TABLE(followed[me], published) -> follow(published) }
@@ -139,7 +149,9 @@ end:do
     :: d_step { ONLINE && MAY_CLAIM(me, followed[me].move, HA_OFF) -> claimUnder(followed[me].move, true) }
     :: d_step { ONLINE && REFUSES(GIVEN(me)) -> own[me].answer = GIVEN(me) }
     :: d_step { ONLINE && own[me].claim == 0 && REFUSES(followed[me].move) -> own[me].answer = followed[me].move }
-    :: d_step { WOULD_START && !watchdog[me] && member[me] && !stillMember[me] -> stillMember[me] = true }
+    :: d_step { (WOULD_START || OFF(READ_BEGINS_AFTER_CLAIM)) && !watchdog[me] && (member[me] || listed[me]) &&
+                !reading[me] && !stillMember[me] -> reading[me] = true }
+    :: d_step { WOULD_START && reading[me] -> reading[me] = false; stillMember[me] = true }
     :: d_step { WOULD_START && (watchdog[me] || stillMember[me] || OFF(READ_AFTER_CLAIM)) -> calling[me] = true }
     :: d_step { calling[me] -> calling[me] = false; runs[me] = true; assert(INSTANCES == 1) }
     :: d_step { ONLINE && MUST_LET_GO && runs[me] -> runs[me] = false }
@@ -150,8 +162,15 @@ end:do
     :: d_step { ONLINE && member[me] && !own[me].armed && !own[me].leaving && !watchdog[me] && !HA_OFF ->
                 watchdog[me] = !OFF(WATCHDOG_BEFORE_ARMED); own[me].armed = true }
     :: d_step { !down[me] && unannounced[me] -> unannounced[me] = false }
-    :: d_step { watchdog[me] && !own[me].armed && MAY_STOP_WATCHDOG(me) && (!unannounced[me] || OFF(DISARM_IS_ANNOUNCED)) ->
+    :: d_step { watchdog[me] && !own[me].armed && MAY_STOP_WATCHDOG(me) && (!unannounced[me] || OFF(DISARM_IS_ANNOUNCED)) &&
+                (!armedMayLand[me] || own[me].claim == 0 || OFF(LATE_ARMED_IS_AWAITED)) ->
                 watchdog[me] = false; wasArmed[me] = true }
+#ifdef LATE_ARMED
+    :: d_step { FAULT(own[me].armed && !armedMayLand[me]); armedMayLand[me] = true }
+    :: d_step { armedMayLand[me] && !armedHasLanded[me] -> armedHasLanded[me] = true }
+    :: d_step { armedMayLand[me] -> armedMayLand[me] = false;
+                armedHasLanded[me] = armedHasLanded[me] && OFF(DISARM_AFTER_THE_WAIT) }
+#endif
 
     /* E8: the machine boots, or an agent that has left or was removed is started again. */
     :: d_step { down[me] -> down[me] = false; newIncarnation() }
@@ -173,16 +192,18 @@ inline issue(to) {
     permit[permits].epoch = table.epoch; permit[permits].host = to; permit[permits].incarnation = counted[to]
 }
 
-inline readManifest(x) { COPY(known[x], durable[x]); readSinceLeft[x] = !member[x] }
+#define IS_OUT(h) (!member[h] && (!listed[h] || OFF(REMOVAL_IS_WRITTEN)))
+#define SAYS_ARMED(h) (durable[h].armed || armedHasLanded[h])
+inline readManifest(x) { COPY(known[x], durable[x]); readSinceLeft[x] = IS_OUT(x); known[x].armed = SAYS_ARMED(x) }
 
 #define IS_GONE(h) (down[h] || own[h].incarnation > counted[h] || durable[h].leaving && !watchdog[h])
-#define IS_UNREAD(h) (!SAME(known[h], durable[h]) || !member[h] && !readSinceLeft[h])
+#define IS_UNREAD(h) (!SAME(known[h], durable[h]) || IS_OUT(h) && !readSinceLeft[h])
 
 /* The faults: an operator orders a move, an unarmed host is removed while it is paused, or a read is stale. */
 #define DECISIONS_ABOUT(h) \
     :: d_step { IS_UNREAD(h) -> readManifest(h) } \
     :: d_step { member[h] && IS_GONE(h) -> member[h] = false } \
-    :: d_step { !member[h] && !down[h] && durable[h].incarnation == own[h].incarnation && own[h].incarnation > counted[h] -> \
+    :: d_step { IS_OUT(h) && !down[h] && durable[h].incarnation == own[h].incarnation && own[h].incarnation > counted[h] -> \
                 member[h] = true; counted[h] = own[h].incarnation; readSinceLeft[h] = false; \
                 confirmed[h] = confirmed[h] && OFF(CONFIRMATION_EXPIRES) } \
     :: d_step { !member[h] && down[h] && !durable[h].armed && !confirmed[h] -> confirmed[h] = true } \
@@ -192,7 +213,8 @@ inline readManifest(x) { COPY(known[x], durable[x]); readSinceLeft[x] = !member[
     :: d_step { OTHER_FAULT(RECEIVES(h, HA_OFF) && permits < PERMITS - 1 && table.assignment != 0 \
                 && HOLDER(table.assignment) != h && table.move == 0); \
                 issue(h); table.move = permits } \
-    :: d_step { FAULT(member[h] && !watchdog[h] && !IS_GONE(h)); member[h] = false } \
+    :: d_step { FAULT(member[h] && !watchdog[h] && !IS_GONE(h)); member[h] = false; listed[h] = true } \
+    :: d_step { listed[h] -> listed[h] = false } \
     :: d_step { FAULT(wasArmed[h] && !durable[h].armed && (unannounced[h] || OFF(OLD_MANIFEST_IS_IGNORED))); \
                 readManifest(h); known[h].armed = true }
 
