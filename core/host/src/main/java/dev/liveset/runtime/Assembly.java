@@ -550,6 +550,10 @@ final class Assembly {
             modules.poll(nowNanos);
             machine.resumeNotes().note(event);
             trial.note(nowNanos, event);
+            if (event instanceof Event.CommandGiven given && trial.takes(given.command())) {
+                futures.answer(given.commandId(), CommandResult.OK);
+                return List.of();
+            }
             List<Effect> effects = agent.step(nowNanos, event);
             for (int i = 0; i < effects.size() && !hasActed; i++) {
                 hasActed = isAct(effects.get(i));

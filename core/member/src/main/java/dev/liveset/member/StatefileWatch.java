@@ -53,7 +53,7 @@ final class StatefileWatch {
                 .ifPresent(reason -> problems.add(Problem.of(
                         Problem.Code.STORAGE_FAILING,
                         "This host cannot access the statefile: " + reason + ".",
-                        "Check the storage and this host's path to it.")));
+                        "Check the storage and this host's path to it. If the mount is stale, mount it again.")));
         open.stream()
                 .map(disk -> disk.warning)
                 .filter(warning -> !warning.isEmpty())

@@ -34,7 +34,9 @@ enum SweepFamily {
     /** Like {@link #OUTAGE_BEGINS}, but beyond the grace period. That is a limit of the fault model. */
     OUTAGE_SPREADS(Part.STORAGE, Degrees.SPREAD),
     /** Like {@link #OUTAGE_ENDS}, and every host must open the statefile again. */
-    REMOUNTS(Part.STORAGE, Degrees.RECONNECTION);
+    REMOUNTS(Part.STORAGE, Degrees.RECONNECTION),
+    /** All mounts go stale. The last host's stays so for this long after the pool has had time to name it. */
+    FORGOTTEN_MOUNT(Part.STORAGE, Degrees.STALL);
 
     /** The degree of a part that has failed altogether. A dead link keeps its carrier. */
     static final double TOTAL = Double.POSITIVE_INFINITY;
@@ -123,6 +125,7 @@ enum SweepFamily {
             case OUTAGE_BEGINS, OUTAGE_SPREADS, OUTAGE_ENDS, REMOUNTS -> 10 * timeout + of.degree();
             case STALL -> of.degree() + 2 * timeout / 3;
             case STALE_MOUNT -> of.degree();
+            case FORGOTTEN_MOUNT -> 3 * timeout + of.degree();
             default -> hitsOneHost() ? 0 : seconds(of);
         };
     }
@@ -130,7 +133,7 @@ enum SweepFamily {
     /** Returns for how long the fault lasts. */
     double seconds(SweepCase of) {
         return switch (this) {
-            case OUTAGE_BEGINS, OUTAGE_SPREADS, OUTAGE_ENDS, REMOUNTS, STALL -> poolWideSeconds(of);
+            case OUTAGE_BEGINS, OUTAGE_SPREADS, OUTAGE_ENDS, REMOUNTS, FORGOTTEN_MOUNT, STALL -> poolWideSeconds(of);
             case STALE_MOUNT -> of.degree() + 2 * of.recoverySeconds();
             default -> 2 * of.recoverySeconds();
         };
@@ -154,6 +157,7 @@ enum SweepFamily {
             case OUTAGE_ENDS, REMOUNTS -> hostByHost(of, 0, of.degree(), random);
             case STALL -> hostByHost(of, 0, end - of.degree(), random);
             case STALE_MOUNT -> List.of(line(0, "hang-all-storage", of.degree()), line(0, fail, end));
+            case FORGOTTEN_MOUNT -> List.of(line(0, "unmount all", timeoutSeconds(of.timings())));
             case CARD_LOSS -> List.of(line(0, isTotal ? "split " + host : "lose-on-card " + percent + " " + host, end));
             case SEND_LOSS -> List.of(line(0, "lose-sent " + percent + " " + host, end));
             case RECEIVE_LOSS -> List.of(line(0, "lose-received " + percent + " " + host, end));

@@ -4,6 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
 import dev.liveset.member.PoolOperations;
+import dev.liveset.member.Problem;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.world.Checker;
@@ -99,11 +100,18 @@ final class SweepRun extends Checker {
         try {
             setUp();
             begin();
+            boolean forgetsMount = of.family() == SweepFamily.FORGOTTEN_MOUNT;
+            if (forgetsMount) {
+                pool.host(of.hosts() - 1).storage().mount().unmount(1);
+            }
             while (now() < beginNanos + (long) (of.family().seconds(of) * SECOND)) {
                 kit.run(LOOK);
             }
             for (SimHost host : pool.hosts()) {
                 outside |= host.isOnline() ? HostSet.EMPTY : HostSet.of(host.index());
+            }
+            if (forgetsMount) {
+                mountAsAdvised();
             }
             recover();
         } catch (AssertionError | RuntimeException e) {
@@ -111,6 +119,17 @@ final class SweepRun extends Checker {
         }
         long down = downNanos.values().stream().max(Long::compare).orElse(0L);
         return new Cost(violation, resets, restarts, down / SECOND, refusedNanos / SECOND, outside);
+    }
+
+    private void mountAsAdvised() {
+        List<Problem> problems = kit.await(kit.member("h1").view()).problems();
+        for (SimHost host : pool.hosts()) {
+            if (problems.stream()
+                    .anyMatch(problem ->
+                            problem.advice().startsWith("Mount the same storage again on " + host.name() + ","))) {
+                host.storage().mount().unmount(-1);
+            }
+        }
     }
 
     private void setUp() {

@@ -4,12 +4,14 @@ import dev.liveset.HostSet;
 import dev.liveset.IoReason;
 import dev.liveset.PoolConfig;
 import dev.liveset.Words;
+import dev.liveset.agent.Command;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileStore;
 import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.recovery.PoolCommand;
 import dev.liveset.runtime.support.HostPorts;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
@@ -43,6 +45,13 @@ public final class DiskTrial {
     private volatile long peerCycleNanos;
     /** The unheard members for which a trial is put off. */
     private volatile long missedForTrial;
+    /** The members that were confirmed off since the agent last read the statefile, and have not been heard since. */
+    private volatile long confirmedOff;
+    /** The members that were confirmed off before this host chose its mark. */
+    private volatile long confirmedBeforeMark;
+
+    /** The newest incarnation that was heard of each host. */
+    private final long[] incarnations = new long[HostSet.MAX_HOSTS];
 
     /**
      * @param store the agent's store
@@ -77,6 +86,8 @@ public final class DiskTrial {
     public void note(long nowNanos, Event event) {
         if (event instanceof Event.PacketReceived packet) {
             HeartbeatMessage beat = packet.message();
+            confirmedOff = HostSet.without(confirmedOff, beat.hostIndex);
+            incarnations[beat.hostIndex] = Math.max(incarnations[beat.hostIndex], beat.incarnation);
             int ageMillis = beat.sinceStatefileMillis[beat.hostIndex];
             if (ageMillis >= 0) {
                 long cycleNanos = nowNanos - ageMillis * 1_000_000L;
@@ -85,11 +96,44 @@ public final class DiskTrial {
                 }
                 agreement.onPeerCycle(beat.hostIndex, cycleNanos);
             }
+        } else if (event instanceof Event.StatefileRead) {
+            confirmedOff = HostSet.EMPTY;
         }
+    }
+
+    /**
+     * Takes a confirmation that a silent member is off, if the trial is waiting for that member. No master could record
+     * it without the statefile. Returns false for any other command. Called on the agent's thread.
+     */
+    public boolean takes(Command command) {
+        if (command instanceof Command.ForPool forPool
+                && forPool.command() instanceof PoolCommand.ConfirmHostDead confirmation
+                && isAwaitedInVain(confirmation.host())
+                && (confirmation.incarnation() == PoolCommand.ConfirmHostDead.NOT_SAID
+                        || confirmation.incarnation() >= incarnations[confirmation.host()])) {
+            confirmedOff = HostSet.with(confirmedOff, confirmation.host());
+            return true;
+        }
+        return false;
+    }
+
+    private boolean isAwaitedInVain(int host) {
+        PoolStatus now = status.get();
+        return host >= 0
+                && host < pool.hostCount()
+                && now != null
+                && HostSet.contains(now.liveset(), self)
+                && HostSet.contains(awaited() & unheard() | confirmedOff, host);
     }
 
     /** Called before the read of each cycle, which fails while the trial lasts. */
     void beforeRead() {
+        long confirmed = confirmedOff;
+        if (!HostSet.isSubset(confirmed, confirmedBeforeMark) && agreement.state() == DiskAgreement.State.ON_TRIAL) {
+            // A peer may have echoed the old mark, and then followed the dead host to another disk.
+            begin(DiskAgreement.State.ON_TRIAL);
+        }
+        confirmedBeforeMark = confirmed;
         long waitsFor = HostSet.EMPTY;
         List<ReopeningVdi> handles = disks.handles();
         for (int i = 0; i < handles.size(); i++) {
@@ -125,7 +169,7 @@ public final class DiskTrial {
         return handle.hangsBesideAnother()
                 && agreement.state() != DiskAgreement.State.ON_TRIAL
                 && unheard() != HostSet.EMPTY
-                && clock.getAsLong() - peerCycleNanos > pool.timings().statefileTimeoutNanos();
+                && havePeersLostIt();
     }
 
     private long unheard() {
@@ -181,7 +225,12 @@ public final class DiskTrial {
         if (now == null) {
             return pool.countedHosts();
         }
-        return now.proposed() | (HostSet.contains(now.liveset(), self) ? now.liveset() : now.hbdomain());
+        long hosts = now.proposed() | (HostSet.contains(now.liveset(), self) ? now.liveset() : now.hbdomain());
+        return hosts & ~(confirmedBeforeMark & confirmedOff);
+    }
+
+    private long awaited() {
+        return agreement.state() == DiskAgreement.State.ON_TRIAL ? agreement.awaited(peers()) : missedForTrial;
     }
 
     private String whyNotYet() {
@@ -195,16 +244,29 @@ public final class DiskTrial {
     }
 
     private Optional<String> suspicion() {
-        long awaited = agreement.state() == DiskAgreement.State.ON_TRIAL ? agreement.awaited(peers()) : missedForTrial;
+        long awaited = awaited();
         if (awaited == HostSet.EMPTY
                 || clock.getAsLong() - beganNanos < pool.timings().statefileTimeoutNanos() / 2) {
             return Optional.empty();
         }
-        long unheard = awaited & unheard();
-        String advice = unheard == HostSet.EMPTY
-                ? "Give every host the same disk"
-                : "Start " + Words.few(pool.names(unheard)) + ", or else reboot the other hosts";
+
         return Optional.of("it was opened again, but may be a copy, because it shows no answer from "
-                + Words.few(pool.names(awaited)) + ". " + advice);
+                + Words.few(pool.names(awaited)) + ". " + advice(awaited));
+    }
+
+    private String advice(long awaited) {
+        long unheard = awaited & unheard();
+        if (unheard != HostSet.EMPTY) {
+            return "Start " + Words.few(pool.names(unheard))
+                    + ", or else confirm on each surviving host that the power is off";
+        }
+        return havePeersLostIt()
+                ? "Mount the same storage again on " + Words.few(pool.names(awaited))
+                        + ", and reboot no host until then"
+                : "Give every host the same disk";
+    }
+
+    private boolean havePeersLostIt() {
+        return clock.getAsLong() - peerCycleNanos > pool.timings().statefileTimeoutNanos();
     }
 }

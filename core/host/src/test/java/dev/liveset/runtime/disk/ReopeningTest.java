@@ -3,6 +3,7 @@ package dev.liveset.runtime.disk;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Generation;
@@ -11,6 +12,7 @@ import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
 import dev.liveset.TimingPresets;
+import dev.liveset.agent.Command;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.agent.PoolStatusBuilder;
@@ -19,6 +21,7 @@ import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileStore;
 import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.recovery.PoolCommand;
 import dev.liveset.runtime.support.HostPorts;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;
@@ -39,6 +42,7 @@ public class ReopeningTest {
     private final byte[] original = format(POOL, PoolState.ACTIVE);
     private final List<Host> hosts = List.of(new Host(0), new Host(1), new Host(2));
     private final Host first = hosts.get(0);
+    private long unheard;
 
     /** A copy that gets every write to the original, or null. */
     private byte[] follower;
@@ -217,6 +221,54 @@ public class ReopeningTest {
         assertEquals("111", pass(10));
     }
 
+    @Test
+    void shouldNotGoBackToTheOldHandleDuringATrial() {
+        pass(3);
+        first.mount(original.clone());
+        assertEquals("011", pass(10));
+
+        first.machine
+                .mounts--; // The old handle would work again, but the others could follow the new mark at any time.
+        assertEquals("011", pass(20));
+    }
+
+    @Test
+    void shouldGoOnWithANewMarkOnceASilentMemberIsConfirmedOff() {
+        remountWithoutTheLast();
+        assertFalse(first.trial.takes(confirmation(2)), "it is still heard");
+        unheard = 0b100;
+        int mark = first.disks.agreement().mark();
+
+        assertTrue(first.trial.takes(confirmation(2)));
+
+        assertEquals("110", pass(10));
+        assertNotEquals(mark, first.disks.agreement().mark(), "a peer may have left since it echoed that mark");
+    }
+
+    @Test
+    void shouldCancelAConfirmationWhenThatMemberIsHeard() {
+        remountWithoutTheLast();
+        unheard = 0b100;
+        assertTrue(first.trial.takes(confirmation(2)));
+        first.cycle();
+
+        HeartbeatMessage beat = new HeartbeatMessage();
+        beat.hostIndex = 2;
+        first.trial.note(first.machine.nowNanos, new Event.PacketReceived(beat));
+
+        assertEquals("000", pass(30));
+    }
+
+    private void remountWithoutTheLast() {
+        pass(3);
+        hosts.forEach(host -> host.mount(host.index == 2 ? null : original));
+        assertEquals("000", pass(20));
+    }
+
+    private static Command confirmation(int host) {
+        return new Command.ForPool(new PoolCommand.ConfirmHostDead(host));
+    }
+
     /** Runs one cycle a second, and returns which hosts then have the statefile. */
     private String pass(int seconds) {
         for (int second = 0; second < seconds; second++) {
@@ -241,6 +293,7 @@ public class ReopeningTest {
         Host(int index) {
             this.index = index;
             section.incarnation = 1;
+            section.currentLiveset = POOL.allHosts();
             start(false);
         }
 
@@ -354,10 +407,11 @@ public class ReopeningTest {
         }
     }
 
-    private static PoolStatus amongAll(int self) {
+    private PoolStatus amongAll(int self) {
         long all = POOL.allHosts();
         return PoolStatusBuilder.ofLiveset(all)
                 .host(self)
+                .hbdomain(all & ~unheard)
                 .sfdomain(0)
                 .statefileAccess(false)
                 .sr2(true)
