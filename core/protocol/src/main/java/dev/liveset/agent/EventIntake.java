@@ -113,7 +113,8 @@ final class EventIntake implements Event.Taker {
             return;
         }
         parts.forecast.onRead(snapshot);
-        if (regions.mustWrite(nowNanos, snapshot)) {
+        regions.onRead(snapshot);
+        if (regions.mustWrite(nowNanos)) {
             recovery.rewriteManifest();
         }
         parts.machineCheck.tell(parts.effects);
@@ -218,8 +219,7 @@ final class EventIntake implements Event.Taker {
         }
         RegionFailures.Decision decision = regions.onWritten(nowNanos, written.kind(), written.ok());
         if (decision == RegionFailures.Decision.FENCE && parts.arming.armed()) {
-            Evidence why =
-                    new Evidence("this host", "cannot write its manifest, while other hosts write to their regions");
+            Evidence why = new Evidence("this host", "cannot write its manifest, and the pool is waiting for it");
             lifecycle.fence(nowNanos, VerdictCode.STATEFILE_LOST, why);
         } else if (decision != RegionFailures.Decision.WAIT && quorum.master() == parts.config.self()) {
             parts.link.warn(

@@ -78,7 +78,7 @@ final class HeartbeatOutput {
         Effect.WriteSection write = statefile.takeWrite();
         if (write != null) {
             publisher.fill(write.section, nowNanos);
-            write.section.networkSigns |= forecast.sign() | regions.sign();
+            write.section.networkSigns |= forecast.sign() | regions.sign(recovery.awaitedHosts());
             changes.beforeWrite(write.section);
             toRemove = changes.hostsToRemove();
             effects.add(write);

@@ -150,6 +150,7 @@ public final class HostAgent {
             parts.link.refresh(
                     nowNanos, quorum, runs, startup.isReadable(), trusted, lifecycle.is(AgentState.DEPARTING));
             parts.link.view.silentHosts = parts.fates.fenced(parts.link.view.silentHosts);
+            parts.link.view.withoutStatefile |= parts.regions.failing() & parts.link.view.liveset;
             recovery.advance(parts.link.view, parts.link);
             quorum.onAwaited(recovery.awaitedHosts());
         }

@@ -82,6 +82,15 @@ public final class NetworkSigns {
     @Internal
     public static final int MANIFEST_FAILS = 1 << 9;
 
+    /**
+     * The place of the seven bits in which the master says which of the hosts with {@link #MANIFEST_FAILS} holds up the
+     * pool: 1 for none, or 2 plus that host's index. Other hosts write 1, and releases before 0.6.0 write 0.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final int BLOCKER_SHIFT = 10;
+
     /** What a link with a carrier adds to the weight of its host. */
     public static final int LINK_WEIGHT = 16;
 

@@ -196,4 +196,8 @@ public final class CommandQueue {
                 : "There is no master now; try again.";
         return new CommandResult(CommandResult.Status.NOT_MASTER, master);
     }
+
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
 }

@@ -172,12 +172,16 @@ public final class MasterRole {
         return isOvertaken ? RuleBranch.E1_EPOCH_OVERTAKEN : reason;
     }
 
-    /** A member is awaited for its promise, for its part in a move, and for a start or stop that it was ordered to make. */
+    /** A member is awaited for its part in a move, for a start or stop that it was ordered to make, and for its promise
+     * if the master has any work to do. */
     private long findAwaited(RecoveryView view) {
+        long unpromised = HostSet.EMPTY;
+        boolean hasWork = commandQueue.hasWaiting();
         long awaited = HostSet.EMPTY;
         for (long rest = view.withoutStatefile; rest != 0; rest &= rest - 1) {
             KnownManifest known = assignmentFacts.current(HostSet.lowest(rest), view);
-            awaited |= known == null || known.manifest().promisedEpoch() != table.epoch() ? Long.lowestOneBit(rest) : 0;
+            unpromised |=
+                    known == null || known.manifest().promisedEpoch() != table.epoch() ? Long.lowestOneBit(rest) : 0;
         }
         for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             VmRecord record = table.at(place);
@@ -185,13 +189,17 @@ public final class MasterRole {
                 awaited = HostSet.with(awaited, record.move().host());
             }
             boolean isClaimed = assignmentFacts.assignedClaim(record, view) != null;
+            hasWork |= record.move() != null
+                    || (isClaimed
+                            ? !record.isToRunNow()
+                            : record.isToRunNow() && record.protection() == VmRecord.Protection.RESTART);
             boolean isOrdered =
                     isClaimed ? record.move() != null || !record.isToRunNow() : assignmentFacts.answer(record) == null;
             if (record.assignment() != null && isOrdered) {
                 awaited = HostSet.with(awaited, record.assignment().host());
             }
         }
-        return awaited & view.withoutStatefile;
+        return (hasWork ? awaited | unpromised : awaited) & view.withoutStatefile;
     }
 
     /**

@@ -10,10 +10,13 @@ import dev.liveset.Timings;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
+import dev.liveset.recovery.CommandResult;
 import dev.liveset.sim.SimPools;
 import dev.liveset.sim.SimSettings;
+import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
@@ -194,6 +197,53 @@ class StorageOutageTest {
             assertEquals(fault.startsWith("wipe"), view.knowsVmStates());
             assertFalse(web.whyNotCovered().orElse("").contains("watchdog"));
             assertFalse(view.problems().toString().contains("is down"), view.problems()::toString);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 2", "3, 1", "2, 1", "5, 2"})
+    @Tag("slow")
+    void shouldNotResetHostsThatCannotWriteTheirRegionsWhileNothingWaitsForThem(int hosts, int sick) {
+        try (TestPool pool = pool(hosts, PoolConfig.Policy.XENSERVER)) {
+            UUID master = pool.member("h1").master().orElseThrow();
+            List<TestHost> others = pool.hosts().stream()
+                    .filter(host -> !host.id().equals(master))
+                    .limit(sick)
+                    .toList();
+            others.forEach(host -> pool.startVm("on-" + host.name(), host.name()));
+            // Each of them has the restart of a guest to record.
+            for (int each = 0; each < sick; each++) {
+                pool.play("fail-regions " + others.get(each).name() + " for 200", "halt-vm " + (each + 2));
+            }
+            pass(pool, 60);
+
+            pool.startVm("web", pool.host(master).name());
+            pass(pool, 160);
+
+            assertEquals(0, resets(pool));
+            assertTrue(pool.log().stream().anyMatch(line -> line.contains("write error in a region")));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, h3, h1", "3, h2, h3", "5, h5, h2"})
+    @Tag("slow")
+    void shouldTakeAConfirmationWhileTheSurvivorsTryAReopenedDisk(int hosts, String dead, String asked) {
+        try (TestPool pool = pool(hosts, PoolConfig.Policy.MAJORITY)) {
+            UUID vm = pool.startVm("web", dead);
+            pass(pool.play("lose-host " + dead, "unmount all for 3"), 180);
+            assertTrue(problem(pool, Problem.Code.STORAGE_FAILING)
+                    .orElseThrow()
+                    .contains("Start " + dead + ", or else confirm"));
+
+            assertEquals(
+                    CommandResult.OK,
+                    pool.await(pool.member(asked)
+                            .operations()
+                            .confirmOff(pool.host(dead).id())));
+
+            pool.runUntil(() -> pool.hostOf(vm).isPresent(), Duration.ofSeconds(90));
+            assertEquals(0, resets(pool));
         }
     }
 
