@@ -96,6 +96,7 @@ final class StatefileIntake {
         long lookNanos = shown ? snapshot.beganNanos : Sightings.NEVER;
         view.revision++;
         view.reads++;
+        view.hasHangingWrite = snapshot.hasHangingWrite;
         view.diskVms = snapshot.maxVms;
         view.onOtherMachine |= isOtherMachine(snapshot);
         globalStatus = snapshot.globalStatus;
@@ -203,6 +204,7 @@ final class StatefileIntake {
             fates.onSection(nowNanos, host, section);
             view.incarnation[host] = section.incarnation;
             view.regionSequence[host] = section.regionSequence;
+            view.writtenLiveset = host == config.self() ? section.currentLiveset : view.writtenLiveset;
             view.blindToHangs = (section.networkSigns & NetworkSigns.KNOWS_GOODBYE) == 0
                     ? HostSet.with(view.blindToHangs, host)
                     : HostSet.without(view.blindToHangs, host);

@@ -107,6 +107,12 @@ public final class RecoveryView {
     /** The number of times that this agent has read the hosts' sections of the statefile. */
     public long reads;
 
+    /** The liveset in this host's own section, as it was last read back. */
+    public long writtenLiveset;
+
+    /** Whether, at the last read, a write that had missed its deadline had still not returned. */
+    public boolean hasHangingWrite;
+
     /** The hosts whose sections of the statefile contain older data than this agent has already read. */
     public long rolledBack;
 

@@ -86,7 +86,7 @@ class HaOffTest {
                 .withDesired(true)
                 .withAssignment(new Permit(EPOCH, 1, 1, RecoveryFixture.INCARNATION));
         member.follow(0, new PoolTable(EPOCH, 1, !haOff, 1, List.of(), List.of(given), haOff));
-        member.pass(200);
+        member.pass(500);
         return member;
     }
 
@@ -112,5 +112,38 @@ class HaOffTest {
         member.listsHang = false;
         member.settle();
         assertTrue(member.recovery.durablyDisarmed());
+    }
+
+    @Test
+    void shouldStartUnarmedOnlyAfterAReadThatBeganWhenTheClaimWasDurable() {
+        RecoveryFixture member = RecoveryFixture.online(1, 3, RecoveryRules.ALL);
+        member.view.watchdogTimeoutMillis = 0;
+        VmRecord given = vm(ONE, 512, Protection.RESTART)
+                .withDesired(true)
+                .withAssignment(new Permit(EPOCH, 1, 1, RecoveryFixture.INCARNATION));
+        member.follow(0, new PoolTable(EPOCH, 1, false, 1, List.of(), List.of(given), true));
+        assertEquals(1, member.own.claims().size());
+
+        member.view.reads++;
+        member.leap(5_000);
+        assertEquals(List.of(), member.starts, "that read may have fetched the sections before a long pause");
+
+        member.view.reads++;
+        member.leap(500);
+        assertEquals(1, member.starts.size());
+    }
+
+    @Test
+    void shouldTrustAnUnarmedManifestOnlyIfItWasReadAfterTheRemovalWasWritten() {
+        done(fixture, new PoolCommand.EnableHa(false));
+        isNotArmed(5, List.of());
+        fixture.view.writtenLiveset = 0b11;
+        die(fixture, 1);
+        fixture.pass(2_000);
+        assertEquals(StopProof.UNKNOWN, fixture.recovery.stopProof(1, fixture.view, fixture));
+
+        fixture.view.writtenLiveset = 0b01;
+        fixture.pass(1_000);
+        assertEquals(StopProof.LEFT, fixture.recovery.stopProof(1, fixture.view, fixture));
     }
 }

@@ -41,7 +41,7 @@ class UnarmedHostsTest {
         fixture.follow(0, new PoolTable(epoch, 1, true, 1, List.of(), List.of(assigned)));
         assertEquals(List.of(), fixture.starts);
 
-        fixture.pass(200);
+        fixture.pass(500);
 
         assertEquals(1, fixture.starts.size());
     }

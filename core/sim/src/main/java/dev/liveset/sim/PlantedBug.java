@@ -226,8 +226,8 @@ public enum PlantedBug {
      */
     MANIFEST_READ_TOO_EARLY(edit(
             "recovery/regions/RegionCache",
-            "return manifest(host) != null && read.wasOut",
-            "return manifests[host] != null || read.wasOut")),
+            "if (known == null || !read.countsSince(view.leftNanos[host])) {",
+            "if (manifests[host] != null) { return true; } else if (known == null) {")),
     /** A host obeys an earlier master after promising to follow a newer one. It should ignore the earlier master. */
     LOWER_EPOCH_ACCEPTED(
             edit(

@@ -454,10 +454,13 @@ public final class LocalClaim {
         };
     }
 
-    /** Whether the statefile has been read since the first call, which must come after the claim is durable. */
+    /**
+     * Whether a read of the sections has begun and ended since the first call, which must come after the claim is
+     * durable. The first read to end does not count, because it may have begun beside the write of the claim.
+     */
     boolean hasReadSinceDurable(long reads) {
         readsWhenDurable = readsWhenDurable < 0 ? reads : readsWhenDurable;
-        return readsWhenDurable != reads;
+        return reads - readsWhenDurable >= 2;
     }
 
     /** Returns the claim as the manifest stores it. */

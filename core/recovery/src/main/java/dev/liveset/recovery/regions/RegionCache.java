@@ -13,6 +13,7 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.RegionStatus;
 import dev.liveset.recovery.StopProof;
+import dev.liveset.recovery.regions.RegionRead.Removal;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.List;
 
@@ -260,10 +261,18 @@ public final class RegionCache {
         return known.isBefore(trailerIncarnation[host], trailerSequence[host]);
     }
 
-    /** Whether the manifest comes from a read that was requested, and started, after the host left the liveset. */
+    /**
+     * Whether the manifest comes from a read that was requested, and started, after the host left the liveset. A host
+     * without a watchdog can still claim VMs until it reads of its removal, so that removal must have been written.
+     */
     public boolean isReadSinceLeft(int host, RecoveryView view) {
         RegionRead read = manifestReads[host];
-        return manifest(host) != null && read.wasOut() && read.countsSince(view.leftNanos[host]);
+        KnownManifest known = manifest(host);
+        if (known == null || !read.countsSince(view.leftNanos[host])) {
+            return false;
+        }
+        boolean mayStillClaim = !known.manifest().armed() && known.manifest().mayClaim();
+        return mayStillClaim ? read.removal() == Removal.WRITTEN : read.removal() != Removal.NONE;
     }
 
     /** Requests the manifest until it comes from a read that started after the given time, and returns whether it does. */
@@ -322,7 +331,8 @@ public final class RegionCache {
             wake.at(read.askedNanos() + RETRY_NANOS);
             return;
         }
-        read.ask(view.nowNanos, !HostSet.contains(view.liveset, host), tenure);
+        Removal ifOut = HostSet.contains(view.writtenLiveset, host) ? Removal.DECIDED : Removal.WRITTEN;
+        read.ask(view.nowNanos, HostSet.contains(view.liveset, host) ? Removal.NONE : ifOut, tenure);
         actions.readRegion(host, kind);
     }
 

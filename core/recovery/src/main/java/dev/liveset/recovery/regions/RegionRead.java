@@ -4,6 +4,14 @@ import dev.liveset.recovery.RecoveryView;
 
 /** The reads of one region: the one in progress, and the last one that was accepted. */
 final class RegionRead {
+    /** How far the removal of the region's host had got when a read was requested. */
+    enum Removal {
+        NONE,
+        DECIDED,
+        /** The reader's section shows it. */
+        WRITTEN
+    }
+
     private boolean isUnderWay;
     /** Whether the host's trailer has changed since the last read was requested. */
     private boolean isBehind = true;
@@ -13,19 +21,19 @@ final class RegionRead {
     /** When the last completed read was requested, whatever its result. */
     private long answeredAskNanos = RecoveryView.NEVER;
 
-    private boolean askedOut;
+    private Removal askedRemoval = Removal.NONE;
     private long askedTenure;
 
     // The fields below describe the last read that was accepted.
     private long beganNanos;
-    private boolean wasOut;
+    private Removal removal = Removal.NONE;
     private long tenure = -1;
 
-    void ask(long nowNanos, boolean hostIsOut, long ofTenure) {
+    void ask(long nowNanos, Removal ofHost, long ofTenure) {
         isUnderWay = true;
         isBehind = false;
         askedNanos = nowNanos;
-        askedOut = hostIsOut;
+        askedRemoval = ofHost;
         askedTenure = ofTenure;
     }
 
@@ -35,7 +43,7 @@ final class RegionRead {
         answeredAskNanos = askedNanos;
         if (helped) {
             beganNanos = began;
-            wasOut = askedOut;
+            removal = askedRemoval;
             tenure = askedTenure;
         }
     }
@@ -69,8 +77,8 @@ final class RegionRead {
         return hasFailed;
     }
 
-    boolean wasOut() {
-        return wasOut;
+    Removal removal() {
+        return removal;
     }
 
     long askedNanos() {
