@@ -23,6 +23,14 @@ public enum Refusal {
             Reason.BUSY,
             "The pool cannot be changed while its statefile is unavailable. If the statefile is "
                     + "permanently lost, replace it first."),
+    WRITE_MAY_LAND(
+            Reason.BUSY,
+            "%s cannot stop its watchdog while VMs run there, because a failed write to the statefile may still "
+                    + "land. Wait until ten minutes after the last storage error, or move the VMs away."),
+    DISARM_OVERDUE(
+            Reason.BUSY,
+            "The watchdog could not be disarmed in time, so the host stays in the pool. Check its access to the "
+                    + "statefile, and try again."),
     STILL_STOPPING(
             Reason.BUSY,
             "VM %s is still on its way down, or its last host is not known to have stopped it; try again,"

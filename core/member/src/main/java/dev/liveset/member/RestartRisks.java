@@ -1,7 +1,9 @@
 package dev.liveset.member;
 
 import dev.liveset.Words;
+import dev.liveset.answers.Refusal;
 import dev.liveset.member.PoolPicture.VmState;
+import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.VmRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +35,9 @@ final class RestartRisks {
         }
         if (reasons.isEmpty()) {
             checkVms(picture, reasons);
+        }
+        if (picture.error(CallError.LATE_WRITE, host).isPresent()) {
+            reasons.add(Refusal.WRITE_MAY_LAND.of(picture.name(host)));
         }
         return reasons.isEmpty()
                 ? checkRoom(picture, host)

@@ -4,6 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.agent.ForcedLeave.Order;
 import dev.liveset.agent.fate.FateConfirmations;
+import dev.liveset.answers.Refusal;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.recovery.CommandResult;
@@ -140,7 +141,10 @@ final class CommandIntake implements Command.Taker {
     }
 
     private void suspend() {
-        if (!lifecycle.is(AgentState.DEPARTING) && (!quorum.online() || link.view.statefileUsable)) {
+        if (recovery.mustStayArmed() && parts.arming.armed()) {
+            String name = parts.config.pool().host(parts.config.self()).name();
+            link.answer(id, CommandResult.refused(Refusal.WRITE_MAY_LAND.of(name)));
+        } else if (!lifecycle.is(AgentState.DEPARTING) && (!quorum.online() || link.view.statefileUsable)) {
             lifecycle.answerAtTheEnd(id);
             lifecycle.suspendBy(untilNanos);
         } else {

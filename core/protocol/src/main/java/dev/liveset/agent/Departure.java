@@ -3,6 +3,7 @@ package dev.liveset.agent;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.Timings;
 import dev.liveset.agent.watchdog.Arming;
+import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.CommandResult;
 import java.util.List;
 
@@ -23,8 +24,7 @@ final class Departure {
     private static final String LOST_WITHOUT_HA =
             "This host lost the pool while HA was off, so only its agent stopped; its VMs run on. Start the agent again.";
 
-    static final String OVERDUE = "The watchdog could not be disarmed in time, so the host stays in the pool."
-            + " Check its access to the statefile, and try again.";
+    static final String OVERDUE = Refusal.DISARM_OVERDUE.of();
     static final String SUSPENDED = "The host is suspended. Its VMs keep running, and the next member takes them over.";
     static final String UNSTOPPABLE = "The watchdog cannot be stopped, so the host stays in the pool. Check whether its"
             + " driver was loaded with nowayout.";

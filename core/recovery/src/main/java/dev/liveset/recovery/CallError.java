@@ -18,6 +18,9 @@ public final class CallError {
     /** The hypervisor does not say which VMs run. */
     public static final CallError LISTING = new CallError("list");
 
+    /** Not a call to the hypervisor: a failed write to the statefile keeps the watchdog armed (E7). */
+    public static final CallError LATE_WRITE = new CallError("write");
+
     private final String prefix;
 
     private CallError(String call) {

@@ -163,7 +163,7 @@ public final class TableRecovery implements VmRecovery {
             masterTable.pump(view, actions);
         }
         if (start.isTaken()) {
-            own.pump(view.nowNanos, actions);
+            own.pump(view, actions);
         }
     }
 
@@ -300,6 +300,11 @@ public final class TableRecovery implements VmRecovery {
             return true;
         }
         return own.isDurablyDisarmed() && (!leaves || list.hasLookedLast());
+    }
+
+    @Override
+    public boolean mustStayArmed() {
+        return own.mustStayArmed();
     }
 
     @Override

@@ -217,4 +217,9 @@ public interface VmRecovery {
     default boolean recordsArming() {
         return false;
     }
+
+    /** Returns whether {@link #durablyDisarmed} would stay false for minutes, so that a suspension is not worth trying. */
+    default boolean mustStayArmed() {
+        return false;
+    }
 }

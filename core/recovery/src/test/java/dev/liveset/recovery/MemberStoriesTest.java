@@ -301,4 +301,25 @@ public class MemberStoriesTest {
         assertTrue(fixture.own.sequence() > last.sequence());
         assertEquals(1, fixture.starts.size());
     }
+
+    @Test
+    void shouldDisarmWithANewManifestTenMinutesAfterTheFailedWriteHasReturned() {
+        RecoveryFixture fixture = running();
+        fixture.writesFail = true;
+        fixture.follow(0, table(Permit.epoch(9, 0), 2, record(true, PERMIT, null)));
+        fixture.writesFail = false;
+        fixture.view.hasHangingWrite = true;
+        fixture.view.watchdogTimeoutMillis = 0;
+        fixture.pass(100_000);
+        fixture.view.hasHangingWrite = false;
+
+        fixture.pass(595_000);
+        assertFalse(fixture.recovery.durablyDisarmed());
+        fixture.manifestWritesHang = true;
+        fixture.pass(20_000);
+        assertFalse(fixture.recovery.durablyDisarmed(), "the late write may be what the disk has now");
+        fixture.manifestWritesHang = false;
+        fixture.pass(1_000);
+        assertTrue(fixture.recovery.durablyDisarmed());
+    }
 }

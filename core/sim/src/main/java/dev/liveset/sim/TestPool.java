@@ -61,6 +61,8 @@ public final class TestPool implements AutoCloseable {
     private static final long FILLER_MIB = 256;
     private static final long VM_MEMORY_MIB = 1_024;
     private static final Duration USUAL_LIMIT = Duration.ofMinutes(5);
+    /** Longer than any call of a member takes. */
+    private static final Duration CALL_LIMIT = Duration.ofMinutes(20);
 
     private final TestRun run;
     private final List<TestHost> hosts = new ArrayList<>();
@@ -445,7 +447,7 @@ public final class TestPool implements AutoCloseable {
         return this;
     }
 
-    /** Runs until the future has completed, for five minutes at most, and returns its result as {@code join} does. */
+    /** Runs until the future has completed, for 20 minutes at most, and returns its result as {@code join} does. */
     public <T> T await(CompletableFuture<T> future) {
         awaitDone(future);
         return future.join();
@@ -469,7 +471,7 @@ public final class TestPool implements AutoCloseable {
     }
 
     private void awaitDone(CompletableFuture<?> future) {
-        start().run.until(future::isDone, USUAL_LIMIT, "the future has not completed");
+        start().run.until(future::isDone, CALL_LIMIT, "the future has not completed");
     }
 
     /**

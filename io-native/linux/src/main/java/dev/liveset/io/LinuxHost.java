@@ -104,6 +104,10 @@ public final class LinuxHost {
      * {@linkplain Member#leaveForReboot move to other hosts}. Otherwise a host with VMs is
      * {@linkplain Member#suspend suspended}, and they keep running. Without systemd, call {@code leaveForReboot} before
      * a shutdown yourself.
+     *
+     * <p>An exit with an armed watchdog resets the machine, so the exit waits for a fault to pass. A shutdown waits up to
+     * 15 minutes. A suspension waits out any outage, and up to 15 minutes more. Give the service manager a timeout of
+     * at least 20 minutes.
      */
     public static void closeOnExit(Member member) {
         Objects.requireNonNull(member, "member");

@@ -1,5 +1,6 @@
 package dev.liveset.member.lifecycle;
 
+import dev.liveset.Reason;
 import dev.liveset.agent.ReplacementRule.Occasion;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
@@ -14,23 +15,47 @@ public final class Suspension implements Procedure {
     /** The manifest says "not armed" for this long at most, if the watchdog cannot be disarmed after all. */
     private static final long DISARM_NANOS = 10 * SECOND;
 
-    private final long begunNanos;
-    private final boolean leavesIfEmpty;
-    /** Whether the agent was asked to suspend, and has not refused. */
-    private boolean mayTakeEffect;
+    /** Longer than a failed write keeps the watchdog armed. It counts from the end of an outage. */
+    private static final long EXIT_LIMIT_NANOS = 900 * SECOND;
 
-    public Suspension(long nowNanos) {
-        this(nowNanos, false);
+    private enum Purpose {
+        SUSPEND,
+        /** A host without VMs leaves instead, which opens no problem. */
+        CLOSE,
+        /** Like {@code CLOSE}, but giving up would reset the machine, so a fault is waited out. */
+        EXIT
     }
 
-    private Suspension(long nowNanos, boolean leavesIfEmpty) {
+    private final long begunNanos;
+    private final Purpose purpose;
+    /** Whether the agent was asked to suspend, and has not refused. */
+    private boolean mayTakeEffect;
+    /** When an outage last kept the host from trying. */
+    private long outageNanos;
+
+    public Suspension(long nowNanos) {
+        this(nowNanos, Purpose.SUSPEND);
+    }
+
+    private Suspension(long nowNanos, Purpose purpose) {
         begunNanos = nowNanos;
-        this.leavesIfEmpty = leavesIfEmpty;
+        outageNanos = nowNanos;
+        this.purpose = purpose;
     }
 
     /** Lets a host without VMs leave instead, which opens no problem. */
     public static Suspension unlessEmpty(long nowNanos) {
-        return new Suspension(nowNanos, true);
+        return new Suspension(nowNanos, Purpose.CLOSE);
+    }
+
+    /** Like {@link #unlessEmpty}, but waits until a fault has passed. */
+    public static Suspension beforeExit(long nowNanos) {
+        return new Suspension(nowNanos, Purpose.EXIT);
+    }
+
+    @Override
+    public boolean wantsStoredIntent() {
+        return purpose == Purpose.EXIT;
     }
 
     @Override
@@ -40,15 +65,19 @@ public final class Suspension implements Procedure {
 
     @Override
     public boolean isMetBy(Ending ending) {
-        return leavesIfEmpty || ending == Ending.LEFT || ending == Ending.SUSPENDED;
+        return purpose != Purpose.SUSPEND || ending == Ending.LEFT || ending == Ending.SUSPENDED;
     }
 
     @Override
     public Step next(Situation now, Step last, CommandResult answer) {
         Situation.Stage stage = now.stage();
         long spentNanos = now.nowNanos() - begunNanos;
-        boolean isBusy = answer.equals(CommandResult.POOL_BUSY);
+        boolean isPatient = purpose == Purpose.EXIT && (stage.isInPool() || stage == Situation.Stage.SWITCHING);
+        boolean isBusy = isPatient ? answer.reason() == Reason.BUSY : answer.equals(CommandResult.POOL_BUSY);
         mayTakeEffect = last instanceof Step.Suspend ? answer.status() != Status.REFUSED : mayTakeEffect;
+        if (stage.isInPool() && !now.status().statefileAccess() || answer.equals(CommandResult.POOL_BUSY)) {
+            outageNanos = now.nowNanos();
+        }
         if (stage == Situation.Stage.ENDED) {
             return last instanceof Step.Suspend && answer.status() != Status.DONE
                     ? Step.unknown("The member has ended before the host was suspended.")
@@ -57,7 +86,7 @@ public final class Suspension implements Procedure {
             return Step.refused(answer.sentence());
         } else if (stage.hasNoAgent() && !stage.isBlind()) {
             return Step.Plain.END;
-        } else if (spentNanos >= LIMIT_NANOS) {
+        } else if (isPatient ? now.nowNanos() - outageNanos >= EXIT_LIMIT_NANOS : spentNanos >= LIMIT_NANOS) {
             return mayTakeEffect
                     ? Step.unknown("The host has not stopped in time, but may still do so.")
                     : Step.refused("The host cannot record its suspension, so it stays in the pool. Try again when it"
@@ -67,9 +96,9 @@ public final class Suspension implements Procedure {
         } else if (stage == Situation.Stage.STARTING) {
             // The pool has never relied on this watchdog, and the next member finds the VMs as this one did.
             return new Step.Suspend(DISARM_NANOS);
-        } else if (stage != Situation.Stage.ONLINE) {
+        } else if (stage != Situation.Stage.ONLINE || isPatient && hasStallBegun(now)) {
             return Step.Plain.WAIT;
-        } else if (leavesIfEmpty && !LeaveProcedure.mayHaveVms(now) && !(last instanceof Step.Leave)) {
+        } else if (purpose != Purpose.SUSPEND && !LeaveProcedure.mayHaveVms(now) && !(last instanceof Step.Leave)) {
             return new Step.Leave(disarmNanos(now));
         }
         boolean isQuiet = last == Step.Plain.CHECK_MOMENT && answer.status() == Status.DONE;
@@ -78,5 +107,14 @@ public final class Suspension implements Procedure {
 
     private static long disarmNanos(Situation now) {
         return Math.max(DISARM_NANOS, now.pool().timings().statefileTimeoutNanos());
+    }
+
+    /**
+     * Whether the statefile does not answer, although the agent may not have noticed that yet. An attempt would fail,
+     * and its failed writes would keep the watchdog armed for ten more minutes.
+     */
+    private boolean hasStallBegun(Situation now) {
+        return now.stored() == null
+                && (!now.status().statefileAccess() || now.nowNanos() - begunNanos < 2 * disarmNanos(now));
     }
 }

@@ -2,6 +2,7 @@ package dev.liveset.recovery.local;
 
 import dev.liveset.RuleBranch;
 import dev.liveset.VmId;
+import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.Claim;
@@ -9,6 +10,7 @@ import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionSequence;
@@ -54,10 +56,8 @@ public final class OwnManifest {
     private boolean followed;
     /** The sequence number of the first durable manifest that reflects the watchdog's current state. */
     private long disarmedSequence;
-    /**
-     * Whether a write that said <i>armed</i> has failed. It may still land and overwrite a <i>not armed</i> manifest.
-     */
-    private boolean armedMayLand;
+
+    private final LateArming lateArming = new LateArming();
 
     private boolean toldMayLand;
 
@@ -355,14 +355,16 @@ public final class OwnManifest {
      * so that no host accepts an older one that says <i>armed</i>.
      *
      * <p>After a failed write that said <i>armed</i>, the trailer is not enough: a late write of the section may hide
-     * it from a new master. A host that claims VMs therefore stays armed until they are gone.
+     * it from a new master. A host that claims VMs therefore stays armed until that write can no longer land.
      */
     public boolean isDurablyDisarmed() {
         return watchdogTimeoutMillis == 0
                 && isDurable(armStamp)
                 && durable != null
                 && !durable.manifest().armed()
-                && (!armedMayLand || !hasPoolVms())
+                && !mustStayArmed()
+                // While HA is off, an empty host would claim VMs without its watchdog.
+                && !(lateArming.mayLand() && haOff && !leaves)
                 && (armStamp == 0 || publishedSequence >= disarmedSequence);
     }
 
@@ -391,14 +393,23 @@ public final class OwnManifest {
         return inMemory;
     }
 
+    /** Whether a late write could make the other hosts rely on the watchdog, and restart VMs that run here. */
+    public boolean mustStayArmed() {
+        return lateArming.mayLand() && hasPoolVms();
+    }
+
     /** Writes the manifest if it has changed. */
-    public void pump(long nowNanos, RecoveryActions actions) {
-        if (armedMayLand && armStamp != 0 && watchdogTimeoutMillis == 0 && hasPoolVms() && !toldMayLand) {
-            toldMayLand = true;
-            actions.warn("This host's watchdog is not disarmed while VMs run here, for a write to the statefile"
-                    + " failed and may still land; move the VMs away or shut them down.");
+    public void pump(RecoveryView view, RecoveryActions actions) {
+        if (lateArming.advance(view, wake)) {
+            // The late write may have landed meanwhile, so only a manifest that is written from now on counts.
+            armStamp = touch();
+            toldMayLand = false;
         }
-        if (inFlight != null || writtenVersion == version || !retry.isDue(nowNanos, wake)) {
+        if (mustStayArmed() && armStamp != 0 && watchdogTimeoutMillis == 0 && !toldMayLand) {
+            toldMayLand = true;
+            actions.warn(Refusal.WRITE_MAY_LAND.of(settings.name(settings.self())));
+        }
+        if (inFlight != null || writtenVersion == version || !retry.isDue(view.nowNanos, wake)) {
             return;
         }
         inFlight = build(sequence.next());
@@ -417,7 +428,9 @@ public final class OwnManifest {
             }
             durableVersion = writtenVersion;
         } else {
-            armedMayLand |= inFlight.armed();
+            if (inFlight.armed()) {
+                lateArming.onFailed();
+            }
             retry.onFailed();
             writtenVersion = durableVersion;
         }
@@ -430,6 +443,9 @@ public final class OwnManifest {
         StringBuilder reason = new StringBuilder(fitness.reason().replace('\n', ' '));
         if (fitness.unresponsive() && !listingError.isEmpty()) {
             reason.append(errorLine(CallError.LISTING, listingError));
+        }
+        if (mustStayArmed()) {
+            reason.append(CallError.LATE_WRITE.line("may still land"));
         }
         for (LocalClaim claim : claims.values()) {
             if (!claim.isForeign()) {

@@ -60,6 +60,11 @@ final class Judge extends Checker {
         faultLasts = false;
     }
 
+    /** From now on, the fault excuses nothing. */
+    void onHealed() {
+        cost = Fault.Cost.NOTHING;
+    }
+
     private boolean suffers(SimHost host, Fault.Cost loss) {
         return cost == loss && (fault.host() == Half.POOL || fault.host() == host.index());
     }

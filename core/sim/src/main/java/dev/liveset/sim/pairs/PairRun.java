@@ -22,6 +22,8 @@ public final class PairRun {
     private static final long LOOP_NANOS = 10 * 60 * Pace.SECOND;
     /** No write that a host abandoned before it last booted can land later than this. */
     private static final long AGE_NANOS = 10 * 60 * Pace.SECOND;
+    /** By then, nothing of a fault may be left. */
+    private static final long HEALED_NANOS = 11 * 60 * Pace.SECOND;
 
     private final Pair pair;
     private final SimPool pool;
@@ -174,6 +176,29 @@ public final class PairRun {
         requireService("", 0);
         if (pair.has(State.IDLE) && !isCarriedOut()) {
             stuck("a healthy pool did not carry out the operation");
+        }
+        if (isFollowedUp() && judge.harms().isEmpty()) {
+            requirePlannedWork();
+        }
+    }
+
+    /** Each kind of fault is followed up in an idle pool, and where it meets a host that is recording a change. */
+    private boolean isFollowedUp() {
+        return pair.second().what() instanceof Fault && (pair.has(State.IDLE) || pair.has(Operation.START_VM));
+    }
+
+    /** Requires that a fault that has healed leaves nothing behind that blocks a suspension or a maintenance. */
+    private void requirePlannedWork() {
+        pass(HEALED_NANOS);
+        SimHost host =
+                pool.host(pair.second().host() == Half.POOL ? 1 : pair.second().host());
+        judge.onHealed();
+        for (Operation operation : List.of(Operation.SUSPEND, Operation.RESUME, Operation.MAINTENANCE)) {
+            pool.log().add(-1, () -> "# " + new Half(operation, host.index()));
+            if (!succeeds(operation.begin(procedures, host)) || !awaitRest()) {
+                stuck(operation.word() + " fails on " + host.name() + " eleven minutes after the fault has healed");
+                return;
+            }
         }
     }
 

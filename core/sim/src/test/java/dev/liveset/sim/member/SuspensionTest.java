@@ -10,8 +10,10 @@ import dev.liveset.LivesetException;
 import dev.liveset.TimingPresets;
 import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.Member;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
+import dev.liveset.member.RestartRisk;
 import dev.liveset.observer.Fate;
 import dev.liveset.sim.SimPools;
 import dev.liveset.sim.SimSettings;
@@ -175,5 +177,26 @@ class SuspensionTest {
         pool.member("h3").close();
         pool.run(Duration.ofSeconds(10));
         assertEquals(HostView.State.SHUT_DOWN, view().host("h3").orElseThrow().state());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldShowARiskForTenMinutesAfterAFailedWriteAndThenSuspend() {
+        begin(false);
+        UUID other = pool.startVm("other", "h3");
+        Member member = pool.play("call-time 2000").member("h3");
+        var unused = member.operations().stop(other);
+        pool.run(Duration.ofSeconds(1)).play("fail-storage h3 for 3").run(Duration.ofMinutes(9));
+
+        Throwable refusal = assertThrows(CompletionException.class, () -> pool.await(member.suspend()))
+                .getCause();
+        assertEquals(
+                List.of(new RestartRisk(refusal.getMessage(), false)),
+                pool.await(pool.member("h2").restartRisks(member.id())));
+
+        pool.run(Duration.ofMinutes(2));
+        assertEquals(List.of(), pool.await(pool.member("h2").restartRisks(member.id())));
+        pool.await(member.suspend());
+        pool.run(Duration.ofMinutes(1)).play("expect-died none", "expect-vm 3 h3");
     }
 }
