@@ -3,31 +3,22 @@ package dev.liveset.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.Generation;
-import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.VmId;
-import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.PoolRecord;
-import dev.liveset.codec.StatefileFormat;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.recovery.VmSpec;
 import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.runtime.UdpHeartbeatChannel;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -113,28 +104,9 @@ class LargePoolFailoverTest {
     }
 
     private PoolConfig startPool() throws IOException {
-        // The system may offer a free port twice.
-        Map<InetSocketAddress, TestMachine> machines = new LinkedHashMap<>();
-        while (machines.size() < HOSTS) {
-            TestMachine machine = new TestMachine(root, "h" + machines.size(), new UUID(1, machines.size()));
-            machines.putIfAbsent(machine.address, machine);
-        }
-        PoolConfig pool = new PoolConfig(
-                "large",
-                new Generation("c".repeat(32)),
-                machines.values().stream()
-                        .map(machine -> new HostConfig(HostId.of(machine.id), machine.name, List.of(machine.address)))
-                        .toList(),
-                TimingPresets.balanced(),
-                PoolConfig.Mode.STRICT);
-        Path file = root.resolve("statefile");
-        try (RandomAccessFile blank = new RandomAccessFile(file.toFile(), "rw")) {
-            blank.setLength(StatefileFormat.sizeBytes(pool, ROOM));
-        }
-        try (StatefileVdi disk = FileStatefileVdi.open(file)) {
-            PoolRecord.formatWithHa(disk, pool, ROOM, PoolKeys.none());
-        }
-        machines.values().forEach(machine -> hosts.add(new Host(machine)));
+        List<TestMachine> machines = TestMachine.several(root, HOSTS);
+        PoolConfig pool = TestMachine.format(root, machines, TimingPresets.balanced(), ROOM);
+        machines.forEach(machine -> hosts.add(new Host(machine)));
         return pool;
     }
 

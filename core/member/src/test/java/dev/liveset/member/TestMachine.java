@@ -1,20 +1,32 @@
 package dev.liveset.member;
 
+import dev.liveset.Generation;
+import dev.liveset.HostConfig;
+import dev.liveset.HostId;
 import dev.liveset.LivesetException;
+import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.PoolRecord;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.runtime.FileStatefileVdi;
+import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,6 +67,36 @@ final class TestMachine implements Hypervisor {
         this.root = root;
         this.name = name;
         this.id = id;
+    }
+
+    static List<TestMachine> several(Path root, int count) {
+        // The system may offer a free port twice.
+        Map<InetSocketAddress, TestMachine> machines = new LinkedHashMap<>();
+        while (machines.size() < count) {
+            TestMachine machine = new TestMachine(root, "h" + machines.size(), new UUID(1, machines.size()));
+            machines.putIfAbsent(machine.address, machine);
+        }
+        return List.copyOf(machines.values());
+    }
+
+    /** Creates the statefile for a pool of these machines, with HA on. */
+    static PoolConfig format(Path root, List<TestMachine> machines, Timings timings, int room) throws IOException {
+        PoolConfig pool = new PoolConfig(
+                "test",
+                new Generation("c".repeat(32)),
+                machines.stream()
+                        .map(machine -> new HostConfig(HostId.of(machine.id), machine.name, List.of(machine.address)))
+                        .toList(),
+                timings,
+                PoolConfig.Mode.STRICT);
+        Path file = root.resolve("statefile");
+        try (RandomAccessFile blank = new RandomAccessFile(file.toFile(), "rw")) {
+            blank.setLength(StatefileFormat.sizeBytes(pool, room));
+        }
+        try (StatefileVdi disk = FileStatefileVdi.open(file)) {
+            PoolRecord.formatWithHa(disk, pool, room, PoolKeys.none());
+        }
+        return pool;
     }
 
     static InetSocketAddress freeAddress() {

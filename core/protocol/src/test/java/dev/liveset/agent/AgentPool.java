@@ -8,6 +8,7 @@ import dev.liveset.PoolState;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.failover.WorstFitPlanner;
+import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.quorum.QuorumPools;
 import dev.liveset.recovery.CallOutcome;
 import dev.liveset.recovery.LivesetOnlyRecovery;
@@ -145,6 +146,10 @@ final class AgentPool {
                 links[host]);
         agents[host] = new HostAgent(config, new LivesetOnlyRecovery(settings));
         packets[host] = null;
+    }
+
+    HeartbeatMessage lastHeartbeat(int host) {
+        return packets[host].message();
     }
 
     Fates fates(int host) {

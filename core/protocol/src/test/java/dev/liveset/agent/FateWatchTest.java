@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.Timings;
 import dev.liveset.agent.Fates.Reason;
 import dev.liveset.agent.fate.BootLedger;
+import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolCommand;
@@ -16,6 +17,8 @@ import dev.liveset.statefile.SectionStatus;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the members answer about the incarnations of one host, and what the pool remembers of them. */
 class FateWatchTest {
@@ -245,5 +248,23 @@ class FateWatchTest {
         assertEquals(Reason.WATCHDOG, outdated.of(key, 1).reason());
         assertEquals(Reason.NOT_CURRENT, outdated.of(key).reason());
         assertEquals(Reason.NOT_CURRENT, outdated.of(pool.key(1), 1).reason());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, WATCHDOG", "false, UNARMED"})
+    void shouldTrustAnAnnouncedResetOnlyIfItEndsEveryVm(boolean endsEveryVm, Reason expected) {
+        give(new Command.Disarm());
+        HeartbeatMessage farewell = pool.lastHeartbeat(OUT);
+        farewell.sequence++;
+        farewell.longSequence++;
+        farewell.livesAtMostMillis = 1_000;
+        farewell.endsEveryVm = endsEveryVm;
+        pool.off = 1 << OUT;
+        pool.step(0, new Event.PacketReceived(farewell));
+        pool.step(1, new Event.PacketReceived(farewell));
+
+        switchOff();
+
+        assertFate(expected, 1);
     }
 }

@@ -7,9 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException.Code;
 import dev.liveset.Phase;
+import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
+import dev.liveset.Timings;
 import dev.liveset.quorum.QuorumFixture.Peer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** PROTOCOL.md §5, <i>Start</i>: forming a liveset, with every host and without; as in {@link StartCriteriaTest}. */
 class FormingTest {
@@ -469,5 +473,48 @@ class FormingTest {
         fixture.peers[1].starting = false;
         fixture.pass(10_000);
         assertEquals(fixture.all, fixture.quorum.currentLiveset(), "host 2 lives, and may count itself at any moment");
+    }
+
+    /** The counter-example of {@code forming.pml} without {@code GOODBYE_MAY_BE_OLD}. */
+    @Test
+    void shouldWaitForTheEchoesOfAHostWhoseGoodbyeMayBeALateWrite() {
+        fixture.peers[2].excludedHosts = 0b001;
+        beginBesideAGoodbye(fixture, 0b110);
+
+        long millis = fixture.until("online", fixture.quorum::online);
+
+        // Host 1 may run for the outage time without a write, and its last echo then keeps host 2 running.
+        Timings timings = fixture.pool.timings();
+        assertTrue(
+                millis * QuorumFixture.MILLI >= timings.diskOutageNanos() + timings.watchdogTimeoutNanos(),
+                millis + " ms");
+    }
+
+    /** The counter-example of {@code forming.pml} without {@code MEMBER_OUTWEIGHS_GOODBYE}. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCountAGoodbyeTowardsAMajorityOnlyIfTheMissingHostHasDroppedItsSender(boolean isDropped) {
+        QuorumFixture majority = new QuorumFixture(QuorumPools.pool(4).withPolicy(PoolConfig.Policy.MAJORITY), 0);
+        majority.crash(3);
+        majority.peers[3].excluded = true;
+        beginBesideAGoodbye(majority, isDropped ? 0b0100 : 0b1110);
+
+        majority.until("decided", () -> majority.quorum.online() || majority.quorum.failure() != null);
+
+        assertEquals(isDropped, majority.quorum.online(), () -> String.valueOf(majority.quorum.failure()));
+    }
+
+    /** Host 1's section says that it has left, and host 2 is silent. */
+    private static void beginBesideAGoodbye(QuorumFixture pool, long livesetOfTheSilent) {
+        pool.othersRun();
+        pool.crash(1);
+        pool.crash(2);
+        pool.peers[1].excluded = true;
+        pool.peers[1].current = 0;
+        pool.peers[1].proposed = 0;
+
+        pool.peers[2].current = livesetOfTheSilent;
+        pool.peers[2].proposed = livesetOfTheSilent;
+        pool.begin();
     }
 }

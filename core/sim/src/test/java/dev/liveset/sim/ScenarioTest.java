@@ -39,6 +39,7 @@ class ScenarioTest {
     private static final Path FOLDER = Path.of("src/test/resources/scenarios");
     private static final Pattern LISTED = Pattern.compile("^\\| \\[([a-z0-9-]+)]\\(");
     private static final Pattern TURN = Pattern.compile(" *[0-9.]+  (\\S+) +(.*)");
+    private static final Pattern SERIAL = Pattern.compile("0 serial-disks(?:.* seed ([0-9]+))?.*");
     private static final String ONLY = System.getProperty("liveset.scenarios", ".*");
     private static final boolean WRITE = Boolean.getBoolean("liveset.scenarios.write");
 
@@ -185,6 +186,29 @@ class ScenarioTest {
                 gist(history),
                 "the story is another one; when it is as good, write it anew with -Dliveset.scenarios.write=true");
         assertFalse(history.isEmpty());
+        playOnConcurrentDisks(scenario);
+    }
+
+    /** A scenario that is timed for serial disks also runs without them, with the seed that its comment may name. */
+    private static void playOnConcurrentDisks(Scenario serial) {
+        for (String line : serial.timeline()) {
+            Matcher option = SERIAL.matcher(line);
+            if (option.matches()) {
+                Scenario twin = new Scenario(
+                        serial.name(),
+                        serial.pool(),
+                        serial.settings(),
+                        option.group(1) == null ? serial.seed() : Long.parseLong(option.group(1)),
+                        serial.bug(),
+                        serial.brokenBy(),
+                        serial.timeline().stream()
+                                .filter(other -> !other.equals(line))
+                                .toList(),
+                        serial.beginSeconds());
+                RunReport report = twin.play();
+                assertTrue(twin.holds(report), () -> "on concurrent disks: " + report.violation());
+            }
+        }
     }
 
     /**

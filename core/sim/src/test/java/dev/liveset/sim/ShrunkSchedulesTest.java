@@ -3,6 +3,7 @@ package dev.liveset.sim;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.sim.faults.PoolKinds;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.Timeline;
 import java.io.IOException;
@@ -18,7 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the shortened forms of schedules that once failed, as {@link Simulation#explain} prints them. Unlike a scenario,
- * each keeps the background faults of its seed, and is judged like a random schedule.
+ * each keeps the background faults of its seed, and is judged like a random schedule. It runs on both kinds of
+ * disk.
  */
 @Tag("slow")
 class ShrunkSchedulesTest {
@@ -41,12 +43,11 @@ class ShrunkSchedulesTest {
                 .schedule(Long.parseLong(header.group(1)))
                 .withActions(Timeline.parse(lines, hosts));
 
-        assertNull(new ScheduleRunner(schedule, false, pool -> {
-                    pool.otherHands().rememberEnds();
-                    // Their timing was found with such disks.
-                    pool.hosts().forEach(host -> host.storage().beSerial());
-                })
-                .run()
-                .violation());
+        for (Schedule onDisks : List.of(schedule, PoolKinds.withSerialDisks(schedule))) {
+            assertNull(
+                    new ScheduleRunner(onDisks, false, pool -> pool.otherHands().rememberEnds())
+                            .run()
+                            .violation());
+        }
     }
 }
