@@ -21,6 +21,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The checkers can fail: every planted bug is seen, by the checker that is there for it. */
@@ -37,7 +38,7 @@ class PlantedBugTest {
                 Arguments.of(PlantedBug.WAIT_TOO_SHORT, 2, 1, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.WAIT_AN_INTERVAL_SHORT, 2, 10, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.NO_MARGIN, 3, 1, 40, "MarginKept"),
-                Arguments.of(PlantedBug.WAIT_FROM_VERDICT, 3, 335, 20, "RemovedIsDead"),
+                Arguments.of(PlantedBug.WAIT_FROM_VERDICT, 3, 1170, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.SIGN_OF_LIFE_IGNORED, 2, 30, 60, "RemovedIsDead"),
                 Arguments.of(PlantedBug.FED_BEFORE_SUCCESS, 2, 1, 20, "FedByWrites"),
                 Arguments.of(PlantedBug.GRANT_GIVEN_TWICE, 3, 1, 20, "OneMaster"),
@@ -61,10 +62,14 @@ class PlantedBugTest {
     @MethodSource("bugsOfRandomSchedules")
     @Tag("release")
     void shouldBeSeenInRandomSchedules(PlantedBug bug, int hosts, long first, int atMost, String checker) {
-        // These two need a coincidence that is rare with any disk, and the known seeds have serial ones.
-        boolean isSerial = bug == PlantedBug.WAIT_FROM_VERDICT || bug == PlantedBug.MAJORITY_NOT_ASKED;
-        Simulation usual = simulation(bug, hosts);
-        isSeen(isSerial ? usual.withSerialDisks() : usual, bug, first, atMost, checker);
+        isSeen(simulation(bug, hosts), bug, first, atMost, checker);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"WAIT_FROM_VERDICT, 335", "MAJORITY_NOT_ASKED, 107"})
+    @Tag("release")
+    void shouldBeSeenOnSerialDisksToo(PlantedBug bug, long first) {
+        isSeen(simulation(bug, 3).withSerialDisks(), bug, first, 20, "RemovedIsDead");
     }
 
     /** Bugs of version 0.1.0 that routine operations expose: pool size, first failing schedule, and checker. */
