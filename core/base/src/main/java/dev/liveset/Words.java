@@ -1,5 +1,6 @@
 package dev.liveset;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -43,5 +44,17 @@ public final class Words {
         }
         long hours = minutes / 60;
         return hours < 48 ? hours + " h " + minutes % 60 + " min" : hours / 24 + " days";
+    }
+
+    /** Lists all names if they fit into this many bytes, and otherwise says how many are left out. */
+    public static String within(List<String> names, int bytes) {
+        int left = bytes;
+        for (int shown = 0; shown < names.size(); shown++) {
+            left -= names.get(shown).getBytes(StandardCharsets.UTF_8).length + 2;
+            if (left < 0) {
+                return String.join(", ", names.subList(0, shown)) + " and " + (names.size() - shown) + " more";
+            }
+        }
+        return String.join(", ", names);
     }
 }

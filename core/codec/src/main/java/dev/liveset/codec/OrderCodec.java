@@ -234,7 +234,7 @@ public final class OrderCodec implements AutoCloseable {
         } else if (operation instanceof Operation.MoveVm move) {
             return put(MOVE_VM, move.toHost(), move.vm());
         } else if (operation instanceof Operation.Maintenance maintenance) {
-            return put(MAINTENANCE, maintenance.host(), null);
+            return put(MAINTENANCE, maintenance.host(), maintenance.anyway() ? Operation.Maintenance.ANYWAY : null);
         } else if (operation instanceof Operation.LeaveForReboot reboot) {
             return put(LEAVE_FOR_REBOOT, reboot.host(), null);
         } else if (operation instanceof Operation.HostOn on) {
@@ -279,7 +279,10 @@ public final class OrderCodec implements AutoCloseable {
             case SHUT_DOWN_VM -> new PoolCommand.ShutdownVm(vm);
             case MOVE_VM -> new PoolCommand.MoveVm(vm, number);
             case CONFIRM_DEAD -> new PoolCommand.ConfirmHostDead(number, memory.getLong(COMMAND_INCARNATION));
-            case MAINTENANCE -> PoolCommand.maintenance(number);
+            case MAINTENANCE ->
+                vm.equals(Operation.Maintenance.ANYWAY)
+                        ? PoolCommand.maintenanceAnyway(number)
+                        : PoolCommand.maintenance(number);
             case LEAVE_FOR_REBOOT -> PoolCommand.leaveForReboot(number);
             case HOST_ON -> PoolCommand.hostOn(number);
             case POOL_OFF -> PoolCommand.poolOff();

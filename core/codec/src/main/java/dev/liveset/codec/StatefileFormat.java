@@ -96,6 +96,17 @@ public final class StatefileFormat {
         format(vdi, pool, maxVms, keys, false, FirstTable.of(pool, haEnabled));
     }
 
+    /**
+     * Like {@link #formatNew}, with the settings of {@code pool create}.
+     *
+     * @hidden
+     */
+    @Internal
+    public static void formatAsShipped(StatefileVdi vdi, PoolConfig pool, int maxVms, PoolKeys keys)
+            throws IOException {
+        format(vdi, pool, maxVms, keys, false, FirstTable.asShipped(pool, false, List.of()));
+    }
+
     private static void format(
             StatefileVdi vdi, PoolConfig pool, int maxVms, PoolKeys keys, boolean overwrite, PoolTable first)
             throws IOException {

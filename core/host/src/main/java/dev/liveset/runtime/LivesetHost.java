@@ -138,7 +138,17 @@ public final class LivesetHost implements AutoCloseable {
      */
     @Internal
     public CompletableFuture<CommandResult> submitWithNote(PoolCommand command) {
-        return parts.requests().submitWithNote(new Command.ForPool(command), COMMAND_PATIENCE.toNanos());
+        return submitWithNote(command, COMMAND_PATIENCE);
+    }
+
+    /**
+     * Like {@link #submitWithNote(PoolCommand)}, with another limit for the wait for a master.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<CommandResult> submitWithNote(PoolCommand command, Duration patience) {
+        return parts.requests().submitWithNote(new Command.ForPool(command), patience.toNanos());
     }
 
     /**

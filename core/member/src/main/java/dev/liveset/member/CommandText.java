@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  */
 record CommandText(PoolConfig pool, PoolStatus status, long nowMillis) {
     static final String MAINTENANCE = "put %s into maintenance";
+    static final String MAINTENANCE_ANYWAY = MAINTENANCE + " regardless of the target";
     static final String REBOOT = "take %s out for a reboot";
     static final String HOST_ON = "bring %s back";
 
@@ -55,7 +56,7 @@ record CommandText(PoolConfig pool, PoolStatus status, long nowMillis) {
         } else if (operation instanceof Operation.MoveVm move) {
             return ofVm("migrate ", move.vm(), " to " + name(move.toHost()));
         } else if (operation instanceof Operation.Maintenance maintenance) {
-            return ofHost(MAINTENANCE, maintenance.host());
+            return ofHost(maintenance.anyway() ? MAINTENANCE_ANYWAY : MAINTENANCE, maintenance.host());
         } else if (operation instanceof Operation.LeaveForReboot reboot) {
             return ofHost(REBOOT, reboot.host());
         } else if (operation instanceof Operation.HostOn on) {

@@ -61,6 +61,10 @@ final class LocalProblems {
             add(of(Code.VM_ENDED_OFTEN, news)
                     .about(news.vm(), name(news, table))
                     .on(here));
+        } else if (news instanceof PoolNews.Restarting) {
+            add(of(Code.VM_CRASH_RESTARTED, news)
+                    .about(news.vm(), name(news, table))
+                    .on(here));
         } else if (news instanceof PoolNews.ManagementIll) {
             set(true, of(Code.OWN_MANAGEMENT_UNHEALTHY, news).about(here));
         } else if (news instanceof PoolNews.LimitNear near && near.host() >= self) { // The lower index reports.

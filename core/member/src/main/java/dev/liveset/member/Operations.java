@@ -39,7 +39,11 @@ interface Operations {
 
     CompletableFuture<CommandResult> evacuate(UUID host);
 
-    CompletableFuture<CommandResult> beginMaintenance(UUID host);
+    CompletableFuture<CommandResult> beginMaintenance(UUID host, boolean anyway);
+
+    CompletableFuture<CommandResult> awaitMaintenance(UUID host);
+
+    CompletableFuture<CommandResult> awaitReturn(UUID host);
 
     CompletableFuture<CommandResult> endMaintenance(UUID host);
 

@@ -131,7 +131,30 @@ public final class PoolOperations {
 
     /** Like {@link Member#enterMaintenance(UUID)}, but completes as soon as the request is durable. */
     public CompletableFuture<CommandResult> beginMaintenance(UUID host) {
-        return operations.beginMaintenance(host);
+        return operations.beginMaintenance(host, false);
+    }
+
+    /** Like {@link #beginMaintenance}, but a target that the pool would miss meanwhile only causes a warning. */
+    public CompletableFuture<CommandResult> beginMaintenanceAnyway(UUID host) {
+        return operations.beginMaintenance(host, true);
+    }
+
+    /**
+     * Waits until a host whose {@linkplain #beginMaintenance maintenance has begun} is empty and out of the pool, so that
+     * it can be switched off. The result is {@code UNKNOWN}, with the reason, if its VMs cannot leave, or none has left
+     * for 15 minutes. The maintenance then remains in effect.
+     */
+    public CompletableFuture<CommandResult> awaitMaintenance(UUID host) {
+        return operations.awaitMaintenance(host);
+    }
+
+    /**
+     * Waits until a host is online after a maintenance or a reboot, its watchdog is armed unless HA is off, and its VMs are
+     * back. VMs that have migrated come back only with the pool setting {@code return-vms=yes}. The result is {@code
+     * UNKNOWN}, with the reason, if the host is not online within 15 minutes, or its VMs stay away.
+     */
+    public CompletableFuture<CommandResult> awaitReturn(UUID host) {
+        return operations.awaitReturn(host);
     }
 
     /** Lets a host in maintenance or quarantine join again. On that host itself, call {@link Member#rejoin}. */

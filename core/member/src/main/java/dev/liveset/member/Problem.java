@@ -176,7 +176,11 @@ public final class Problem {
         /** A host that was out is running again, but is not in the liveset yet. */
         HOST_JOINING("joining", Severity.WARNING, Scope.POOL, "LIVESET"),
         /** No host was in the pool from {@link Problem#since} until a moment ago. */
-        POOL_WAS_DOWN("down", Severity.WARNING, Scope.POOL, "LIVESET");
+        POOL_WAS_DOWN("down", Severity.WARNING, Scope.POOL, "LIVESET"),
+        /** A VM has ended unexpectedly on the observer, which has started it again. */
+        VM_CRASH_RESTARTED("crash", Severity.WARNING, Scope.LOCAL, ""),
+        /** A VM with {@code maintenance=stop} is down until its host is back. */
+        VM_WAITS_FOR_HOST(VM_STOPPED);
 
         private final String kind;
         private final Severity severity;
@@ -206,6 +210,8 @@ public final class Problem {
     private record Origin(long sinceMillis, @Nullable VerdictCode cause, String detail) {
         static final Origin UNKNOWN = new Origin(0, null, "");
     }
+
+    private static final String PLANNED = "planned";
 
     private final Code code;
     private final Subject subject;
@@ -366,7 +372,12 @@ public final class Problem {
 
     /** Returns whether the problem deserves an alert if it lasts. The others are only worth showing. */
     public boolean isAlert() {
-        return code.scope != Scope.QUIET;
+        return code.scope != Scope.QUIET && !(code == Code.OUTAGE_NOT_TOLERATED && subject.id.equals(PLANNED));
+    }
+
+    /** Returns a copy that is no alert. It has a key of its own, so a failure that follows raises the alert. */
+    Problem asPlanned() {
+        return with(new Subject(subject.kind, PLANNED, subject.name, subject.host, subject.vm));
     }
 
     /** Returns the name of XenServer's alert for this problem. If there is none, it is empty or {@code LIVESET}. */

@@ -35,6 +35,8 @@ import java.util.function.UnaryOperator;
  * after its result is recorded.
  */
 final class RecordedCommands {
+    private static final Duration MOVE_LIMIT = Duration.ofHours(2);
+
     private final PendingCommands commands;
     private final PoolEditor editor;
     private final JournalKeeper keeper;
@@ -156,9 +158,31 @@ final class RecordedCommands {
         CommandText text = new CommandText(supervisor.pool(), before, world.wallClockMillis());
         return follow(
                 () -> text.of(command),
-                result -> !isUnchanged(result) && !isRepeat(text.of(command), result),
+                result -> !isUnchanged(result)
+                        && !isRepeat(text.of(command), result)
+                        && !followsMove(command, text, result),
                 way.apply(command),
                 show);
+    }
+
+    /** Records an accepted move as begun, and its outcome when it has one. Returns false for anything else. */
+    private boolean followsMove(PoolCommand command, CommandText text, CommandResult accepted) {
+        if (!(command instanceof PoolCommand.MoveVm move) || accepted.status() != CommandResult.Status.DONE) {
+            return false;
+        }
+        JournalEntry given = text.of(command);
+        record(given, JournalEvent.Type.COMMAND_BEGUN, ("Begun. " + accepted.sentence()).strip());
+        Route alreadyGiven = new Route() {
+            @Override
+            public CompletableFuture<CommandResult> submit(PoolCommand same) {
+                return CompletableFuture.completedFuture(accepted);
+            }
+        };
+        var unused = PoolOrders.via(alreadyGiven)
+                .move(move.vm(), supervisor.pool().idOf(move.toHost()))
+                .done(MOVE_LIMIT)
+                .thenCompose(outcome -> record(given, outcome));
+        return true;
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.liveset.recovery.VmRecord;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -16,7 +17,10 @@ import java.util.Set;
  * another host may as well have been stopped and started. Thread-safe.
  */
 final class SeenMoves {
-    private Map<VmId, Integer> destinations = Map.of();
+    /** @param hold what the VM had when its move turned, which tells a live migration from a stop and a start */
+    private record Move(int to, VmRecord.Hold hold) {}
+
+    private Map<VmId, Move> moves = Map.of();
     private Set<VmId> arrivals = Set.of();
     private long sequence;
 
@@ -24,15 +28,14 @@ final class SeenMoves {
         if (table.sequence() <= sequence) {
             return;
         }
-        Map<VmId, Integer> next = new HashMap<>();
+        Map<VmId, Move> next = new HashMap<>();
         for (VmRecord vm : table.vms()) {
-            Integer to = vm.hasMoveTurned() ? Integer.valueOf(vm.move().host()) : destinations.get(vm.vm());
-            boolean isRestart = vm.hold() == VmRecord.Hold.COLD_MOVE || vm.hold() == VmRecord.Hold.RESCUE;
-            if (to != null && vm.isToRunNow() && vm.isAssignedTo(to) && !isRestart) {
-                next.put(vm.vm(), to);
+            Move move = vm.hasMoveTurned() ? new Move(vm.move().host(), vm.hold()) : moves.get(vm.vm());
+            if (move != null && vm.isToRunNow() && vm.isAssignedTo(move.to)) {
+                next.put(vm.vm(), move);
             }
         }
-        destinations = next;
+        moves = next;
         sequence = table.sequence();
     }
 
@@ -55,6 +58,19 @@ final class SeenMoves {
     }
 
     synchronized boolean hasMoved(VmId vm, int host) {
-        return destinations.getOrDefault(vm, -1) == host;
+        return holdOfMove(vm, host)
+                .filter(hold -> hold != VmRecord.Hold.COLD_MOVE && hold != VmRecord.Hold.RESCUE)
+                .isPresent();
+    }
+
+    /** Whether the pool has moved the VM to that host by a stop and a start. */
+    synchronized boolean hasRestarted(VmId vm, int host) {
+        return holdOfMove(vm, host).filter(VmRecord.Hold::isMoving).isPresent();
+    }
+
+    private Optional<VmRecord.Hold> holdOfMove(VmId vm, int host) {
+        return Optional.ofNullable(moves.get(vm))
+                .filter(move -> move.to == host)
+                .map(Move::hold);
     }
 }

@@ -250,7 +250,9 @@ final class StateChanges {
                 && last.type() != JournalEvent.Type.VM_ADDED) {
             String how = record.gone()
                     ? "was migrated out of the pool by another tool."
-                    : record.hold().isOff() ? WITH_THE_POOL : "was stopped.";
+                    : picture.table().waitsForItsHost(record)
+                            ? "was stopped until its host is back."
+                            : record.hold().isOff() ? WITH_THE_POOL : "was stopped.";
             add(next(last, JournalEvent.Type.VM_STOPPED, nowMillis, record, how));
         }
     }
@@ -272,10 +274,12 @@ final class StateChanges {
             return add(next(last, JournalEvent.Type.VM_LOST, failure.millis(), vm.record(), what));
         }
         boolean isDown = vm.state() == PoolPicture.VmState.DOWN || vm.state() == PoolPicture.VmState.STARTS;
-        return !isSameBoot
-                        || isDown
-                                && vm.record().move() == null
-                                && !vm.record().hold().isMoving()
+        // The destination of a migration may get its new permit before it has listed the VM.
+        int to = PoolPicture.assignedHost(vm.record());
+        boolean isMoving = vm.record().move() != null
+                || vm.record().hold().isMoving()
+                || to != host && moves.hasMoved(vm.record().vm(), to) && picture.isIn(to);
+        return !isSameBoot || isDown && !isMoving
                 ? add(next(last, JournalEvent.Type.VM_DOWN, nowMillis, vm.record(), "went down on " + name + "."))
                 : last;
     }
@@ -289,7 +293,12 @@ final class StateChanges {
         String before = last.get(Field.HOST_NAME);
         boolean isSameRun = hostIn(last) == vm.host() && last.get(Field.RUN).equals(picture.boot(vm.host()));
         JournalEntry entry;
-        if (wasRunning && hasMoved(vm)) {
+        if (wasRunning && moves.hasRestarted(vm.record().vm(), vm.host())) {
+            entry = ofVm(
+                    hasMoved(vm) ? JournalEvent.Type.VM_MIGRATED : JournalEvent.Type.VM_STARTED,
+                    vm,
+                    "was shut down on " + before + " and restarted on " + host + ".");
+        } else if (wasRunning && hasMoved(vm)) {
             entry = ofVm(JournalEvent.Type.VM_MIGRATED, vm, "migrated from " + before + " to " + host + ".");
         } else if (last.type() == JournalEvent.Type.VM_LOST && !isSameRun && isRestarted(vm.record())) {
             String delay = Words.duration(nowMillis - last.millis());

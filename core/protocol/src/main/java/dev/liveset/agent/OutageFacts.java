@@ -12,6 +12,9 @@ import dev.liveset.quorum.Sightings;
  */
 @Internal
 public final class OutageFacts {
+    /** The advice of a warning about storage outages that ends by itself. */
+    public static final String WAIT = "Do not take the storage down until this warning has ended.";
+
     /** The slots whose hosts are definitely in no liveset. The other host sets here are subsets of this one. */
     public long gone;
     /** The hosts that are dead and will wait before they form a liveset after their next start. */

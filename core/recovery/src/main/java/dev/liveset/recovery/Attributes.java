@@ -4,6 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.Internal;
 import dev.liveset.LivesetException;
 import dev.liveset.NearestWord;
+import dev.liveset.recovery.settings.PlainSetting;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -82,8 +83,9 @@ public record Attributes(String text) {
         Attributes parsed = NONE;
         for (String pair : pairs) {
             String[] parts = pair.split("=", 2);
-            if (scope == Attribute.Scope.POOL && parts[0].equals(MOVES_AT_ONCE) && parts.length == 2) {
-                parsed = parsed.with(MOVES_AT_ONCE, parseMoves(parts[1].strip()));
+            Optional<PlainSetting> plain = PlainSetting.named(scope, parts[0]);
+            if (plain.isPresent() && parts.length == 2) {
+                parsed = parsed.with(parts[0], plain.get().parse(parts[1]));
                 continue;
             }
             Optional<Attribute> attribute =
@@ -91,29 +93,18 @@ public record Attributes(String text) {
             if (attribute.isEmpty() || parts.length < 2) {
                 throw new LivesetException(
                         LivesetException.Code.INVALID_CONFIG,
-                        attribute.isPresent()
+                        attribute.isPresent() || plain.isPresent()
                                 ? "'" + pair + "' has no value; write " + pair + "=VALUE."
-                                : "'" + parts[0] + "' is unknown; " + NearestWord.hint(parts[0], Attribute.keys(scope))
-                                        + ".");
+                                : "'" + parts[0] + "' is unknown; "
+                                        + NearestWord.hint(parts[0], PlainSetting.allKeys(scope)) + ".");
             }
             parsed = parsed.with(attribute.get(), attribute.get().parse(parts[1], hosts));
         }
         return parsed;
     }
 
-    private static String parseMoves(String written) {
-        if (written.isEmpty() || written.equalsIgnoreCase("none") || written.equals(USUAL_MOVES)) {
-            return "";
-        } else if (!written.matches("[1-8]")) {
-            throw new LivesetException(
-                    LivesetException.Code.INVALID_CONFIG,
-                    "'" + MOVES_AT_ONCE + "=" + written + "' is invalid; write a number from 1 to 8.");
-        }
-        return written;
-    }
-
     /**
-     * Returns how many VMs a pool with these attributes moves off one host at a time.
+     * Returns how many live migrations a pool with these attributes lets leave or reach one host at a time.
      *
      * @hidden
      */
@@ -138,10 +129,10 @@ public record Attributes(String text) {
         Stream<String> known = Stream.of(Attribute.values())
                 .filter(attribute -> attribute.isSetting() && isSet(attribute))
                 .map(attribute -> attribute.key() + "=" + attribute.format(get(attribute), hostNames));
-        return get(MOVES_AT_ONCE).isEmpty()
-                ? known.toList()
-                : Stream.concat(known, Stream.of(MOVES_AT_ONCE + "=" + movesAtOnce()))
-                        .toList();
+        Stream<String> plain = Stream.of(PlainSetting.values())
+                .filter(setting -> setting.isSetIn(this))
+                .map(setting -> setting.key() + "=" + setting.valueIn(this));
+        return Stream.concat(known, plain).toList();
     }
 
     public boolean isEmpty() {
@@ -153,7 +144,13 @@ public record Attributes(String text) {
         return get(attribute.key());
     }
 
-    String get(String key) {
+    /**
+     * Returns the stored value of any key, or an empty string.
+     *
+     * @hidden
+     */
+    @Internal
+    public String get(String key) {
         int begin = 0;
         while (begin < text.length()) {
             int space = text.indexOf(' ', begin);

@@ -152,7 +152,7 @@ public interface Hypervisor {
      * Liveset calls this only if {@link #movesRunningVms} returns true.
      *
      * <p>On failure, throw an exception with a message for the operator. Liveset then uses the next {@link #look} to
-     * find out whether the VM has left.
+     * find out whether the VM has left. Throw {@link VmBusyException} if the obstacle will pass by itself.
      */
     default void move(VmMove order) throws Exception {
         throw new UnsupportedOperationException("This hypervisor moves no VM while it runs.");

@@ -131,7 +131,14 @@ public sealed interface Operation {
      * @hidden
      */
     @Internal
-    record Maintenance(int host) implements Operation, OnHost {}
+    record Maintenance(int host, boolean anyway) implements Operation, OnHost {
+        /** Stands in the place of the command's VM, which an older master ignores. */
+        public static final VmId ANYWAY = new VmId(0, 1);
+
+        public Maintenance(int host) {
+            this(host, false);
+        }
+    }
 
     /**
      * Empties a host that is about to shut down.
@@ -199,7 +206,7 @@ public sealed interface Operation {
             return switch (shutdown.scope()) {
                 case VM -> new ShutdownVm(shutdown.vm());
                 case POOL -> new PoolOff();
-                case HOST -> new Maintenance(shutdown.host());
+                case HOST -> new Maintenance(shutdown.host(), Maintenance.ANYWAY.equals(shutdown.vm()));
                 case REBOOT -> new LeaveForReboot(shutdown.host());
             };
         } else if (command instanceof PoolCommand.MoveVm move) {

@@ -9,6 +9,7 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.VmPreference;
+import dev.liveset.recovery.regions.VmNote;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -61,6 +62,11 @@ public final class PlacementRules {
             newcomers.set(place, isNewcomer(vms.get(place)));
         }
         return newcomers;
+    }
+
+    /** Returns the host that a VM of a stored table has left for a maintenance or a reboot, or -1. */
+    public static int home(VmRecord vm) {
+        return VmNote.host(VmNote.HOME.of(vm));
     }
 
     public static boolean isNewcomer(VmRecord vm) {

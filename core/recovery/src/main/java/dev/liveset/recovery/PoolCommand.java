@@ -20,10 +20,16 @@ public sealed interface PoolCommand {
     /**
      * Returns a command that puts a host into maintenance, even if the host is down. The host's VMs move to other
      * hosts. The host then leaves the liveset and stays out until a {@link #hostOn} command. The command is refused if
-     * a VM has nowhere else to run, or if the pool would then tolerate too few host failures.
+     * a VM has nowhere else to run, or if the pool would then miss a
+     * target for failures that an operator has set.
      */
     static PoolCommand maintenance(int host) {
         return new ShutdownVm(NO_VM, Scope.HOST, host);
+    }
+
+    /** Like {@link #maintenance}, but the pool's targets for failures do not refuse it. */
+    static PoolCommand maintenanceAnyway(int host) {
+        return new ShutdownVm(Operation.Maintenance.ANYWAY, Scope.HOST, host);
     }
 
     /**

@@ -50,6 +50,9 @@ public interface PoolNews {
     /** A VM keeps stopping shortly after it starts, so Liveset tries other hosts and waits longer each time. */
     record KeepsEnding(VmId vm, int host, int times, String sentence) implements PoolNews {}
 
+    /** A protected VM has ended without a command of the pool, and its host is starting it again. */
+    record Restarting(VmId vm, int host, String sentence) implements PoolNews {}
+
     /** A VM was paused or resumed. A paused VM keeps its memory and disks, and Liveset does not restart it. */
     record Paused(VmId vm, int host, boolean paused, String sentence) implements PoolNews {}
 

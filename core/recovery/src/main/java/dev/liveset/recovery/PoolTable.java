@@ -141,4 +141,9 @@ public record PoolTable(
         }
         return null;
     }
+
+    /** Returns whether the VM was stopped until its host is back; see {@link OnMaintenance#STOP}. */
+    public boolean waitsForItsHost(VmRecord vm) {
+        return vm.hold() == VmRecord.Hold.OFF && !intent.poolOff() && vm.assignment() != null;
+    }
 }

@@ -164,7 +164,8 @@ public record VmRecord(
         OFF_PENDING,
         /**
          * {@link PoolCommand#poolOff} has stopped the VM. It stays down until a {@link PoolCommand#poolOn} command
-         * arrives or the VM is started explicitly.
+         * arrives or the VM is started explicitly. A VM with {@link OnMaintenance#STOP} also has this hold
+         * while it waits for its host.
          */
         OFF,
         /**

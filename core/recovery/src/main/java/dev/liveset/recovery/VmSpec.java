@@ -9,6 +9,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.recovery.VmRecord.Protection;
 import dev.liveset.recovery.settings.HostWords;
+import dev.liveset.recovery.settings.PlainSetting;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -148,6 +149,18 @@ public record VmSpec(
         return meaning().hashCode();
     }
 
+    /**
+     * Returns what maintenance may do to the VM. The {@link #attributes} hold this setting under {@link
+     * Attribute#COLD_MOVES}, which is its counterpart for a whole host.
+     */
+    public OnMaintenance onMaintenance() {
+        return OnMaintenance.named(attributes.getOrDefault(Attribute.COLD_MOVES, ""));
+    }
+
+    private static String keyOf(Attribute attribute) {
+        return attribute == Attribute.COLD_MOVES ? PlainSetting.MAINTENANCE.key() : attribute.key();
+    }
+
     private List<Object> meaning() {
         Map<Attribute, String> set = new EnumMap<>(Attribute.class);
         attributes.forEach((attribute, value) -> set.put(attribute, attribute.meaning(value)));
@@ -175,12 +188,16 @@ public record VmSpec(
             allowed = present == HostSet.EMPTY ? NO_HOST : Set.copyOf(pool.idsOf(present));
         }
         Attributes stored = record.attributes().withoutHosts(~pool.countedHosts());
-        Map<Attribute, String> attributes = Stream.of(Attribute.values())
+        Map<Attribute, String> attributes = new EnumMap<>(Attribute.class);
+        Stream.of(Attribute.values())
                 .filter(attribute -> attribute.isSetting() && stored.isSet(attribute))
-                .collect(Collectors.toMap(
-                        attribute -> attribute,
-                        attribute -> attribute.format(
+                .forEach(attribute -> attributes.put(
+                        attribute,
+                        attribute.format(
                                 stored.get(attribute), host -> pool.idOf(host).value())));
+        if (PlainSetting.MAINTENANCE.isSetIn(stored)) {
+            attributes.put(Attribute.COLD_MOVES, PlainSetting.MAINTENANCE.valueIn(stored));
+        }
         return new VmSpec(
                 record.vm(),
                 record.name(),
@@ -222,7 +239,7 @@ public record VmSpec(
                 .withAttributes(Attributes.parse(
                         Attribute.Scope.VM,
                         attributes.entrySet().stream()
-                                .map(pair -> pair.getKey().key() + "=" + pair.getValue())
+                                .map(pair -> keyOf(pair.getKey()) + "=" + pair.getValue())
                                 .sorted()
                                 .toList(),
                         host -> HostWords.indexOf(host, pool)));
@@ -310,6 +327,11 @@ public record VmSpec(
         public Builder haltedStaysDown(boolean staysDown) {
             haltedStaysDown = staysDown;
             return touch(VmSetting.HALTED_STAYS_DOWN);
+        }
+
+        /** Sets what maintenance may do to the VM if it cannot migrate. */
+        public Builder onMaintenance(OnMaintenance allowed) {
+            return attribute(Attribute.COLD_MOVES, PlainSetting.MAINTENANCE.parse(allowed.name()));
         }
 
         /**

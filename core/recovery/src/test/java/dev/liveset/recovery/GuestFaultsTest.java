@@ -124,7 +124,7 @@ class GuestFaultsTest {
     }
 
     @Test
-    void shouldLetLaterVmsStartAfterFiveMinutesOfRetries() {
+    void shouldLetLaterVmsStartAfterAMinuteOfRetries() {
         MasterFixture.start(pool, MasterFixture.allowedOn(MasterFixture.ordered(ONE, 512, 1, 0), 0b010), 1);
         answers(pool, ONE, Answer.Kind.FAILED);
         MasterFixture.start(pool, MasterFixture.ordered(TWO, 512, 2, 0), -1);
@@ -133,7 +133,7 @@ class GuestFaultsTest {
             pool.leap(10_000);
             answers(pool, ONE, Answer.Kind.FAILED);
         }
-        assertEquals(300, seconds);
+        assertEquals(60, seconds);
     }
 
     @Test

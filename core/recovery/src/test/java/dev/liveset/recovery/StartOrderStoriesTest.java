@@ -23,6 +23,7 @@ class StartOrderStoriesTest {
     void shouldStartALaterOrderOnlyWhenTheEarlierOneRunsAndItsPauseIsOver() {
         RecoveryFixture fixture = MasterFixture.acting(2);
         run(fixture, ordered(ONE, 512, 1, 2000), 1);
+        fixture.pass(2000);
         run(fixture, ordered(TWO, 1024, -1, 0), 1);
         fixture.leave(1);
         fixture.pass(5000);
@@ -66,6 +67,7 @@ class StartOrderStoriesTest {
     void shouldGoOnWithTheNextOrderAtTheEndOfThePause() {
         RecoveryFixture fixture = MasterFixture.acting(2);
         run(fixture, ordered(ONE, 64, 1, 2000), 1);
+        fixture.pass(2000);
         run(fixture, ordered(TWO, 64, 2, 0), 1);
         run(fixture, ordered(THREE, 32, 1, 0), 1);
         die(fixture, 1);

@@ -1,6 +1,7 @@
 package dev.liveset.sim;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.member.Journal;
@@ -64,7 +65,10 @@ public final class TestPool implements AutoCloseable {
     /** Longer than any call of a member takes. */
     private static final Duration CALL_LIMIT = Duration.ofMinutes(20);
 
-    private final TestRun run;
+    private TestRun run;
+    /** The options that belong to the {@link #run}, so that they can be applied to another. */
+    private final List<Runnable> options = new ArrayList<>();
+
     private final List<TestHost> hosts = new ArrayList<>();
     private final List<ApplicationHost> applications = new ArrayList<>();
     /** The VMs that were started on a machine and not stopped since. */
@@ -77,9 +81,17 @@ public final class TestPool implements AutoCloseable {
     private boolean started;
     private int vms;
     private int fillers;
+    /** Whether the kit has chosen the timings, and no test, schedule or matrix. */
+    private boolean hasOwnTimings;
 
     private TestPool(TestRun run) {
-        this.run = run;
+        use(run);
+    }
+
+    private void use(TestRun next) {
+        run = next;
+        hosts.clear();
+        applications.clear();
         for (SimHost machine : run.pool().hosts()) {
             ApplicationHost application =
                     new ApplicationHost(machine, member -> configure(hosts.get(machine.index()), member), new Waits());
@@ -98,7 +110,9 @@ public final class TestPool implements AutoCloseable {
      * {@link SimPools#fast}, and nothing fails unless you {@link #play} a fault.
      */
     public static TestPool of(int hosts) {
-        return of(config(hosts), SimSettings.calm());
+        TestPool pool = of(config(hosts), SimSettings.calm());
+        pool.hasOwnTimings = true;
+        return pool;
     }
 
     /**
@@ -108,8 +122,7 @@ public final class TestPool implements AutoCloseable {
      */
     public static TestPool of(PoolConfig config, SimSettings settings) {
         TestPool pool = of(config, settings, 1).roomFor(USUAL_ROOM);
-        pool.applications.forEach(ApplicationHost::keepJournal);
-        return pool;
+        return pool.with(() -> pool.applications.forEach(ApplicationHost::keepJournal));
     }
 
     static TestPool of(PoolConfig config, SimSettings settings, long seed) {
@@ -213,6 +226,38 @@ public final class TestPool implements AutoCloseable {
         return this;
     }
 
+    /**
+     * Gives the pool what {@code liveset pool create} gives a real one: the default target of one host failure, and
+     * {@code return-vms=yes}. A pool from {@link #of(int)} also gets the {@code balanced} timings, and two minutes for
+     * each call to a hypervisor. Its {@link TestHost} objects are replaced, so call this before you ask for them.
+     *
+     * @throws IllegalStateException if the pool has started
+     */
+    public TestPool asShipped() {
+        return asShipped(1);
+    }
+
+    TestPool asShipped(long seed) {
+        requireNotStarted("asShipped");
+        if (hasOwnTimings) {
+            SimSettings settings = SimSettings.calm().toBuilder()
+                    .calls(Duration.ofMillis(400), Duration.ofMinutes(2))
+                    .build();
+            run.close();
+            use(new TestRun(SimPools.withTimings(hosts.size(), TimingPresets.balanced()), settings, seed));
+            options.forEach(Runnable::run);
+        }
+        run.pool().births().keepProductionSettings();
+        run.pool().statefileSwap().formatAsShipped();
+        return this;
+    }
+
+    private TestPool with(Runnable option) {
+        option.run();
+        options.add(option);
+        return this;
+    }
+
     private void requireNotStarted(String method) {
         if (started) {
             throw new IllegalStateException("the pool has started; call " + method + " first");
@@ -227,8 +272,7 @@ public final class TestPool implements AutoCloseable {
      */
     public TestPool roomFor(int count) {
         requireNotStarted("roomFor");
-        run.pool().formatFor(count);
-        return this;
+        return with(() -> run.pool().formatFor(count));
     }
 
     /**
@@ -242,9 +286,8 @@ public final class TestPool implements AutoCloseable {
         if (count < 0) {
             throw new IllegalArgumentException("a pool cannot have " + count + " VMs");
         }
-        run.pool().fill(count, FILLER_MIB);
         fillers = count;
-        return this;
+        return with(() -> run.pool().fill(count, FILLER_MIB));
     }
 
     /**
@@ -254,8 +297,7 @@ public final class TestPool implements AutoCloseable {
      */
     public TestPool serialDisks() {
         requireNotStarted("serialDisks");
-        run.pool().hosts().forEach(host -> host.storage().beSerial());
-        return this;
+        return with(() -> run.pool().hosts().forEach(host -> host.storage().beSerial()));
     }
 
     /**
@@ -276,8 +318,7 @@ public final class TestPool implements AutoCloseable {
      * advisor gives up more hosts on purpose.
      */
     public TestPool allowExtraResets() {
-        run.allowExtraResets();
-        return this;
+        return with(() -> run.allowExtraResets());
     }
 
     /**
@@ -285,8 +326,7 @@ public final class TestPool implements AutoCloseable {
      * meets alone. Give no command meanwhile that would keep the VMs down.
      */
     public TestPool checkFailoverTimes() {
-        run.checkFailoverTimes();
-        return this;
+        return with(() -> run.checkFailoverTimes());
     }
 
     /**
@@ -482,8 +522,7 @@ public final class TestPool implements AutoCloseable {
         if (period.toMillis() < 1) {
             throw new IllegalArgumentException("the period is at least 1 ms, not " + period);
         }
-        run.every(period.toNanos(), task);
-        return this;
+        return with(() -> run.every(period.toNanos(), task));
     }
 
     /**

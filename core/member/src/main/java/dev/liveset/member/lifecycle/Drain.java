@@ -2,6 +2,7 @@ package dev.liveset.member.lifecycle;
 
 import dev.liveset.VmId;
 import dev.liveset.answers.Refusal;
+import dev.liveset.answers.Unchanged;
 import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.CommandResult;
@@ -41,6 +42,8 @@ public final class Drain implements Procedure {
     private final long begunNanos;
     private final int target;
     private final boolean forReboot;
+    private boolean isAnyway;
+    private String warning = "";
     private Progress progress = Progress.OUTSIDE;
     /** Null until this host has been in the pool. */
     private DrainProgress watch;
@@ -83,6 +86,16 @@ public final class Drain implements Procedure {
         };
     }
 
+    /** Lets the maintenance go ahead even if the pool then misses a target. */
+    public void ignoreTargets() {
+        isAnyway = true;
+    }
+
+    /** Returns the warning with which the master has accepted the command, or an empty string. */
+    public String warning() {
+        return warning;
+    }
+
     /** Returns the host's VMs that were not running elsewhere when it left. */
     public Set<VmId> stranded() {
         return watch == null ? inherited : watch.stranded();
@@ -98,6 +111,7 @@ public final class Drain implements Procedure {
             return new Step.Finish(answer);
         } else if (last instanceof Step.Order && answer.status() == Status.DONE) {
             progress = Progress.ORDERED;
+            warning = Unchanged.sequenceIn(answer.sentence()) > 0 ? warning : answer.sentence();
         } else if (answer.status() == Status.UNKNOWN && progress == Progress.ASKING) {
             progress = Progress.IN_DOUBT;
         }
@@ -225,8 +239,8 @@ public final class Drain implements Procedure {
     private Step order(Situation now) {
         master = now.status().master();
         int host = index(now);
-        return new Step.Order(
-                forReboot ? PoolCommand.leaveForReboot(host) : PoolCommand.maintenance(host), PATIENCE_NANOS);
+        PoolCommand maintenance = isAnyway ? PoolCommand.maintenanceAnyway(host) : PoolCommand.maintenance(host);
+        return new Step.Order(forReboot ? PoolCommand.leaveForReboot(host) : maintenance, PATIENCE_NANOS);
     }
 
     private Step await(Situation now) {

@@ -3,13 +3,12 @@ package dev.liveset.member.lifecycle;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.VmId;
-import dev.liveset.Words;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.OnMaintenance;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.VmRecord;
@@ -115,7 +114,10 @@ final class DrainProgress {
             return Step.unknown(name + " stays in the pool, which keeps trying until you cancel the maintenance.");
         }
         boolean isMoving = table.vms().stream().anyMatch(vm -> vm.hold().isMoving());
-        boolean isStuck = !isMoving && !isEmpty() && guests.stream().allMatch(Guest::isStuck);
+        boolean isStuck = !isMoving
+                && !isEmpty()
+                && guests.stream().allMatch(Guest::isStuck)
+                && !inTheWay().isEmpty();
         if (isStuck && !forReboot && now.nowNanos() - orderedNanos > FIRST_TRY_NANOS) {
             return Step.unknown(whyStuck());
         }
@@ -191,15 +193,21 @@ final class DrainProgress {
             return "Some VMs did not start on any other host and are back on " + name + ", which stays in the pool: "
                     + names(returned) + ". Fix the cause and repeat this command, or cancel the maintenance.";
         }
-        String cold = table.hostAttributes(host).isSet(Attribute.COLD_MOVES)
-                ? ""
-                : "To restart VMs elsewhere if their live migration fails, set cold-moves=yes for " + name + ". ";
-        return "Some VMs cannot migrate, so " + name + " stays in the pool: " + names(guests) + ". " + cold
+        String advice =
+                "For each of them, set maintenance=restart to restart it on another host, or maintenance=stop to stop it until "
+                        + name + " is back. ";
+        return "Some VMs cannot migrate, so " + name + " stays in the pool: " + names(inTheWay()) + ". " + advice
                 + "The pool keeps trying until you cancel the maintenance.";
     }
 
     private static String names(List<Guest> some) {
-        return Words.few(some.stream().map(guest -> guest.vm.name()).toList());
+        return some.stream().map(guest -> guest.vm.name()).collect(Collectors.joining(", "));
+    }
+
+    private List<Guest> inTheWay() {
+        return guests.stream()
+                .filter(guest -> OnMaintenance.of(guest.vm) != OnMaintenance.STOP)
+                .toList();
     }
 
     Set<VmId> stranded() {

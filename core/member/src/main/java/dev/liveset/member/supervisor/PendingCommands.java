@@ -17,8 +17,11 @@ import dev.liveset.runtime.PoolOrders;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -56,6 +59,9 @@ public final class PendingCommands implements PoolOrders.Route {
     private final MemberWorld world;
     private final Tasks tasks;
     private final Set<Pending> pending = new LinkedHashSet<>();
+    /** The commands whose table this host has yet to read, each by the flag that says that a later one has undone it. */
+    private final Map<AtomicBoolean, PoolCommand> unread = new ConcurrentHashMap<>();
+
     private long lastRank;
     /** The latest command that was answered. Repeating an earlier one could undo it. */
     private long answeredRank;
@@ -148,6 +154,16 @@ public final class PendingCommands implements PoolOrders.Route {
     private void finish(Pending asked, CommandResult result) {
         pending.remove(asked);
         answeredRank = Math.max(answeredRank, asked.rank);
+        if (result.status() == Status.DONE && asked.command instanceof PoolCommand.RemoveVm remove) {
+            // A VM that was added and removed in one write is in no table.
+            unread.forEach((isUndone, earlier) -> {
+                if (earlier instanceof PoolCommand.DefineVm define
+                        && define.vm().vm().equals(remove.vm())
+                        && pending.stream().noneMatch(later -> later.command.equals(earlier))) {
+                    isUndone.set(true);
+                }
+            });
+        }
         world.schedule(0, () -> asked.call.complete(result));
     }
 
@@ -178,13 +194,17 @@ public final class PendingCommands implements PoolOrders.Route {
         long known = before == null ? 0 : before.table().sequence();
         Call<CommandResult> call = new Call<>();
         call.commit();
+        AtomicBoolean isUndone = new AtomicBoolean();
+        unread.put(isUndone, command);
+        var unused = call.whenComplete((result, failure) -> unread.remove(isUndone));
         return tasks.publish(
                 submit(command)
                         .thenCompose(result -> result.status() != Status.DONE
                                 ? CompletableFuture.completedFuture(result)
                                 : awaitTableWith(result, known)
                                         // If this host was behind, the next table is that of an earlier command.
-                                        .thenCompose(any -> awaitTable(table -> !lacks(table, command), SWITCH_NANOS))
+                                        .thenCompose(any -> awaitTable(
+                                                table -> !lacks(table, command) || isUndone.get(), SWITCH_NANOS))
                                         .thenApply(any -> result)),
                 call);
     }

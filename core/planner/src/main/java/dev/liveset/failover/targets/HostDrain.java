@@ -2,11 +2,14 @@ package dev.liveset.failover.targets;
 
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.LeftOver;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Plans where the VMs of some hosts go, whatever their protection. If not all fit, protected VMs have priority.
@@ -14,30 +17,63 @@ import java.util.Optional;
  * @param leavers the VMs that must go
  */
 public record HostDrain(Placing placement, long hosts, List<Leaver> leavers) {
-    /** @param place the VM's index */
-    public record Leaver(int place, PlannerVm vm, boolean isProtected) {}
+    /**
+     * A VM that must go.
+     *
+     * @param place the VM's index
+     * @param mayStop whether it may be stopped instead, so that it gets only the room that the others leave
+     */
+    public record Leaver(int place, PlannerVm vm, boolean isProtected, boolean mayStop) {}
 
     public FailoverPlan plan(FailoverPlanner planner) {
-        FailoverPlan all = place(Protection.PROTECTED, planner);
-        return all.isComplete() ? all : place(Protection.BEST_EFFORT, planner);
+        FailoverPlan plan = place(leaver -> true, planner);
+        if (!places(plan, leaver -> !leaver.mayStop) && leavers.stream().anyMatch(Leaver::mayStop)) {
+            plan = place(leaver -> !leaver.mayStop, planner);
+        }
+        return places(plan, leaver -> !leaver.mayStop)
+                        && plan.leftOver().stream().allMatch(this::mayStayDown)
+                ? plan
+                : place(leaver -> leaver.isProtected && !leaver.mayStop, planner);
     }
 
-    /** The plan, and the target that it breaks. */
-    public record Outcome(FailoverPlan plan, Optional<Breach> breach) {}
+    private boolean places(FailoverPlan plan, Predicate<Leaver> needsRoom) {
+        return leavers.stream().filter(needsRoom).allMatch(leaver -> plan.hostOf(leaver.place) != PlannerVm.NO_HOST);
+    }
+
+    /** A protected VM that waits for a restart comes before unprotected leavers. */
+    private boolean mayStayDown(LeftOver left) {
+        return placement.pool().vm(left.vm()).protection() != Protection.PROTECTED
+                || leavers.stream().anyMatch(leaver -> leaver.place == left.vm());
+    }
+
+    /**
+     * What stands against a drain.
+     *
+     * @param staying the VMs that find no host, and may not be stopped
+     * @param breach a target that refuses the drain
+     * @param warning a target that does not
+     */
+    public record Outcome(List<PlannerVm> staying, Optional<Breach> breach, Optional<Breach> warning) {}
 
     /** @param accepted the part of this drain that is already under way */
-    public Outcome check(HostDrain accepted, Optional<Targets> targets, FailoverPlanner planner) {
+    public Outcome check(
+            HostDrain accepted, Optional<Targets> binding, Optional<Targets> advisory, FailoverPlanner planner) {
         FailoverPlan plan = plan(planner);
-        return new Outcome(
-                plan,
-                targets.flatMap(
-                        set -> set.brokenBy(() -> accepted.after(accepted.plan(planner)), after(plan), planner)));
+        Function<Targets, Optional<Breach>> broken =
+                set -> set.brokenBy(() -> accepted.after(accepted.plan(planner)), after(plan), planner);
+        List<PlannerVm> staying = leavers.stream()
+                .filter(leaver -> !leaver.mayStop && plan.hostOf(leaver.place) == PlannerVm.NO_HOST)
+                .map(Leaver::vm)
+                .toList();
+        return new Outcome(staying, binding.flatMap(broken), advisory.flatMap(broken));
     }
 
-    private FailoverPlan place(Protection ofOthers, FailoverPlanner planner) {
+    private FailoverPlan place(Predicate<Leaver> comesFirst, FailoverPlanner planner) {
         PlannerPool.Builder rest = withoutHosts();
         for (Leaver leaver : leavers) {
-            rest.set(leaver.place(), leaver.vm().with(leaver.isProtected() ? Protection.PROTECTED : ofOthers));
+            rest.set(
+                    leaver.place(),
+                    leaver.vm().with(comesFirst.test(leaver) ? Protection.PROTECTED : Protection.BEST_EFFORT));
         }
         return placement.answerIn(rest.build(), planner);
     }
@@ -49,6 +85,11 @@ public record HostDrain(Placing placement, long hosts, List<Leaver> leavers) {
             PlannerVm vm = placement.pool().vm(place);
             if (vm.host() != PlannerVm.NO_HOST && (hosts >>> vm.host() & 1) != 0) {
                 rest.set(place, vm.on(vm.incomingHost() == PlannerVm.NO_HOST ? plan.hostOf(place) : vm.incomingHost()));
+            }
+        }
+        for (Leaver leaver : leavers) {
+            if (leaver.mayStop && plan.hostOf(leaver.place) == PlannerVm.NO_HOST) {
+                rest.set(leaver.place, leaver.vm.on(PlannerVm.NO_HOST).with(Protection.UNPROTECTED));
             }
         }
         return rest.build();

@@ -20,7 +20,7 @@ public record Placing(PlannerPool pool, List<VmPreference> preferences, int targ
     /**
      * Places the waiting VMs. If not all fit, those that were running come first, and the newcomers get what is left.
      *
-     * @param newcomers the VMs that wait for an ordered start
+     * @param newcomers the VMs that wait for an ordered start, or have no claim to room for another reason
      * @return plans for different VMs, in the order in which to carry them out
      */
     public List<FailoverPlan> plans(BitSet newcomers, FailoverPlanner planner) {
@@ -47,6 +47,11 @@ public record Placing(PlannerPool pool, List<VmPreference> preferences, int targ
         List<VmPreference> all = new ArrayList<>(preferences);
         all.add(preference);
         return new Placing(larger.build(), all, target);
+    }
+
+    /** Returns a copy for a variant of the pool that has the same VMs. */
+    public Placing in(PlannerPool variant) {
+        return new Placing(variant, preferences, target);
     }
 
     public boolean isSameAs(Placing other) {

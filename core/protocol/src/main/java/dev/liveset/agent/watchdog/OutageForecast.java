@@ -6,6 +6,7 @@ import dev.liveset.Timings;
 import dev.liveset.Words;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.FateLink;
+import dev.liveset.agent.OutageFacts;
 import dev.liveset.quorum.NetworkSigns;
 import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.statefile.StatefileSnapshot;
@@ -16,7 +17,7 @@ import dev.liveset.statefile.StatefileSnapshot;
  */
 public final class OutageForecast {
     private static final long SECOND = 1_000_000_000L;
-    private static final String WAIT = "Do not take the storage down until this warning has ended.";
+    private static final String WAIT = OutageFacts.WAIT;
 
     private final PoolConfig pool;
     private final int self;

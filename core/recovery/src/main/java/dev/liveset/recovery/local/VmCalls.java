@@ -52,6 +52,13 @@ public final class VmCalls {
     /** Starts the VM under its durable claim, unless the last attempt or run has only just failed. */
     void start(LocalClaim claim, VmRecord record, RecoveryView view, RecoveryActions actions) {
         if (claim.call.isDue(view.nowNanos, wake) && claim.shortRuns.isPauseOver(view.nowNanos, wake)) {
+            if (claim.start().hasRun() && claim.call.failures() == 0 && !claim.call.isLocked()) {
+                actions.tell(new PoolNews.Restarting(
+                        claim.vm,
+                        settings.self(),
+                        "VM " + record.name() + " has ended unexpectedly on host " + settings.name(settings.self())
+                                + ", which starts it again. Check the logs of the guest and the hypervisor."));
+            }
             claim.beginStart(++calls, view.nowNanos);
             actions.startVm(record, claim.permit(), claim.call.id());
         }

@@ -13,6 +13,7 @@ import dev.liveset.recovery.RecoveryRules;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.StopProof;
+import dev.liveset.recovery.VmBusyException;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.local.OwnManifest;
 import dev.liveset.recovery.master.AssignmentRule.Judgement;
@@ -331,6 +332,12 @@ final class AssignmentFacts {
             }
         }
         return -1;
+    }
+
+    /** Whether the VM's host has refused this move for a reason that will pass. */
+    boolean wasBusy(VmRecord record, Permit move, RecoveryView view) {
+        KnownManifest source = current(record.assignment().host(), view);
+        return source != null && VmBusyException.explains(source.answer(record.vm(), move));
     }
 
     /** Returns the manifest of a member's current incarnation, or null while it is unknown. */

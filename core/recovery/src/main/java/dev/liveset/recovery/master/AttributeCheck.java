@@ -11,6 +11,7 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.regions.AttributeSpace;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
+import dev.liveset.recovery.settings.PlainSetting;
 
 /** Decides whether the master may store {@link Attributes}: every host must know them, and the table must still fit. */
 final class AttributeCheck {
@@ -36,10 +37,10 @@ final class AttributeCheck {
                     Attribute.named(key).filter(known -> known.scope() == scope).orElse(null);
             boolean isKnown = attribute != null
                     || scope == Attribute.Scope.VM && key.equals(Attributes.UNMIRRORED)
-                    || scope == Attribute.Scope.POOL && key.equals(Attributes.MOVES_AT_ONCE);
+                    || PlainSetting.named(scope, key).isPresent();
             if (!isKnown && !before.keys().contains(key)) {
                 return "The master does not know the setting '" + key + "'; "
-                        + NearestWord.hint(key, Attribute.keys(scope)) + ".";
+                        + NearestWord.hint(key, PlainSetting.allKeys(scope)) + ".";
             }
             if (attribute != null && !after.get(attribute).equals(before.get(attribute))) {
                 int older = olderHost(view);

@@ -43,6 +43,7 @@ public final class CommandQueue {
     private final MasterTable table;
     private final TableEditor editor;
     private final AdmissionControl admission;
+    private final MaintenanceCheck maintenanceCheck;
     private final Planning planning;
     private final WakeTime wake;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
@@ -53,8 +54,10 @@ public final class CommandQueue {
             MasterTable table,
             TableEditor editor,
             AdmissionControl admission,
+            MaintenanceCheck maintenanceCheck,
             Planning planning,
             WakeTime wake) {
+        this.maintenanceCheck = maintenanceCheck;
         this.settings = settings;
         this.table = table;
         this.editor = editor;
@@ -123,16 +126,20 @@ public final class CommandQueue {
                     : verdicts.remove(change.index())
                             .map(breach -> admission.result(breach, view))
                             .orElse(CommandResult.OK);
+            if (operation instanceof Operation.Maintenance maintenance) {
+                result = maintenanceCheck.judge(maintenance, view, actions);
+                if (planning.hasPassStopped()) {
+                    return;
+                }
+            }
             if (result.status() != CommandResult.Status.DONE) {
                 actions.answer(waiting.remove().id(), result);
                 continue;
             }
             long edits = table.edits();
             boolean current = next.incarnation() == incarnation(next.command(), view);
-            String trouble = current ? editor.apply(operation, view, actions) : Refusal.HOST_RESTARTED.of();
-            if (planning.hasPassStopped()) {
-                return;
-            }
+            String trouble = current ? editor.apply(operation, view) : Refusal.HOST_RESTARTED.of();
+
             waiting.remove();
             if (trouble == null) {
                 applied.add(new Applied(next.id(), table.edits(), table.edits() == edits ? null : result));

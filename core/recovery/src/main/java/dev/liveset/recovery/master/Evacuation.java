@@ -2,19 +2,15 @@ package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
-import dev.liveset.Words;
-import dev.liveset.answers.Refusal;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.FailoverPlanner;
-import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
-import dev.liveset.failover.targets.Breach;
 import dev.liveset.failover.targets.HostDrain;
 import dev.liveset.failover.targets.Placing;
-import dev.liveset.failover.targets.Targets;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.OnMaintenance;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.RecoveryActions;
@@ -23,7 +19,6 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmRecord.Hold;
 import dev.liveset.recovery.master.Planning.Stage;
-import dev.liveset.recovery.settings.FirstTable;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -31,12 +26,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Moves VMs off hosts that are entering maintenance, about to reboot or degraded, and off a host that has lost the VM's
- * disk. Before maintenance, it checks whether the pool can spare the host. A VM that cannot move gets {@link Hold#CANNOT_MOVE} and is retried. Before a reboot,
- * {@link OrderedStops} stops it instead.
+ * disk. It plans all their moves together, and the {@link MoveScheduler} paces them. A VM that cannot move gets {@link Hold#CANNOT_MOVE} and is retried. Before a reboot,
+ * {@link OrderedStops} stops it instead, and also a VM
+ * that asks for that.
  */
 final class Evacuation {
     /** How long a VM that is still starting may take to become movable. */
@@ -53,11 +48,18 @@ final class Evacuation {
 
     private static final int NOWHERE = PlannerVm.NO_HOST;
 
-    private record Question(HostDrain drain, HostDrain accepted, Optional<Targets> targets)
-            implements Planning.Question<HostDrain.Outcome> {
+    /** The first and the longest pause before a VM that is busy, as with a backup, is tried again. */
+    private static final long BUSY_NANOS = 5_000_000_000L;
+
+    private static final long LONGEST_BUSY_NANOS = 60_000_000_000L;
+
+    /** A VM that allows a stop is expected not to migrate, so no more destinations than these are tried. */
+    private static final int FEW_DESTINATIONS = 2;
+
+    private record Question(HostDrain drain) implements Planning.Question<FailoverPlan> {
         @Override
-        public HostDrain.Outcome answer(FailoverPlanner planner) {
-            return drain.check(accepted, targets, planner);
+        public FailoverPlan answer(FailoverPlanner planner) {
+            return drain.plan(planner);
         }
     }
 
@@ -65,30 +67,37 @@ final class Evacuation {
     private static final class Attempt {
         Permit source;
         long sinceNanos;
-        /** The destination of the move that was ordered. */
-        int to = NOWHERE;
+        /** Whether a move was requested, and its end has not been judged yet. */
+        boolean isRequested;
+        /** When the VM was first found busy, or null. */
+        Long busyNanos;
+        /** Until then, a busy VM keeps its room but is not tried. */
+        long pauseEndsNanos = RecoveryView.NEVER;
         /** Whether live migration has failed everywhere, so that the VM is stopped and started instead. */
         boolean cold;
 
         long retryNanos;
-        /** How many moves were ordered. A VM that keeps failing must not take every turn. */
+        /** How many moves have failed. A VM that keeps failing must not take every turn. */
         int orders;
     }
 
-    private final RecoverySettings settings;
+    private final boolean movesRunningVms;
     private final Planning planning;
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
     private final FailureRecords failures;
     private final PoolModel model;
     private final WakeTime wake;
-    private final MovePacer pacer;
+    private final MoveScheduler scheduler;
     private final Map<VmId, Attempt> attempts = new HashMap<>();
     /** During a pass: the table positions of the VMs that need a destination. */
     private final BitSet due = new BitSet();
+    /** During a pass: those that have one, and wait for their turn. */
+    private final BitSet queued = new BitSet();
 
     private final long[] degradedNanos = new long[HostSet.MAX_HOSTS];
     private final long[] rebootNanos = new long[HostSet.MAX_HOSTS];
+    private long wereEmptied;
     private long wereDegraded;
     private long wereRebooting;
     /** Until then, no VM leaves a rebooting host, because its destination may be about to shut down too. */
@@ -101,15 +110,17 @@ final class Evacuation {
             AssignmentFacts assignmentFacts,
             FailureRecords failures,
             PoolModel model,
+            MoveScheduler scheduler,
             WakeTime wake) {
         this.failures = failures;
-        this.settings = settings;
+
+        movesRunningVms = settings.movesRunningVms();
         this.planning = planning;
         this.table = table;
         this.assignmentFacts = assignmentFacts;
         this.model = model;
         this.wake = wake;
-        pacer = new MovePacer(table, assignmentFacts, wake);
+        this.scheduler = scheduler;
     }
 
     void clear() {
@@ -135,7 +146,10 @@ final class Evacuation {
     void advance(RecoveryView view, RecoveryActions actions) {
         long hosts = table.intent().draining() & view.liveset | degraded(view);
         noteReboots(view);
-        pacer.count(hosts, view);
+        if (!HostSet.isSubset(wereEmptied, hosts)) {
+            scheduler.withdrawAll(MoveScheduler.Cause.EVACUATION);
+        }
+        wereEmptied = hosts;
         boolean isBusy = false;
         for (int place = next(0, hosts); place >= 0; place = next(place + 1, hosts)) {
             VmRecord record = table.at(place);
@@ -146,6 +160,9 @@ final class Evacuation {
                             || needsRescue(record, view);
             isBusy |= mustGo || record.move() != null;
             if (!mustGo) {
+                if (record.move() == null && attempts.remove(record.vm()) != null) {
+                    scheduler.withdraw(record.vm());
+                }
                 if (record.move() == null) {
                     failures.of(record.vm()).forgetMoves();
                 }
@@ -154,26 +171,40 @@ final class Evacuation {
                     table.put(record.withHold(Hold.NONE));
                 }
             } else if (record.move() == null && record.hold() != Hold.RETURNED && isDue(record, view)) {
-                due.set(place);
+                (scheduler.isWaiting(record.vm()) && !needsRescue(record, view) ? queued : due).set(place);
             }
         }
         if (!isBusy) {
             attempts.clear();
         }
         if (!due.isEmpty()) {
-            HostDrain.Outcome outcome =
-                    planning.ask(Stage.EVACUATION, due.hashCode(), () -> whereTo(hosts, view), view, actions);
-            FailoverPlan plan = outcome == null ? null : outcome.plan();
-            if (plan != null && allowsLastResorts(plan)) {
-                wake.at(view.nowNanos);
-            } else if (plan != null) {
-                due.stream()
-                        .boxed()
-                        .sorted(Comparator.comparingInt(
-                                place -> attempts.get(table.at(place).vm()).orders))
-                        .forEach(place -> move(table.at(place), plan.hostOf(place), view));
+            plan(hosts, view, actions);
+        }
+        due.clear();
+        queued.clear();
+    }
+
+    /** Plans the waiting moves again together with the new ones, so that protected VMs still get room first. */
+    private void plan(long hosts, RecoveryView view, RecoveryActions actions) {
+        due.or(queued);
+        FailoverPlan plan = planning.ask(
+                Stage.EVACUATION,
+                due.hashCode(),
+                () -> new Question(drain(model.withPreferences(view, true, Map.of()), hosts, view)),
+                view,
+                actions);
+        if (plan != null && (allowsLastResorts(plan) || resortsToColdMoves(plan, view))) {
+            wake.at(view.nowNanos);
+        } else if (plan != null) {
+            scheduler.withdrawAll(MoveScheduler.Cause.EVACUATION);
+            if (due.stream().anyMatch(place -> plan.hostOf(place) != NOWHERE)) {
+                scheduler.withdrawAll(MoveScheduler.Cause.RETURN);
             }
-            due.clear();
+            due.stream()
+                    .mapToObj(table::at)
+                    .sorted(Comparator.comparingInt((VmRecord record) -> attempts.get(record.vm()).orders)
+                            .thenComparing(record -> record.protection() != VmRecord.Protection.RESTART))
+                    .forEach(record -> move(record, destination(record, plan, view), view));
         }
     }
 
@@ -267,14 +298,14 @@ final class Evacuation {
             attempt.sinceNanos = view.nowNanos;
             attempt.retryNanos = view.nowNanos;
             attempts.put(record.vm(), attempt);
+            scheduler.withdraw(record.vm());
         }
-        if (attempt.to != NOWHERE && model.isTarget(attempt.to, view)) {
-            failures.open(record.vm()).onFailedMove(attempt.to, view.nowNanos);
+        if (attempt.isRequested && !scheduler.isWaiting(record.vm())) {
+            onNotMoved(record, attempt, view);
         }
-        attempt.to = NOWHERE;
-        if (awaitsTurn(record, attempt, view)) {
-            attempt.sinceNanos = view.nowNanos;
-            limitWaitForReboot(record, view);
+        if (isTooLateForReboot(record, view)) {
+            scheduler.withdraw(record.vm());
+            stays(record);
             return false;
         }
         if (!assignmentFacts.isMovable(record, view)) {
@@ -285,6 +316,7 @@ final class Evacuation {
             }
             return false;
         }
+        attempt.sinceNanos = view.nowNanos;
         if (view.nowNanos - attempt.retryNanos < 0) {
             wake.at(attempt.retryNanos);
             return false;
@@ -295,35 +327,70 @@ final class Evacuation {
         return true;
     }
 
-    private void limitWaitForReboot(VmRecord record, RecoveryView view) {
-        int source = record.assignment().host();
-        if (!table.intent().isRebooting(source)) {
+    private void onNotMoved(VmRecord record, Attempt attempt, RecoveryView view) {
+        attempt.isRequested = false;
+        attempt.sinceNanos = view.nowNanos;
+        Permit move = scheduler.takeGrant(record.vm());
+        if (move == null) {
             return;
         }
-        if (view.nowNanos - rebootNanos[source] >= REBOOT_MOVES_NANOS) {
-            stays(record);
-        } else {
-            wake.at(rebootNanos[source] + REBOOT_MOVES_NANOS);
+        attempt.orders++;
+        if (assignmentFacts.wasBusy(record, move, view)) {
+            attempt.busyNanos = attempt.busyNanos == null ? view.nowNanos : attempt.busyNanos;
+            attempt.pauseEndsNanos =
+                    view.nowNanos + Math.min(LONGEST_BUSY_NANOS, BUSY_NANOS + (view.nowNanos - attempt.busyNanos) / 8);
+        } else if (model.isTarget(move.host(), view)) {
+            failures.open(record.vm()).onFailedMove(move.host(), view.nowNanos);
         }
     }
 
-    /** A rescue cannot wait. Neither can a shutdown before a reboot, which needs no link. */
-    private boolean awaitsTurn(VmRecord record, Attempt attempt, RecoveryView view) {
+    private boolean isTooLateForReboot(VmRecord record, RecoveryView view) {
         int source = record.assignment().host();
-        boolean isCold = attempt.cold || !settings.movesRunningVms();
-        return !pacer.hasTurn(source)
+        if (!table.intent().isRebooting(source)) {
+            return false;
+        }
+        boolean isTooLate = view.nowNanos - rebootNanos[source] >= REBOOT_MOVES_NANOS;
+        if (!isTooLate) {
+            wake.at(rebootNanos[source] + REBOOT_MOVES_NANOS);
+        }
+        return isTooLate;
+    }
+
+    /** Lets the VMs be stopped and started that cannot migrate, if they allow that. Returns whether to plan again. */
+    private boolean resortsToColdMoves(FailoverPlan plan, RecoveryView view) {
+        boolean resorts = false;
+        boolean isTight = due.stream()
+                .anyMatch(place ->
+                        plan.hostOf(place) == NOWHERE && OnMaintenance.of(table.at(place)) != OnMaintenance.STOP);
+        for (int place = due.nextSetBit(0); place >= 0; place = due.nextSetBit(place + 1)) {
+            VmRecord record = table.at(place);
+            Attempt attempt = attempts.get(record.vm());
+            FailureRecord known = failures.of(record.vm());
+            // Trying another destination must not take the room that some other VM needs.
+            boolean givesUp = destination(record, plan, view) == NOWHERE
+                    || isTight && OnMaintenance.of(record) == OnMaintenance.RESTART;
+            if (givesUp && known.failedMoves() != 0 && !attempt.cold && allowsColdMoves(record)) {
+                attempt.cold = true;
+                known.forgetMoves();
+                resorts = true;
+            }
+        }
+        return resorts;
+    }
+
+    private int destination(VmRecord record, FailoverPlan plan, RecoveryView view) {
+        boolean hasTriedEnough = OnMaintenance.of(record) != OnMaintenance.MIGRATE
+                && !attempts.get(record.vm()).cold
                 && !needsRescue(record, view)
-                && !(isCold && table.intent().isRebooting(source));
+                && HostSet.size(failures.of(record.vm()).failedMoves()) >= FEW_DESTINATIONS;
+        return hasTriedEnough ? NOWHERE : plan.hostOf(table.placeOf(record.vm()));
     }
 
     private void move(VmRecord record, int to, RecoveryView view) {
         Attempt attempt = attempts.get(record.vm());
         FailureRecord known = failures.of(record.vm());
-        if (to == NOWHERE && known.failedMoves() != 0 && !attempt.cold && allowsColdMoves(record)) {
-            attempt.cold = true;
-            known.forgetMoves();
-            wake.at(view.nowNanos);
-        } else if (to == NOWHERE) {
+        attempt.isRequested = false;
+        if (to == NOWHERE) {
             // Rounded so that waiting VMs share one run of the planner.
             long again = view.nowNanos + (known.failedMoves() == 0 ? RETRY_PLACE_NANOS : RETRY_MOVE_NANOS);
             attempt.retryNanos = again - Math.floorMod(again, RETRY_PLACE_NANOS);
@@ -334,21 +401,23 @@ final class Evacuation {
         } else if (table.intent().isRebooting(record.assignment().host()) && view.nowNanos - gatheredNanos < 0) {
             attempt.retryNanos = gatheredNanos;
             wake.at(gatheredNanos);
-        } else if (awaitsTurn(record, attempt, view)) {
+        } else {
+            attempt.isRequested = true;
             if (record.hold() == Hold.CANNOT_MOVE && attempt.orders == 0) {
                 table.put(record.withHold(Hold.NONE));
             }
-        } else {
-            pacer.takeTurn(record.assignment().host());
-            attempt.orders++;
-            attempt.to = to;
             Hold hold = needsRescue(record, view) ? Hold.RESCUE : attempt.cold ? Hold.COLD_MOVE : Hold.NONE;
-            table.put(record.withHold(hold).withMove(table.permit(to, view.incarnation[to])));
+            scheduler.request(
+                    table.find(record.vm()), to, hold, MoveScheduler.Cause.EVACUATION, attempt.pauseEndsNanos);
         }
     }
 
     private boolean allowsColdMoves(VmRecord record) {
-        return table.hostAttributes(record.assignment().host()).isSet(Attribute.COLD_MOVES);
+        return switch (OnMaintenance.of(record)) {
+            case RESTART -> true;
+            case STOP -> false;
+            case MIGRATE -> table.hostAttributes(record.assignment().host()).isSet(Attribute.COLD_MOVES);
+        };
     }
 
     private void stays(VmRecord record) {
@@ -357,14 +426,21 @@ final class Evacuation {
         }
     }
 
-    private HostDrain drain(Placing placement, long hosts, RecoveryView view) {
+    /** Describes the emptying of these hosts, from the layout that the moves in the table will leave. */
+    HostDrain drain(Placing now, long hosts, RecoveryView view) {
+        Placing placement = now.in(scheduler.afterMoves(now.pool(), view));
         List<HostDrain.Leaver> leavers = new ArrayList<>();
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
             boolean isRescued = due.get(place) && needsRescue(record, view);
-            if (isRescued || record.move() == null && isToGo(record, hosts, view)) {
-                PlannerVm vm = placement.pool().vm(place);
-                long failed = avoided(place, isRescued, view);
+            PlannerVm vm = placement.pool().vm(place);
+            boolean isLeaver = record.move() == null
+                    ? isToGo(record, hosts, view)
+                    : record.shouldRun() && record.isMovingTo(vm.host()) && HostSet.contains(hosts, vm.host());
+            if (isRescued || isLeaver) {
+                boolean mayStop = !isRescued && OnMaintenance.of(record) == OnMaintenance.STOP;
+                // Without live migration, a move would restart a VM that has asked to wait for its host.
+                long failed = mayStop && !movesRunningVms ? ~HostSet.of(vm.host()) : avoided(place, isRescued, view);
                 if (isRescued) {
                     vm = vm.on(NOWHERE);
                     failed |=
@@ -373,7 +449,8 @@ final class Evacuation {
                 leavers.add(new HostDrain.Leaver(
                         place,
                         failed == 0 ? vm : vm.allowedOn(PlacementRules.fitHosts(record) & ~failed),
-                        record.protection() == VmRecord.Protection.RESTART));
+                        record.protection() == VmRecord.Protection.RESTART,
+                        mayStop));
             }
         }
         return new HostDrain(placement, hosts, leavers);
@@ -389,71 +466,5 @@ final class Evacuation {
         boolean isOrdered =
                 !due.get(place) || table.intent().isDraining(record.assignment().host());
         return isOrdered ? hosts : hosts | known.barredWhileWorking(view.nowNanos);
-    }
-
-    private Question whereTo(long hosts, RecoveryView view) {
-        HostDrain drain = drain(model.withPreferences(view, true, Map.of()), hosts, view);
-        return new Question(drain, drain, Optional.empty());
-    }
-
-    private Question canSpare(int host, RecoveryView view) {
-        long others = HostSet.without(table.intent().draining() & view.liveset, host);
-        Placing placement = model.withPreferences(view, false, Map.of());
-        return new Question(
-                drain(placement, HostSet.with(others, host), view),
-                drain(placement, others, view),
-                table.isHaEnabled()
-                        ? Optional.of(targetsFor(view.liveset & ~HostSet.with(others, host), view))
-                        : Optional.empty());
-    }
-
-    /** A target that nobody has chosen must not keep one of two hosts from ever being serviced. */
-    private Targets targetsFor(long remaining, RecoveryView view) {
-        Targets all = model.targets(view);
-        return FirstTable.hasDefaultTarget(table.poolAttributes())
-                ? new Targets(FirstTable.defaultTarget(remaining), all.rack(), all.unfit(), all.mostAtOnce())
-                : all;
-    }
-
-    /**
-     * Returns why the pool cannot spare this host in addition to those already draining, or null if it can. The result
-     * does not count if {@link Planning#hasPassStopped}.
-     */
-    String refusal(int host, RecoveryView view, RecoveryActions actions) {
-        if (!HostSet.contains(view.liveset & ~table.intent().maintenance(), host)) {
-            return null;
-        }
-        HostDrain.Outcome outcome = planning.ask(Stage.COMMANDS, host, () -> canSpare(host, view), view, actions);
-        if (outcome == null) {
-            return "The planner has not answered yet.";
-        }
-        PlannerPool pool = model.capacity(view);
-        List<PlannerVm> staying = new ArrayList<>();
-        for (int place = 0; place < table.size(); place++) {
-            VmRecord record = table.at(place);
-            if (record.move() == null
-                    && isToGo(record, HostSet.of(host), view)
-                    && outcome.plan().hostOf(place) == NOWHERE) {
-                staying.add(pool.vm(place));
-            }
-        }
-        String name = settings.name(host);
-        String names = staying.isEmpty()
-                ? ""
-                : Words.few(staying.stream().map(PlannerVm::name).toList());
-        String unarmed = model.unarmedWithRoom(pool, staying, view);
-        if (!unarmed.isEmpty()) {
-            return Refusal.NO_WATCHDOG.of(names + " cannot leave " + name, unarmed);
-        } else if (outcome.breach().isPresent()) {
-            Breach breach = outcome.breach().get();
-            return Refusal.BREAKS_TARGET.of(breach.sentence("Without " + name)
-                    + " Bring other hosts back first, or "
-                    + (breach.kind() == Breach.Kind.RACK
-                            ? "turn tolerate-rack off until this one is back."
-                            : breach.target() == 0
-                                    ? "shut VMs down."
-                                    : "tolerate fewer failures until this one is back."));
-        }
-        return staying.isEmpty() ? null : Refusal.CANNOT_DRAIN.of(name, names);
     }
 }

@@ -17,7 +17,8 @@ import java.util.Map;
 
 /**
  * Moves running VMs with {@link Attribute#FAILBACK} to a preferred host, one at a time. It waits until that host has
- * been available for a while, and until the VM's {@link FailureRecord} allows it.
+ * been available for a while, and until the VM's {@link FailureRecord} allows it. VMs that a
+ * maintenance or a reboot has displaced go first, as {@link Returns}.
  */
 final class Failback {
     static final long STABLE_NANOS = 30_000_000_000L;
@@ -37,6 +38,8 @@ final class Failback {
     private final AssignmentFacts assignmentFacts;
     private final FailureRecords failures;
     private final PoolModel model;
+    private final MoveScheduler scheduler;
+    private final Returns returns;
     private final WakeTime wake;
 
     /** For each VM that is away from its preferred hosts: when to ask the planner next. */
@@ -50,7 +53,11 @@ final class Failback {
             AssignmentFacts assignmentFacts,
             FailureRecords failures,
             PoolModel model,
+            Homes homes,
+            MoveScheduler scheduler,
             WakeTime wake) {
+        this.scheduler = scheduler;
+        returns = new Returns(planning, table, assignmentFacts, failures, model, homes, scheduler, wake);
         this.planning = planning;
         this.table = table;
         this.assignmentFacts = assignmentFacts;
@@ -61,9 +68,14 @@ final class Failback {
 
     void clear() {
         dueNanos.clear();
+        returns.clear();
     }
 
     void advance(RecoveryView view, RecoveryActions actions) {
+        returns.advance(view, actions);
+        if (planning.hasPassStopped()) {
+            return;
+        }
         if (view.nowNanos - lookedNanos >= LOOK_NANOS || planning.continues(Stage.FAILBACK)) {
             lookedNanos = view.nowNanos;
             look(view, actions);
@@ -78,11 +90,11 @@ final class Failback {
             dueNanos.keySet().removeIf(vm -> !wantsFailback(table.find(vm)));
         }
         int due = -1;
-        boolean isMoving = false;
+        boolean isMoving = scheduler.hasWaiting();
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
             isMoving |= record.move() != null;
-            if (wantsFailback(record) && isDue(record, view) && due < 0) {
+            if (wantsFailback(record) && isDue(record, view) && due < 0 && !returns.isResponsibleFor(record, view)) {
                 due = place;
             }
         }
@@ -92,9 +104,11 @@ final class Failback {
     }
 
     private boolean wantsFailback(VmRecord record) {
-        return record != null
-                && table.isHaEnabled()
-                && record.attributes().isSet(Attribute.FAILBACK)
+        return record != null && table.isHaEnabled() && isAskedFor(record);
+    }
+
+    static boolean isAskedFor(VmRecord record) {
+        return record.attributes().isSet(Attribute.FAILBACK)
                 && record.attributes().isSet(Attribute.PREFER);
     }
 
@@ -140,7 +154,7 @@ final class Failback {
             return;
         }
         if (to >= 0) {
-            table.put(record.withMove(table.permit(to, view.incarnation[to])));
+            scheduler.request(record, to, VmRecord.Hold.NONE, MoveScheduler.Cause.RETURN, view.nowNanos);
             failures.open(record.vm()).onFailback(to, view.nowNanos);
         }
         dueNanos.put(record.vm(), view.nowNanos + STABLE_NANOS);

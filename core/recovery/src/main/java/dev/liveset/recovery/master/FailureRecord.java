@@ -34,7 +34,7 @@ final class FailureRecord {
     private Permit noted;
     private long refused;
     private long refusedUntilNanos;
-    private long firstFailureNanos = RecoveryView.NEVER;
+
     private long runningNanos = RecoveryView.NEVER;
     private boolean exhausted;
 
@@ -48,7 +48,7 @@ final class FailureRecord {
                 part.restore(entry, nowNanos);
             }
         }
-        record.firstFailureNanos = record.hasFailed() ? nowNanos : RecoveryView.NEVER;
+
         return record;
     }
 
@@ -80,7 +80,7 @@ final class FailureRecord {
 
     /** The VM did not start on the host, kept ending there, or lost its disk there. */
     void onFailure(int host, long nowNanos) {
-        firstFailureNanos = hasFailed() ? firstFailureNanos : nowNanos;
+
         runningNanos = RecoveryView.NEVER;
         restarts.add(host, nowNanos);
         outages.renew(nowNanos);
@@ -188,10 +188,6 @@ final class FailureRecord {
 
     boolean isEmpty() {
         return !isActive() && noted == null && outages.isEmpty() && failbacks.isEmpty();
-    }
-
-    long firstFailureNanos() {
-        return firstFailureNanos;
     }
 
     /** Records that no host is left to try. A host that has only refused the VM still counts as untried. */

@@ -2,41 +2,106 @@ package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.regions.VmNote;
+import dev.liveset.recovery.settings.PlainSetting;
+import dev.liveset.recovery.support.WakeTime;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Brings the layout back after all hosts have shut down. A VM's <i>home</i> is the first host that it had to leave for a
- * reboot, until that host is back. A VM that is down prefers its home to the host on which it ran last.
+ * Keeps the notes that bring the layout back. A VM's <i>home</i> is the first host that it had to leave for a reboot or,
+ * if VMs return, for a maintenance. A VM that is down prefers its home to the host on which it ran last, and {@link
+ * Returns} migrates a running one there.
  */
 final class Homes {
+    /** A note ends if its host has been back for this long, while no VM of the pool has left or reached its home. */
+    private static final long BLOCKED_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    /** Any note ends at this age. A new master counts both times from zero. */
+    private static final long OLD_NANOS = TimeUnit.DAYS.toNanos(7);
+
+    private static final long LOOK_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final RecoverySettings settings;
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
+    private final WakeTime wake;
+    private final Map<VmId, Long> notedNanos = new HashMap<>();
 
-    Homes(MasterTable table, AssignmentFacts assignmentFacts) {
+    /** The hosts that take VMs, and when they or the notes last changed. */
+    private long back;
+
+    private long changedNanos;
+
+    Homes(RecoverySettings settings, MasterTable table, AssignmentFacts assignmentFacts, WakeTime wake) {
+        this.settings = settings;
         this.table = table;
         this.assignmentFacts = assignmentFacts;
+        this.wake = wake;
     }
 
-    /** Notes the homes of the VMs on rebooting hosts, and drops those that have no use any more. */
+    void clear() {
+        notedNanos.clear();
+    }
+
+    /** Whether running VMs go back. Without live migration, that would restart them once more. */
+    boolean areReturnedTo() {
+        return settings.movesRunningVms() && PlainSetting.RETURN_VMS.isSetIn(table.poolAttributes());
+    }
+
+    /** Lets the VM stay where it is, or where it is going. */
+    void forget(VmId vm) {
+        table.note(VmNote.HOME, vm, "");
+    }
+
+    /** Notes the homes of the VMs on hosts that are being emptied, and drops those that have no use any more. */
     void advance(RecoveryView view) {
-        long rebooting = table.intent().rebooting() & ~table.intent().maintenance();
-        for (int place = 0; rebooting != HostSet.EMPTY && place < table.size(); place++) {
-            VmRecord record = table.at(place);
-            if (record.shouldRun() && record.assignment() != null && table.homeOf(record) < 0) {
-                int source = table.sourceOfMove(record);
-                int host = source < 0 ? record.assignment().host() : source;
-                if (HostSet.contains(rebooting, host)) {
-                    table.note(VmNote.HOME, record.vm(), Integer.toString(host));
-                }
+        if ((table.intent().draining() & view.liveset) != HostSet.EMPTY) {
+            note(view);
+        }
+        Map<VmId, String> notes = table.notes(VmNote.HOME);
+        if (notes.isEmpty()) {
+            notedNanos.clear();
+            return;
+        }
+        long before = back;
+        back = HostSet.EMPTY;
+        for (long rest = view.liveset & ~table.intent().draining(); rest != 0; rest &= rest - 1) {
+            back |= assignmentFacts.isReceiving(HostSet.lowest(rest), view) ? Long.lowestOneBit(rest) : HostSet.EMPTY;
+        }
+        if (notedNanos.keySet().retainAll(notes.keySet()) || notedNanos.size() < notes.size() || back != before) {
+            changedNanos = view.nowNanos;
+        }
+        for (VmId vm : List.copyOf(notes.keySet())) {
+            notedNanos.putIfAbsent(vm, view.nowNanos);
+            if (isOver(table.find(vm), view)) {
+                forget(vm);
             }
         }
-        if (!table.notes(VmNote.HOME).isEmpty()) {
-            for (VmId vm : List.copyOf(table.notes(VmNote.HOME).keySet())) {
-                if (isOver(table.find(vm), view)) {
-                    table.note(VmNote.HOME, vm, "");
+        wake.at(view.nowNanos + LOOK_NANOS);
+    }
+
+    private void note(RecoveryView view) {
+        boolean returns = areReturnedTo();
+        long hosts = returns
+                ? table.intent().draining() & view.liveset
+                : table.intent().rebooting() & ~table.intent().maintenance();
+        for (int place = 0; place < table.size(); place++) {
+            VmRecord record = table.at(place);
+            // The pool moves a VM only after this note, so a move without one is an operator's choice.
+            boolean isChosen =
+                    returns && (record.move() != null || record.hold().isMoving());
+            if (record.shouldRun() && record.assignment() != null && table.homeOf(record) < 0 && !isChosen) {
+                int source = table.sourceOfMove(record);
+                int host = source < 0 ? record.assignment().host() : source;
+                if (HostSet.contains(hosts, host)) {
+                    table.note(VmNote.HOME, record.vm(), Integer.toString(host));
                 }
             }
         }
@@ -47,7 +112,22 @@ final class Homes {
         if (!record.desiredRunning() || home < 0 || !HostSet.contains(view.countedHosts(), home)) {
             return true;
         }
-        boolean isBack = !table.intent().isRebooting(home) && assignmentFacts.isReceiving(home, view);
-        return isBack && assignmentFacts.runsAsAssigned(record, view);
+        if (!areReturnedTo()) {
+            return HostSet.contains(back, home) && assignmentFacts.runsAsAssigned(record, view);
+        }
+        if (record.hold() == VmRecord.Hold.COLD_MOVE) {
+            return true; // It could not migrate back either.
+        }
+        if (record.move() != null || !assignmentFacts.runsAsAssigned(record, view)) {
+            return false;
+        }
+        boolean belongsElsewhere = !HostSet.contains(record.allowedHosts(), home)
+                || Failback.isAskedFor(record)
+                        && !HostSet.contains(record.attributes().hosts(Attribute.PREFER), home);
+        return view.nowNanos - notedNanos.get(record.vm()) >= OLD_NANOS
+                || HostSet.contains(back, home)
+                        && (record.isAssignedTo(home)
+                                || belongsElsewhere
+                                || view.nowNanos - changedNanos >= BLOCKED_NANOS);
     }
 }

@@ -39,6 +39,8 @@ public final class MasterRole {
     private final CommandQueue commandQueue;
     private final MigrationWatch migrations;
     private final SlotClearing vacantSlots;
+    private final MoveScheduler scheduler;
+    private final RestartPacer starts;
     private final MoveDriver moves;
     private final RestartPlanner restarts;
     private final OvercommitWatch overcommit;
@@ -79,22 +81,17 @@ public final class MasterRole {
         promises = new PromiseWatch(settings, regionCache, own, table, assignmentFacts, wake);
         migrations = new MigrationWatch(settings, table, assignmentFacts);
         vacantSlots = new SlotClearing(table, assignmentFacts);
-        moves = new MoveDriver(settings, rules, table, assignmentFacts, failures);
-        homes = new Homes(table, assignmentFacts);
+        scheduler = new MoveScheduler(settings, table, assignmentFacts, model, wake);
+        starts = new RestartPacer(table, assignmentFacts, needs, failures, wake);
+        moves = new MoveDriver(settings, rules, table, assignmentFacts, failures, scheduler, starts);
+        homes = new Homes(settings, table, assignmentFacts, wake);
         restarts = new RestartPlanner(
-                settings,
-                planning,
-                table,
-                assignmentFacts,
-                needs,
-                model,
-                new RestartPacer(assignmentFacts, wake),
-                failures);
+                settings, planning, table, assignmentFacts, needs, model, starts, scheduler, homes, failures);
         overcommit = new OvercommitWatch(planning, table, model, regionCache, own, wake);
         rearming = new Rearming(table, assignmentFacts, wake);
-        failback = new Failback(planning, table, assignmentFacts, failures, model, wake);
+        failback = new Failback(planning, table, assignmentFacts, failures, model, homes, scheduler, wake);
         maintenanceFlags = new MaintenanceFlags(table, assignmentFacts);
-        evacuation = new Evacuation(settings, planning, table, assignmentFacts, failures, model, wake);
+        evacuation = new Evacuation(settings, planning, table, assignmentFacts, failures, model, scheduler, wake);
         stops = new OrderedStops(table, assignmentFacts, needs, wake);
         TableEditor editor = new TableEditor(
                 settings,
@@ -104,10 +101,19 @@ public final class MasterRole {
                 maintenanceFlags,
                 evacuation,
                 stops,
+                scheduler,
+                homes,
                 new AttributeCheck(settings, table, regionCache));
         AdmissionControl admission =
                 new AdmissionControl(planning, table, assignmentFacts, needs, restarts, model, rearming);
-        commandQueue = new CommandQueue(settings, table, editor, admission, planning, wake);
+        commandQueue = new CommandQueue(
+                settings,
+                table,
+                editor,
+                admission,
+                new MaintenanceCheck(settings, planning, table, model, evacuation),
+                planning,
+                wake);
     }
 
     public int planExistsFor() {
@@ -148,6 +154,8 @@ public final class MasterRole {
             restarts.clear();
             evacuation.clear();
             failback.clear();
+            scheduler.clear();
+            homes.clear();
             overcommit.clear();
             return null;
         }
@@ -267,7 +275,9 @@ public final class MasterRole {
             commandQueue.apply(view, actions);
         }
         if (planning.enter(Stage.MOVES)) {
+            stops.releaseForReturnedHosts(view);
             homes.advance(view);
+            starts.update(view);
             moves.advance(view);
             vacantSlots.advance(view);
         }
@@ -280,6 +290,9 @@ public final class MasterRole {
             }
             if (planning.enter(Stage.FAILBACK)) {
                 failback.advance(view, actions);
+                if (!planning.hasPassStopped()) {
+                    scheduler.advance(view);
+                }
             }
             if (planning.enter(Stage.TOLERANCE)) {
                 overcommit.advance(table.size() >= RecoveryRules.MANY_VMS && table.edits() != edits, view, actions);

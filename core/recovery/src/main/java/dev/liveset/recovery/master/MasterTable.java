@@ -185,13 +185,8 @@ public final class MasterTable {
 
     /** Returns the VM's home, or -1; see {@link Homes}. */
     int homeOf(VmRecord record) {
-        String note = notes(VmNote.HOME).get(record.vm());
-        for (int host = 0; note != null && host < settings.hostCount(); host++) {
-            if (note.equals(Integer.toString(host))) {
-                return host;
-            }
-        }
-        return -1;
+        int host = VmNote.host(notes(VmNote.HOME).getOrDefault(record.vm(), ""));
+        return host < settings.hostCount() ? host : -1;
     }
 
     private static String idOf(Permit move) {

@@ -19,6 +19,8 @@ final class MoveDriver {
     private final RecoveryRules rules;
     private final FailureRecords failures;
     private final MasterTable table;
+    private final MoveScheduler scheduler;
+    private final RestartPacer starts;
     private final AssignmentFacts assignmentFacts;
 
     MoveDriver(
@@ -26,7 +28,11 @@ final class MoveDriver {
             RecoveryRules rules,
             MasterTable table,
             AssignmentFacts assignmentFacts,
-            FailureRecords failures) {
+            FailureRecords failures,
+            MoveScheduler scheduler,
+            RestartPacer starts) {
+        this.scheduler = scheduler;
+        this.starts = starts;
         this.settings = settings;
         this.failures = failures;
         this.rules = rules;
@@ -35,6 +41,7 @@ final class MoveDriver {
     }
 
     void advance(RecoveryView view) {
+        scheduler.count(view);
         for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             VmRecord record = table.at(place);
             if (record.move() != null) {
@@ -77,8 +84,14 @@ final class MoveDriver {
         // The source may not have received the permit yet. It must then not be replaced before it is answered (E4).
         boolean taken = source != null && source.permit().equals(record.assignment());
         if (taken && destination != null && destination.permit().equals(move)) {
-            turn(record, view);
-            return RuleBranch.E6_SOURCE_TOLD_TO_LET_GO;
+            if (scheduler.takeTurn(record)) {
+                turn(record, view);
+                return RuleBranch.E6_SOURCE_TOLD_TO_LET_GO;
+            }
+            if (table.intent().isDraining(move.host())) {
+                table.put(record.withMove(null));
+                return RuleBranch.E6_MOVE_CALLED_OFF;
+            }
         }
         return null;
     }
@@ -128,8 +141,24 @@ final class MoveDriver {
         if (!assignmentFacts.mayAssign(record.vm(), record.move().host(), view)) {
             return null;
         }
+        if (isStart(record, view)) {
+            if (!starts.mayStartUnplanned(record)) {
+                return null;
+            }
+            starts.assigned(record, view.nowNanos);
+        }
         assign(record, view);
         return RuleBranch.E6_DESTINATION_MAY_START;
+    }
+
+    /** Whether the destination will have to start the VM, because it has not come by live migration. */
+    private boolean isStart(VmRecord record, RecoveryView view) {
+        int source = table.sourceOfMove(record);
+        return record.hold().isMoving()
+                || !record.hasMoveTurned()
+                || source >= 0
+                        && !HostSet.contains(view.liveset, source)
+                        && !assignmentFacts.mayHaveArrived(record, view);
     }
 
     private void assign(VmRecord record, RecoveryView view) {

@@ -3,8 +3,10 @@ package dev.liveset.recovery.master;
 import dev.liveset.HostSet;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.OnMaintenance;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmRecord.Hold;
 import dev.liveset.recovery.support.WakeTime;
@@ -12,7 +14,7 @@ import java.util.Arrays;
 
 /**
  * Stops VMs that will be started again later, in reverse restart order. It stops all VMs for <i>pool off</i>, and those
- * that cannot move before their host reboots. Each VM's hold records the progress in the table, so a new master can
+ * that cannot move before their host reboots, or that ask to wait for their host's return. Each VM's hold records the progress in the table, so a new master can
  * continue.
  */
 final class OrderedStops {
@@ -67,7 +69,7 @@ final class OrderedStops {
 
     void poolOn(RecoveryView view) {
         for (int place = 0; place < table.size(); place++) {
-            if (table.at(place).hold().isOff()) {
+            if (table.at(place).hold().isOff() && !waitsForMaintenance(table.at(place))) {
                 release(table.at(place), view);
             }
         }
@@ -81,6 +83,52 @@ final class OrderedStops {
     void release(VmRecord record, RecoveryView view) {
         boolean runsOn = record.hold() == Hold.OFF_PENDING && isUp(record, view);
         hold(record.withDesired(true), runsOn ? Hold.NONE : Hold.RESUME, view);
+    }
+
+    private boolean waitsForMaintenance(VmRecord record) {
+        return record.hold() == Hold.OFF
+                && record.assignment() != null
+                && table.intent().isInMaintenance(record.assignment().host())
+                && asksToWait(record);
+    }
+
+    private static boolean asksToWait(VmRecord record) {
+        return OnMaintenance.of(record) == OnMaintenance.STOP;
+    }
+
+    /** While the pool is on, a VM with {@link Hold#OFF} waits for its host, unless that host will not come back. */
+    void releaseForReturnedHosts(RecoveryView view) {
+        for (int place = table.nextUnsettled(0);
+                place >= 0 && !table.intent().poolOff();
+                place = table.nextUnsettled(place + 1)) {
+            VmRecord record = table.at(place);
+            if (record.hold() == Hold.OFF
+                    && record.assignment() != null
+                    && (!asksToWait(record)
+                            || isAwaitedNoMore(record.assignment().host(), view))) {
+                release(record, view);
+            }
+        }
+    }
+
+    private boolean isAwaitedNoMore(int host, RecoveryView view) {
+        return !table.intent().isDraining(host)
+                && (assignmentFacts.isReceiving(host, view)
+                        || HostSet.contains(view.vacant, host)
+                        || StopProof.isConfirmed(table.confirmedDead(), host, view.incarnation[host]));
+    }
+
+    /** Whether only VMs that may be stopped keep the host from its maintenance. Until then, they may as well run. */
+    private boolean isNextForMaintenance(VmRecord record, RecoveryView view) {
+        int host = record.assignment().host();
+        if (!asksToWait(record)
+                || !table.intent().isInMaintenance(host)
+                || RestartPacer.rank(record) < lastOnHost[host]) {
+            return false;
+        }
+        return table.vms().stream()
+                .filter(other -> other.isToRunNow() && !asksToWait(other))
+                .noneMatch(other -> assignmentFacts.claim(host, other.vm(), view) != null);
     }
 
     private void switchPool(boolean off) {
@@ -105,8 +153,8 @@ final class OrderedStops {
                     hold(record, Hold.OFF, view);
                 }
             } else if (record.hold().isStuck()) {
-                if (isNextForReboot(record)) {
-                    hold(record, Hold.RESUME, view);
+                if (isNextForReboot(record) || record.assignment() != null && isNextForMaintenance(record, view)) {
+                    hold(record, asksToWait(record) ? Hold.OFF : Hold.RESUME, view);
                 }
             } else if (unheeded && record.desiredRunning() && runsOn(record, view) && !isOnRebootingHost(record)) {
                 // Such a host obeys a plain shutdown. The hold still records that the VM must start again.

@@ -1,7 +1,6 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
-import dev.liveset.VmId;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.RecoverySettings;
@@ -17,8 +16,6 @@ import dev.liveset.recovery.support.WakeTime;
  * each failed start in the VM's {@link FailureRecord}, so that other hosts are tried first.
  */
 final class PendingStarts {
-    /** How long VMs later in the restart order wait for a VM that is being retried. */
-    static final long ORDER_NANOS = 300_000_000_000L;
 
     private final RecoverySettings settings;
     private final MasterTable table;
@@ -135,19 +132,6 @@ final class PendingStarts {
             known.onAnswer(answer, last.epoch() == table.epoch(), view.nowNanos);
         }
         known.renew(isProtected(record) || isOwed(record), view.nowNanos, wake);
-    }
-
-    /** Whether a VM that needs a host is being retried, and still holds back the VMs later in the restart order. */
-    boolean holdsOrder(VmId vm, RecoveryView view) {
-        if (!failures.of(vm).hasFailed()) {
-            return false;
-        }
-        long untilNanos = failures.of(vm).firstFailureNanos() + ORDER_NANOS;
-        boolean holds = view.nowNanos - untilNanos < 0;
-        if (holds) {
-            wake.at(untilNanos);
-        }
-        return holds;
     }
 
     /**

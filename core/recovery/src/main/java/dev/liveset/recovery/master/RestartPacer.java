@@ -1,24 +1,29 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.VmId;
+import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
- * Enforces the restart order. A VM waits until every assigned VM of a lower order is running and that VM's start delay
- * has passed.
+ * Enforces the start order, for every start that the master permits. A VM waits until every assigned VM of a lower order
+ * is running and that VM's start delay has passed.
  */
 final class RestartPacer {
     private static final long LOOK_AGAIN_NANOS = 100_000_000L;
 
-    /** A start that takes longer than this no longer delays other VMs. */
+    /** A VM that has not come up within this time no longer delays other VMs, however often it is tried. */
     static final long PATIENCE_NANOS = 60_000_000_000L;
+
+    /** The same for a VM that has not failed, but waits for a dead host's lock on its disk to expire. */
+    private static final long LOCK_PATIENCE_NANOS = 300_000_000_000L;
 
     private static final class Started {
         int rank;
@@ -29,19 +34,42 @@ final class RestartPacer {
         long runsSinceNanos;
     }
 
+    private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
+    private final PendingStarts needs;
+    private final FailureRecords failures;
     private final WakeTime wake;
     private final Map<VmId, Started> started = new HashMap<>();
-    private int lowestRank = Integer.MAX_VALUE;
 
-    RestartPacer(AssignmentFacts assignmentFacts, WakeTime wake) {
+    /** The VMs that have had their turn, but got no host. */
+    private final Set<VmId> passedOver = new HashSet<>();
+
+    /** When each move by a stop and a start was first seen. */
+    private final Map<VmId, Long> movingNanos = new HashMap<>();
+
+    // The lowest ranks among the VMs that are starting, that wait for their turn, and that are being moved.
+    private int startingRank = Integer.MAX_VALUE;
+    private int waitingRank = Integer.MAX_VALUE;
+    private int movingRank = Integer.MAX_VALUE;
+
+    RestartPacer(
+            MasterTable table,
+            AssignmentFacts assignmentFacts,
+            PendingStarts needs,
+            FailureRecords failures,
+            WakeTime wake) {
+        this.table = table;
         this.assignmentFacts = assignmentFacts;
+        this.needs = needs;
+        this.failures = failures;
         this.wake = wake;
     }
 
     void clear() {
         started.clear();
-        lowestRank = Integer.MAX_VALUE;
+        passedOver.clear();
+        movingNanos.clear();
+        startingRank = Integer.MAX_VALUE;
     }
 
     /** Returns the restart order, with all negative orders sorted last. */
@@ -50,46 +78,77 @@ final class RestartPacer {
     }
 
     void assigned(VmRecord record, long nowNanos) {
+        if (failures.of(record.vm()).hasFailed() && assignmentFacts.isAnswered(record, Answer.Kind.FAILED)) {
+            return; // The patience counts from the first attempt.
+        }
         Started entry = new Started();
         entry.rank = rank(record);
         entry.delayNanos = Math.max(0, record.startDelayMillis()) * 1_000_000L;
         entry.assignedNanos = nowNanos;
         started.put(record.vm(), entry);
-        lowestRank = Math.min(lowestRank, entry.rank);
+        holdLaterThan(record);
     }
 
-    /** Makes later VMs wait, during this pass, for a VM whose start has failed and will be retried. */
-    void awaitRetry(VmRecord record) {
-        lowestRank = Math.min(lowestRank, rank(record));
+    /** Makes the VMs that come after this one wait, during this pass. */
+    void holdLaterThan(VmRecord record) {
+        startingRank = Math.min(startingRank, rank(record));
     }
 
-    /** Drops the starts that no longer delay other VMs. */
-    void update(MasterTable table, RecoveryView view) {
-        lowestRank = Integer.MAX_VALUE;
-        if (started.isEmpty()) {
-            return; // The usual case, which allocates nothing.
+    /** Lets later VMs go ahead of one that could have started now, but has got no host. */
+    void passOver(VmRecord record, RecoveryView view) {
+        if (passedOver.add(record.vm())) {
+            lookAgain(view);
         }
-        for (Iterator<Map.Entry<VmId, Started>> all = started.entrySet().iterator(); all.hasNext(); ) {
-            Map.Entry<VmId, Started> next = all.next();
-            if (isOver(next.getValue(), table.find(next.getKey()), view)) {
-                all.remove();
-            } else {
-                lowestRank = Math.min(lowestRank, next.getValue().rank);
+    }
+
+    /** Finds the VMs that delay others. An idle pool's pass allocates nothing. */
+    void update(RecoveryView view) {
+        startingRank = Integer.MAX_VALUE;
+        waitingRank = Integer.MAX_VALUE;
+        movingRank = Integer.MAX_VALUE;
+        if (!started.isEmpty() || !passedOver.isEmpty() || !movingNanos.isEmpty()) {
+            started.entrySet().removeIf(entry -> isOver(entry.getValue(), table.find(entry.getKey()), view));
+            started.values().forEach(entry -> startingRank = Math.min(startingRank, entry.rank));
+            passedOver.removeIf(vm -> table.find(vm) == null || !needs.isNeeded(table.find(vm), view));
+            movingNanos
+                    .keySet()
+                    .removeIf(vm -> table.find(vm) == null || table.find(vm).move() == null);
+        }
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            VmRecord record = table.at(place);
+            if (rank(record) < waitingRank && !passedOver.contains(record.vm()) && needs.isNeeded(record, view)) {
+                waitingRank = rank(record);
+            } else if (record.move() != null && record.hold().isMoving() && isAboutToStart(record, view)) {
+                movingRank = Math.min(movingRank, rank(record));
             }
         }
     }
 
+    private boolean isAboutToStart(VmRecord moving, RecoveryView view) {
+        movingNanos.putIfAbsent(moving.vm(), view.nowNanos);
+        long endNanos = movingNanos.get(moving.vm()) + PATIENCE_NANOS;
+        if (view.nowNanos - endNanos < 0) {
+            wake.at(endNanos);
+            return true;
+        }
+        return moving.desiredRunning()
+                && assignmentFacts.mayAssign(moving.vm(), moving.move().host(), view);
+    }
+
     private boolean isOver(Started entry, VmRecord record, RecoveryView view) {
-        if (record == null
-                || !record.desiredRunning()
-                || record.assignment() == null
-                || assignmentFacts.answer(record.vm(), record.assignment()) != null) {
+        if (record == null || !record.desiredRunning() || record.assignment() == null) {
+            return true;
+        }
+        boolean isRetried = assignmentFacts.isAnswered(record, Answer.Kind.FAILED) && needs.isNeeded(record, view);
+        if (assignmentFacts.answer(record) != null && !isRetried) {
             return true;
         }
         Claim claim = assignmentFacts.claim(record.assignment().host(), record.vm(), view);
         // The start that follows the wait for a lock must not find the patience used up.
-        entry.wasLocked |= claim != null && claim.problem() == Claim.Problem.DISK_LOCKED;
-        long patienceNanos = entry.wasLocked ? PendingStarts.ORDER_NANOS : PATIENCE_NANOS;
+        entry.wasLocked =
+                !isRetried && (entry.wasLocked || claim != null && claim.problem() == Claim.Problem.DISK_LOCKED);
+        entry.runs &= !isRetried;
+        long patienceNanos = entry.wasLocked ? LOCK_PATIENCE_NANOS : PATIENCE_NANOS;
         if (!entry.runs && view.nowNanos - entry.assignedNanos >= patienceNanos) {
             return true;
         }
@@ -109,7 +168,13 @@ final class RestartPacer {
         wake.at(view.nowNanos + LOOK_AGAIN_NANOS);
     }
 
+    /** For the VMs of a plan, which come in their order. */
     boolean mayStart(VmRecord record) {
-        return rank(record) <= lowestRank;
+        return rank(record) <= startingRank;
+    }
+
+    /** For a VM whose host is already chosen. A guest that shuts down slowly holds up other moves, but no restart. */
+    boolean mayStartUnplanned(VmRecord record) {
+        return mayStart(record) && rank(record) <= waitingRank && (record.move() == null || rank(record) <= movingRank);
     }
 }

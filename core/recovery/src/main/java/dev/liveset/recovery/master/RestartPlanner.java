@@ -2,12 +2,9 @@ package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
-import dev.liveset.failover.FailoverPlan;
-import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.LeftOver;
 import dev.liveset.failover.Placement;
 import dev.liveset.failover.PlannerPool;
-import dev.liveset.failover.RestartWave;
 import dev.liveset.failover.targets.Placing;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Attribute;
@@ -20,12 +17,12 @@ import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.master.Planning.Stage;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Assigns a host to every VM that needs one. The planner chooses the host, and the {@link AssignmentRule} (E4) decides
@@ -42,9 +39,14 @@ final class RestartPlanner {
     private final PendingStarts needs;
     private final PoolModel model;
     private final RestartPacer pacer;
+    private final MoveScheduler scheduler;
+    private final Homes homes;
     private final RestartFailureReporter news = new RestartFailureReporter();
     private final FailureRecords failures;
     private final Map<VmId, Wish> preferred = new HashMap<>();
+    /** The VMs that will go to their preferred hosts when their turn has come, so that no plan may place them. */
+    private final Set<VmId> deferred = new HashSet<>();
+
     private final Map<VmId, Integer> lastHosts = new HashMap<>();
     /** When each VM was shut down. If another tool was moving it at the time, it soon appears on another host. */
     private final Map<VmId, Long> shutDown = new HashMap<>();
@@ -59,30 +61,6 @@ final class RestartPlanner {
     /** How many placements of the current plan have been handled. */
     private int handled;
 
-    /** @param placements in restart order */
-    private record Plan(List<Placement> placements, List<LeftOver> leftOver) {}
-
-    private record Question(Placing placement, BitSet newcomers) implements Planning.Question<Plan> {
-        @Override
-        public Plan answer(FailoverPlanner planner) {
-            Plan all = new Plan(new ArrayList<>(), new ArrayList<>());
-            for (FailoverPlan plan : placement.plans(newcomers, planner)) {
-                for (RestartWave wave : plan.waves()) {
-                    all.placements.addAll(wave.placements());
-                }
-                all.leftOver.addAll(plan.leftOver());
-            }
-            return all;
-        }
-
-        @Override
-        public boolean isSameAs(Planning.Question<?> question) {
-            return question instanceof Question other
-                    && placement.isSameAs(other.placement)
-                    && newcomers.equals(other.newcomers);
-        }
-    }
-
     private record Heeded(Permit permit, long nanos) {}
 
     private record Wish(int host, long nanos) {}
@@ -95,7 +73,11 @@ final class RestartPlanner {
             PendingStarts needs,
             PoolModel model,
             RestartPacer pacer,
+            MoveScheduler scheduler,
+            Homes homes,
             FailureRecords failures) {
+        this.scheduler = scheduler;
+        this.homes = homes;
         this.settings = settings;
         this.planning = planning;
         this.table = table;
@@ -152,7 +134,8 @@ final class RestartPlanner {
         if (!shutDown.isEmpty()) {
             shutDown.values().removeIf(since -> view.nowNanos - since > SHUT_DOWN_NANOS);
         }
-        pacer.update(table, view);
+        deferred.clear();
+        pacer.update(view);
         boolean planNeeded = false;
         for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             VmRecord record = heed(table.at(place), view);
@@ -175,9 +158,7 @@ final class RestartPlanner {
 
     private void noteFailure(VmRecord record, RecoveryView view) {
         needs.noteAnswer(record, view);
-        if (needs.holdsOrder(record.vm(), view)) {
-            pacer.awaitRetry(record);
-        }
+
         int back = needs.wayBack(record, view);
         if (back >= 0 && model.isTarget(back, view)) {
             prefer(record.vm(), back, view);
@@ -197,6 +178,7 @@ final class RestartPlanner {
         if (assignmentFacts.isAnswered(record, Answer.Kind.HALTED)) {
             table.put(record.withDesired(false));
         } else if (assignmentFacts.isFound(record.vm(), view)) {
+            homes.forget(record.vm());
             goesWhereItIsClaimed(record, view);
         }
         return table.find(record.vm());
@@ -277,6 +259,8 @@ final class RestartPlanner {
         }
         if (assignmentFacts.mayAssign(record.vm(), claimer, view)) {
             assign(record, claimer, view);
+        } else {
+            pacer.passOver(record, view);
         }
         return true;
     }
@@ -293,12 +277,18 @@ final class RestartPlanner {
                 || !assignmentFacts.isClear(record.vm(), host, view)) {
             return false;
         }
+        if (!pacer.mayStartUnplanned(record)) {
+            deferred.add(record.vm());
+            pacer.holdLaterThan(record);
+            return true;
+        }
         preferred.remove(record.vm());
         if (keptApartFrom(record, host, view) != null
                 || !takeRoom(record, PlacementRules.isNewcomer(record) ? owedMib(host, view) : 0, host, view)) {
             return false;
         }
         assign(record, host, view);
+        pacer.assigned(record, view.nowNanos);
         return true;
     }
 
@@ -342,7 +332,7 @@ final class RestartPlanner {
 
     private boolean takeRoom(VmRecord record, long spareMib, int host, RecoveryView view) {
         if (freeMib == null || freeAtEdits != table.edits()) {
-            PlannerPool pool = model.build(view, true);
+            PlannerPool pool = scheduler.withReservations(model.build(view, true));
             freeMib = new long[pool.hostCount()];
             Arrays.setAll(freeMib, pool::freeMib);
             freeAtEdits = table.edits();
@@ -384,14 +374,13 @@ final class RestartPlanner {
     }
 
     private void plan(RecoveryView view, RecoveryActions actions) {
-        Plan plan = planning.ask(
-                Stage.RESTARTS,
-                0,
-                () -> new Question(model.withPreferences(view, true, lastHosts), PlacementRules.newcomers(table.vms())),
-                view,
-                actions);
+        RestartQuestion.Plan plan = planning.ask(Stage.RESTARTS, 0, () -> question(view), view, actions);
         if (plan == null || !plan.leftOver().isEmpty() && needs.allowLastResorts(view)) {
             return;
+        }
+        if (plan.takesReservedRoom()) {
+            scheduler.withdrawAll(MoveScheduler.Cause.EVACUATION);
+            scheduler.withdrawAll(MoveScheduler.Cause.RETURN);
         }
         for (long edits = table.edits(); handled < plan.placements().size(); handled++) {
             if (planning.pausesAfter(table.edits() - edits, Stage.RESTARTS, view)) {
@@ -406,6 +395,46 @@ final class RestartPlanner {
                 leaveOver(record, leftOver, view, actions);
             }
         }
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            VmRecord record = table.at(place);
+            if (pacer.mayStart(record) && !deferred.contains(record.vm()) && needs.isNeeded(record, view)) {
+                pacer.passOver(record, view);
+            }
+        }
+    }
+
+    private RestartQuestion question(RecoveryView view) {
+        BitSet last = PlacementRules.newcomers(table.vms());
+        BitSet urgent = new BitSet();
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            VmRecord record = table.at(place);
+            if (record.hold() == VmRecord.Hold.RESUME && record.protection() != VmRecord.Protection.RESTART) {
+                last.set(place, needs.isNeeded(record, view));
+            }
+            urgent.set(
+                    place,
+                    record.protection() == VmRecord.Protection.RESTART
+                            && record.hold() != VmRecord.Hold.RESUME
+                            && !last.get(place));
+        }
+        Placing placing = model.withPreferences(view, true, lastHosts);
+        return new RestartQuestion(
+                placing.in(scheduler.withReservations(placing.pool())), placing.pool(), last, urgent);
+    }
+
+    /** Whether an unprotected VM that was stopped for a reboot could take the room of a protected one that has yet to go. */
+    private boolean givesWay(VmRecord record, RecoveryView view) {
+        if (record.hold() != VmRecord.Hold.RESUME
+                || record.protection() == VmRecord.Protection.RESTART
+                || record.assignment() == null
+                || !table.intent().isRebooting(record.assignment().host())) {
+            return false;
+        }
+        return table.vms().stream()
+                .anyMatch(other -> other.protection() == VmRecord.Protection.RESTART
+                        && other.shouldRun()
+                        && other.isAssignedTo(record.assignment().host())
+                        && assignmentFacts.assignedClaim(other, view) != null);
     }
 
     /** Handles a VM that no host can take now. If it is being moved, it goes back or waits for a host. */
@@ -430,7 +459,10 @@ final class RestartPlanner {
     }
 
     private void place(VmRecord record, int host, RecoveryView view, RecoveryActions actions) {
-        if (!needs.isNeeded(record, view) || !pacer.mayStart(record)) {
+        if (!needs.isNeeded(record, view)
+                || !pacer.mayStart(record)
+                || deferred.contains(record.vm())
+                || givesWay(record, view)) {
             return;
         }
         if (!assignmentFacts.isKnownWhereItWent(record, view) || awaitsPreferredHost(record, view)) {

@@ -14,7 +14,6 @@ import dev.liveset.recovery.Operation;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
@@ -38,6 +37,8 @@ final class TableEditor {
     private final MaintenanceFlags maintenanceFlags;
     private final Evacuation evacuation;
     private final OrderedStops stops;
+    private final MoveScheduler scheduler;
+    private final Homes homes;
     private final AttributeCheck attributeCheck;
 
     TableEditor(
@@ -48,7 +49,11 @@ final class TableEditor {
             MaintenanceFlags maintenanceFlags,
             Evacuation evacuation,
             OrderedStops stops,
+            MoveScheduler scheduler,
+            Homes homes,
             AttributeCheck attributeCheck) {
+        this.scheduler = scheduler;
+        this.homes = homes;
         this.settings = settings;
         this.table = table;
         this.assignmentFacts = assignmentFacts;
@@ -59,7 +64,7 @@ final class TableEditor {
         this.attributeCheck = attributeCheck;
     }
 
-    String apply(Operation operation, RecoveryView view, RecoveryActions actions) {
+    String apply(Operation operation, RecoveryView view) {
         if (operation instanceof Operation.OnVm on && table.find(on.vm()) == null) {
             return Refusal.NO_VM.of(on.vm());
         } else if (operation instanceof Operation.OnHost on && !isHost(on.host(), view)) {
@@ -88,7 +93,9 @@ final class TableEditor {
         } else if (operation instanceof Operation.MoveVm move) {
             return move(move.vm(), move.toHost(), view);
         } else if (operation instanceof Operation.Maintenance maintenance) {
-            return maintenance(maintenance.host(), view, actions);
+            evacuation.tryAgain(maintenance.host());
+            maintenanceFlags.maintenance(maintenance.host(), view);
+            return null;
         } else if (operation instanceof Operation.LeaveForReboot reboot) {
             evacuation.tryAgain(reboot.host());
             maintenanceFlags.reboot(reboot.host(), view);
@@ -116,15 +123,6 @@ final class TableEditor {
         table.tolerate(target);
         table.setPoolAttributes(FirstTable.withoutNote(table.poolAttributes()));
         return null;
-    }
-
-    private String maintenance(int host, RecoveryView view, RecoveryActions actions) {
-        evacuation.tryAgain(host);
-        String refusal = evacuation.refusal(host, view, actions);
-        if (refusal == null) {
-            maintenanceFlags.maintenance(host, view);
-        }
-        return refusal;
     }
 
     private String editHost(int host, Attributes changes, RecoveryView view) {
@@ -352,6 +350,7 @@ final class TableEditor {
             return Refusal.NOTHING_TO_MOVE.of(record.name(), where);
         }
         if (assignment.host() == toHost) {
+            homes.forget(vm);
             return null;
         }
         if (!source.permit().equals(assignment)) {
@@ -396,11 +395,16 @@ final class TableEditor {
                                             .orElse("")
                             : "its health check fails");
         }
+        if (scheduler.isWaiting(vm)) {
+            scheduler.withdraw(vm);
+            restarts.forgetRoom();
+        }
         if (!restarts.takeRoom(record, toHost, view)) {
             return Refusal.HOST_FULL.of(where, record.name(), record.memoryMib());
         }
         VmRecord moving = record.hold().isOff() ? record : record.withHold(VmRecord.Hold.NONE);
-        table.put(moving.withMove(table.permit(toHost, view.incarnation[toHost])));
+        scheduler.order(moving, toHost, view);
+        homes.forget(vm);
         return null;
     }
 

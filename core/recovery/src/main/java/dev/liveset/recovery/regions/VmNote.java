@@ -2,6 +2,7 @@ package dev.liveset.recovery.regions;
 
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
+import java.util.regex.Pattern;
 
 /** A fact about a VM that a master leaves for the next one. It is stored as an attribute, but is no setting. */
 public enum VmNote {
@@ -9,8 +10,10 @@ public enum VmNote {
     FAILED("failed"),
     /** The source of a move, which the assignment no longer names once the move has turned. */
     FROM("from"),
-    /** The index of the host that the VM had to leave for a reboot, until that host is back. */
+    /** The index of the host that the VM had to leave for a maintenance or a reboot. */
     HOME("home");
+
+    private static final Pattern HOST = Pattern.compile("[1-5]?[0-9]|6[0-3]");
 
     private final String prefix;
 
@@ -46,5 +49,10 @@ public enum VmNote {
             }
         }
         return rest;
+    }
+
+    /** Returns the index of a host that a note consists of, or -1. */
+    public static int host(String text) {
+        return !text.isEmpty() && HOST.matcher(text).matches() ? Integer.parseInt(text) : -1;
     }
 }

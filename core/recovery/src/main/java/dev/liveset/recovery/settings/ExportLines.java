@@ -34,7 +34,7 @@ public final class ExportLines {
                             .filter(field -> field != VmFields.NAME)
                             .map(VmFields::key),
                     Stream.of(TO_RUN, VmFields.NAME.key()),
-                    Attribute.keys(Attribute.Scope.VM).stream())
+                    PlainSetting.allKeys(Attribute.Scope.VM).stream())
             .flatMap(keys -> keys)
             .toList();
 

@@ -5,6 +5,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecord;
 import java.util.List;
 
 /** The table that a new pool is formatted with, so that no boot code has to give a command. The first master copies it. */
@@ -15,9 +16,18 @@ public final class FirstTable {
 
     /** A note tells the masters that no operator has chosen the target. */
     public static PoolTable of(PoolConfig pool, boolean haEnabled) {
+        return of(pool, haEnabled, Attributes.NONE, List.of());
+    }
+
+    /** Returns the table that {@code pool create} writes. Unlike an embedder's pool, its VMs return to their hosts. */
+    public static PoolTable asShipped(PoolConfig pool, boolean haEnabled, List<VmRecord> vms) {
+        return of(pool, haEnabled, new Attributes(PlainSetting.RETURN_VMS.key() + "=yes"), vms);
+    }
+
+    private static PoolTable of(PoolConfig pool, boolean haEnabled, Attributes settings, List<VmRecord> vms) {
         int target = defaultTarget(pool.countedHosts());
-        Attributes note = new Attributes(DEFAULT_TARGET + "=yes");
-        return new PoolTable(0, 1, haEnabled, target, List.of(), List.of(), false, PoolIntent.NONE, note, List.of());
+        Attributes all = settings.merge(new Attributes(DEFAULT_TARGET + "=yes"));
+        return new PoolTable(0, 1, haEnabled, target, List.of(), vms, false, PoolIntent.NONE, all, List.of());
     }
 
     /** Returns the default for these hosts: one host failure, which a single host cannot tolerate. */

@@ -120,7 +120,7 @@ public enum VmFields {
                     .findFirst()
                     .ifPresentOrElse(
                             field -> readField(field, field.orDefault(text, notation, pool)),
-                            () -> readAttribute(Attribute.named(key).orElseThrow(), text));
+                            () -> readAttribute(key, text));
         }
 
         private void readField(VmFields field, String text) {
@@ -137,7 +137,12 @@ public enum VmFields {
             }
         }
 
-        private void readAttribute(Attribute attribute, String text) {
+        private void readAttribute(String key, String text) {
+            if (key.equals(PlainSetting.MAINTENANCE.key())) {
+                vm.attribute(Attribute.COLD_MOVES, PlainSetting.MAINTENANCE.parse(text));
+                return;
+            }
+            Attribute attribute = Attribute.named(key).orElseThrow();
             String stored = attribute.parse(text, host -> HostWords.indexOf(host, pool));
             vm.attribute(
                     attribute, attribute.format(stored, host -> pool.idOf(host).value()));

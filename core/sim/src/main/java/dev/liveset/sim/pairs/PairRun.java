@@ -53,6 +53,9 @@ public final class PairRun {
     /** Prepares a pool that has not started yet. */
     public static void equip(Pair pair, SimPool pool) {
         pool.births().keepProductionSettings();
+        if (pair.shape().managesVms()) {
+            pool.statefileSwap().formatAsShipped();
+        }
         if (pair.has(Operation.CHANGE_KEY)) {
             pool.keys().use();
         }

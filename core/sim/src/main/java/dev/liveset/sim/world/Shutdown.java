@@ -7,7 +7,10 @@ import java.util.concurrent.CompletableFuture;
 /** The orderly shutdown of one machine: its service manager asks the host to leave, and waits for a limited time. */
 public final class Shutdown {
     private static final long LOOK_NANOS = 200_000_000L;
-    private static final long LIMIT_NANOS = 25_000_000_000L;
+    /** What systemd allows the daemon. */
+    private static final long LIMIT_NANOS = 1_200_000_000_000L;
+    /** A schedule lasts only minutes, and should also see machines that lose patience. */
+    private static final long SCHEDULE_LIMIT_NANOS = 25_000_000_000L;
 
     private final SimHost host;
     private final int life;
@@ -22,7 +25,7 @@ public final class Shutdown {
         this.host = host;
         this.bootsAgain = bootsAgain;
         life = host.life();
-        limitNanos = host.pool().queue().now() + LIMIT_NANOS;
+        limitNanos = host.pool().queue().now() + (host.application().isOwn() ? SCHEDULE_LIMIT_NANOS : LIMIT_NANOS);
     }
 
     public static void begin(SimHost host, boolean bootsAgain) {

@@ -9,6 +9,7 @@ import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileStore;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.settings.FirstTable;
 import dev.liveset.sim.parts.SimDisk;
 import dev.liveset.sim.parts.SimVdi;
 import java.io.IOException;
@@ -20,6 +21,7 @@ public final class StatefileSwap {
 
     private final PoolConfig config;
     private final SimDisk disk;
+    private boolean isAsShipped;
     /** The number of active replacements of the global section, and the content that they hide. */
     private int replaced;
 
@@ -50,6 +52,12 @@ public final class StatefileSwap {
 
     int firstVmCount() {
         return firstVms.size();
+    }
+
+    /** Formats the statefile again, with the settings of {@code pool create}. */
+    public void formatAsShipped() {
+        isAsShipped = true;
+        format(firstKeys);
     }
 
     void formatFor(int vms) {
@@ -137,11 +145,15 @@ public final class StatefileSwap {
         vdi.begin(-1);
         try {
             StatefileFormat.format(vdi, config, room, keys);
-            if (!firstVms.isEmpty()) {
+            if (isAsShipped || !firstVms.isEmpty()) {
                 vdi.collected().forEach(write -> write.land(disk));
                 vdi.begin(-1);
                 try (StatefileStore store = new StatefileStore(new PoolCodec(config, 0, keys), 0, vdi)) {
-                    store.writeTable(new PoolTable(0, 1, true, 1, List.of(), firstVms), 1);
+                    store.writeTable(
+                            isAsShipped
+                                    ? FirstTable.asShipped(config, !firstVms.isEmpty(), firstVms)
+                                    : new PoolTable(0, 1, true, 1, List.of(), firstVms),
+                            1);
                 }
             }
         } catch (IOException e) {

@@ -38,6 +38,15 @@ final class HostVerbs {
     }
 
     static Reply on(Call call) {
+        Reply recalled = recall(call);
+        return recalled.code() != 0 || !call.request.has(Flag.WAIT)
+                ? recalled
+                : call.confirm(
+                        call.pool().awaitReturn(call.target()),
+                        call.nameOf(call.target()) + " is online, and no VM is waiting to return to it.");
+    }
+
+    private static Reply recall(Call call) {
         UUID host = call.target();
         String joins = call.nameOf(host)
                 + (call.isIn() && stays(call.view(), host)
@@ -77,10 +86,17 @@ final class HostVerbs {
             OlderHosts.moveVmsAway(call.view(), call.pool());
         }
         try {
-            Set<VmId> down = (forReboot ? call.member.leaveForReboot(host) : call.member.enterMaintenance(host)).join();
+            StringBuilder warnings = new StringBuilder();
+            Set<VmId> down = (forReboot
+                            ? call.member.leaveForReboot(host)
+                            : call.member.enterMaintenance(
+                                    host,
+                                    call.request.has(Flag.ANYWAY),
+                                    warning -> warnings.append(' ').append(warning)))
+                    .join();
             return isOut && !wasIn
                     ? call.done(name + " is already offline, and will not rejoin.")
-                    : left(call, name, down, backend);
+                    : left(call, name, down, warnings.toString(), backend);
         } catch (CompletionException e) {
             return call.refused(Replies.refusal(e).text()
                     + (redirect.isEmpty() && !stays(call.member.view().join(), host)
@@ -104,14 +120,14 @@ final class HostVerbs {
                 : List.of();
     }
 
-    private static Reply left(Call call, String name, Set<VmId> down, VmBackend backend) {
+    private static Reply left(Call call, String name, Set<VmId> down, String warnings, VmBackend backend) {
         List<String> names = down.stream()
                 .map(vm -> call.view().vm(vm.uuid()).map(VmView::name).orElse(vm.toString()))
                 .sorted()
                 .toList();
         String notRunning =
                 down.isEmpty() ? "" : " These VMs are not running on another host yet: " + TextTable.few(names) + ".";
-        String back = " To bring it back: " + ShellWords.command("host", "on", name);
+        String back = warnings + " To bring it back: " + ShellWords.command("host", "on", name);
         if (call.request.has(Flag.FOR_REBOOT)) {
             return call.done(name + " has left the pool, and rejoins when it starts again." + notRunning);
         }

@@ -104,17 +104,17 @@ public enum Verb {
             Replaces a host that is out of the pool with another machine, or changes its address.
               liveset host replace gamma epsilon 10.0.0.5:21694
               liveset host replace gamma 10.0.0.9:21694"""),
-    HOST_MAINTENANCE(Needs.NOTHING, "host maintenance [--reach] [HOST]", """
+    HOST_MAINTENANCE(
+            Needs.NOTHING, "host maintenance [--anyway] [--reach] [HOST]", """
             Migrates a host's VMs to other hosts and takes it out of the pool until 'liveset host on'.
             Works from any host, even if the named host is down. The default is the local host.
-            Refused if the pool could then tolerate fewer host failures than its target.""", "host-evacuate " + Xe.ANY_HOST),
-    HOST_OFF(Needs.NOTHING, "host off [--evacuate] [--for-reboot] [--reach] [HOST]", """
+            Refused if the pool would miss a target that you have set, unless --anyway is given.""", "host-evacuate " + Xe.ANY_HOST),
+    HOST_OFF(Needs.NOTHING, "host off [--evacuate] [--for-reboot] [--anyway] [--reach] [HOST]", """
             Takes a host out of the pool until 'liveset host on', so that its machine can be switched off.
             The default is the local host. Refused while it runs VMs, unless --evacuate or --for-reboot is given."""),
-    HOST_ON(
-            Needs.NOTHING,
-            "host on [--reach] [HOST]",
-            "Brings a host, by default the local one, back into the pool after 'host off' or 'host maintenance'."),
+    HOST_ON(Needs.NOTHING, "host on [--wait] [--reach] [HOST]", """
+            Brings a host, by default the local one, back into the pool after 'host off' or 'host maintenance'.
+            With --wait, it returns when the host is online and armed, and its VMs are back."""),
 
     HA_ON(Needs.POOL, "ha on", "Turns automatic VM restarts on."),
     HA_OFF(Needs.POOL, "ha off", "Turns automatic VM restarts off.", "pool-ha-disable"),

@@ -67,7 +67,7 @@ public final class ProblemText {
                 problem.host().flatMap(view::host).filter(HostView::isCordoned).isPresent()
                         ? ShellWords.command("host", "uncordon", host)
                         : "";
-            case VM_STOPPED, VM_NOT_RESTARTED, VM_HA_OFF, VM_START_FAILED, VM_GONE, VM_UNMANAGED ->
+            case VM_STOPPED, VM_WAITS_FOR_HOST, VM_NOT_RESTARTED, VM_HA_OFF, VM_START_FAILED, VM_GONE, VM_UNMANAGED ->
                 ShellWords.command("vm", "start", vm);
             case VM_HUNG, VM_PAUSED -> ShellWords.command("vm", "stop", vm);
             case VM_NO_ALLOWED_HOST -> ShellWords.command("vm", "set", vm, "hosts=all");

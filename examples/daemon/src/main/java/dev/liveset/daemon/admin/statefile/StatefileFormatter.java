@@ -36,7 +36,7 @@ public final class StatefileFormatter {
 
     /** Formats the statefile of a pool that should tolerate one host failure as soon as it has two hosts. */
     public static void formatNew(Path statefile, PoolConfig pool, int vms, PoolKeys keys) throws IOException {
-        format(statefile, pool, vms, vdi -> StatefileFormat.formatNew(vdi, pool, vms, keys, false));
+        format(statefile, pool, vms, vdi -> StatefileFormat.formatAsShipped(vdi, pool, vms, keys));
     }
 
     private static void format(Path statefile, PoolConfig pool, int vms, MemberWorld.Formatter formatter)

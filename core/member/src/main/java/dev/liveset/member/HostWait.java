@@ -1,0 +1,184 @@
+package dev.liveset.member;
+
+import dev.liveset.Timings;
+import dev.liveset.answers.Refusal;
+import dev.liveset.member.support.Tasks;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.CommandResult.Status;
+import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.PlacementRules;
+import dev.liveset.recovery.VmRecord;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Waits for one step of a rolling update, by looking at the pool's views. It gives no command. */
+final class HostWait {
+    private static final long LOOK_NANOS = Duration.ofMillis(500).toNanos();
+
+    /** Covers a slow boot, or the migration of a large VM. */
+    private static final Duration LONG = Duration.ofMinutes(15);
+
+    /** Longer than the pool pauses between two attempts to move a VM. */
+    private static final Duration SHORT = Duration.ofSeconds(90);
+
+    /** Covers a view that is from before the last command. */
+    private static final Duration MOMENT = Duration.ofSeconds(10);
+
+    /**
+     * What is still missing.
+     *
+     * @param patience how long to wait while nothing changes
+     */
+    private record Lack(String sentence, Duration patience) {}
+
+    private final CurrentPool current;
+    private final MemberWorld world;
+    private final UUID id;
+    private final int host;
+    private final String name;
+    private final CompletableFuture<CommandResult> result = new CompletableFuture<>();
+
+    /** When each sentence was first true. A VM that fails again and again must not prolong the wait for ever. */
+    private final Map<String, Long> firstNanos = new HashMap<>();
+
+    private Lack last;
+    private long sinceNanos;
+
+    HostWait(CurrentPool current, MemberWorld world, UUID id) {
+        this.current = current;
+        this.world = world;
+        this.id = id;
+        host = current.placeOf(id);
+        name = current.config().host(host).name();
+    }
+
+    CompletableFuture<CommandResult> untilOut() {
+        look(this::whyNotOut);
+        // The others hear a host's goodbye before its last write, which the power must not cut off.
+        Timings timings = current.config().timings();
+        return result.thenCompose(out -> new Tasks(world)
+                .atLeast(2 * (timings.statefileIntervalNanos() + timings.ioBoundNanos()))
+                .thenApply(any -> out));
+    }
+
+    CompletableFuture<CommandResult> untilBack() {
+        look(this::whyNotBack);
+        return result;
+    }
+
+    private void look(Function<PoolView, Optional<Lack>> judge) {
+        var unused = new Tasks(world)
+                .begin(current::view)
+                .thenAccept(view -> {
+                    Optional<Lack> lack = judge.apply(view);
+                    if (lack.isEmpty()) {
+                        result.complete(CommandResult.OK);
+                    } else if (isOverdue(lack.get())
+                            || current.state() == MemberState.ENDED
+                            || current.state() == MemberState.HANDED_OVER) {
+                        result.complete(new CommandResult(Status.UNKNOWN, lack.get().sentence));
+                    } else if (!result.isDone()) {
+                        world.schedule(LOOK_NANOS, () -> look(judge));
+                    }
+                })
+                .exceptionally(failure -> {
+                    result.completeExceptionally(Tasks.cause(failure));
+                    return null;
+                });
+    }
+
+    private boolean isOverdue(Lack lack) {
+        long now = world.nanoTime();
+        sinceNanos = lack.equals(last) ? sinceNanos : now;
+        last = lack;
+        return now - sinceNanos >= lack.patience.toNanos()
+                || now - firstNanos.computeIfAbsent(lack.sentence, any -> now) >= LONG.toNanos();
+    }
+
+    private Optional<Lack> whyNotOut(PoolView view) {
+        if (id.equals(current.id()) && current.state() == MemberState.IN_MAINTENANCE) {
+            return Optional.empty();
+        }
+        if (view.isStale()) {
+            return lack(view.whyStale().orElseThrow(), LONG);
+        }
+        PoolPicture picture = view.picture();
+        if (!picture.intent().isInMaintenance(host)) {
+            return lack(name + " is not going into maintenance. Begin its maintenance first.", MOMENT);
+        }
+        List<VmRecord> left = picture.vms().stream()
+                .filter(vm -> vm.host() == host)
+                .map(PoolPicture.Vm::record)
+                .toList();
+        if (left.isEmpty()) {
+            return picture.isIn(host) || picture.isSuspended(host) || picture.manifest(host) == null
+                    ? lack(
+                            name + " has not left the pool yet. Check the pool's problems.",
+                            picture.isIn(host) ? LONG : MOMENT)
+                    : Optional.empty();
+        }
+        boolean isStuck =
+                !picture.isIn(host) || left.stream().allMatch(vm -> vm.hold().isStuck());
+        return lack(
+                "These VMs have not left " + name + ": " + names(left) + "."
+                        + (isStuck && picture.isIn(host)
+                                ? " To let the pool shut one down, set maintenance=restart or maintenance=stop for it."
+                                : "")
+                        + Obstacles.ofDrain(host, view) + Refusal.IN_EFFECT,
+                isStuck ? MOMENT : LONG);
+    }
+
+    private Optional<Lack> whyNotBack(PoolView view) {
+        if (view.isStale()) {
+            return lack(view.whyStale().orElseThrow(), LONG);
+        }
+        PoolPicture picture = view.picture();
+        Manifest manifest = picture.manifest(host);
+        if (picture.intent().isInMaintenance(host)) {
+            return lack(name + " is in maintenance. End its maintenance first.", SHORT);
+        }
+        if (!picture.isIn(host) || picture.isOff(host) || picture.isSilent(host) || manifest == null) {
+            return lack(name + " is not online. Check that Liveset runs there.", LONG);
+        }
+        if (!manifest.armed() && !picture.table().haOff() && (picture.table().haEnabled() || picture.isLivesetOnly())) {
+            return lack(name + " is online, but its watchdog is not armed. Check the pool's problems.", SHORT);
+        }
+        List<VmRecord> away = picture.vms().stream()
+                .filter(vm -> isAwaited(vm, picture))
+                .map(PoolPicture.Vm::record)
+                .toList();
+        boolean isBusy = picture.vms().stream()
+                .anyMatch(vm -> vm.record().move() != null
+                        || vm.state() == PoolPicture.VmState.STARTS
+                        || vm.record().hold() == VmRecord.Hold.RESUME);
+        return away.isEmpty()
+                ? Optional.empty()
+                : lack(
+                        name + " is online, but these VMs are not back: " + names(away)
+                                + ". Check that it takes VMs and has room for them, and that the pool would still meet its target.",
+                        isBusy ? LONG : SHORT);
+    }
+
+    private boolean isAwaited(PoolPicture.Vm vm, PoolPicture picture) {
+        VmRecord record = vm.record();
+        boolean isStarting = vm.state() == PoolPicture.VmState.STARTS
+                || record.hold() == VmRecord.Hold.RESUME
+                || picture.table().waitsForItsHost(record);
+        return record.isAssignedTo(host) && isStarting || record.shouldRun() && PlacementRules.home(record) == host;
+    }
+
+    private static String names(List<VmRecord> vms) {
+        return vms.stream().map(VmRecord::name).collect(Collectors.joining(", "));
+    }
+
+    private static Optional<Lack> lack(String sentence, Duration patience) {
+        return Optional.of(new Lack(sentence, patience));
+    }
+}

@@ -1,0 +1,31 @@
+package dev.liveset.recovery;
+
+import dev.liveset.recovery.settings.PlainSetting;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the pool may do to a VM that cannot leave its host by live migration, when that host goes into maintenance. This
+ * is the VM's setting {@code maintenance}. Later releases may add values.
+ */
+@NullMarked
+public enum OnMaintenance {
+    /** Nothing, so the VM keeps its host from going into maintenance. This is the default. */
+    MIGRATE,
+    /** The VM is shut down, and started on another host. */
+    RESTART,
+    /** The VM is shut down, and started again when its host is back. A clean reboot of the host does the same. */
+    STOP;
+
+    /** Returns the VM's setting. */
+    public static OnMaintenance of(VmRecord vm) {
+        return named(PlainSetting.MAINTENANCE.valueIn(vm.attributes()));
+    }
+
+    static OnMaintenance named(String value) {
+        return switch (value) {
+            case "restart" -> RESTART;
+            case "stop" -> STOP;
+            default -> MIGRATE;
+        };
+    }
+}

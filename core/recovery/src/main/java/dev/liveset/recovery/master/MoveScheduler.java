@@ -1,0 +1,270 @@
+package dev.liveset.recovery.master;
+
+import dev.liveset.HostSet;
+import dev.liveset.VmId;
+import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.targets.Occupancy;
+import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmRecord.Hold;
+import dev.liveset.recovery.support.WakeTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides when each move begins, whoever wants it (RECOVERY.md, "The order of moves and starts"). Live migrations share
+ * their hosts' links, so only a few leave or reach a host at a time. A move that waits keeps its room.
+ *
+ * <p>The pool's own moves wait here, where they can still be cancelled or planned again. A command's move must outlast
+ * this master, so it waits in the table, before it turns. The pace is counted from the table and the claims.
+ */
+final class MoveScheduler {
+    /** Why the pool wants a move. */
+    enum Cause {
+        EVACUATION,
+        RETURN
+    }
+
+    /** @param vm the record as it was when the move was planned */
+    private record Request(VmRecord vm, int to, Hold hold, Cause cause, long earliestNanos) {
+        int from() {
+            return vm.assignment().host();
+        }
+    }
+
+    /** The live migrations that leave and reach each host. */
+    private final class Links {
+        private final int[] leaving = new int[HostSet.MAX_HOSTS];
+        private final int[] arriving = new int[HostSet.MAX_HOSTS];
+
+        void clear() {
+            Arrays.fill(leaving, 0);
+            Arrays.fill(arriving, 0);
+        }
+
+        void add(int from, int to) {
+            leaving[from]++;
+            arriving[to]++;
+        }
+
+        boolean hasTurn(int from, int to) {
+            return leaving[from] < limit && arriving[to] < limit;
+        }
+    }
+
+    private final RecoverySettings settings;
+    private final MasterTable table;
+    private final AssignmentFacts assignmentFacts;
+    private final PoolModel model;
+    private final WakeTime wake;
+    private final List<Request> waiting = new ArrayList<>();
+
+    /** The VMs in {@link #waiting}. */
+    private final Set<VmId> reserved = new HashSet<>();
+
+    /** The permits of the requests that were granted, until their causes have seen the end of those moves. */
+    private final Map<VmId, Permit> granted = new HashMap<>();
+
+    private final Links turned = new Links();
+    private final Links ordered = new Links();
+    private int limit;
+
+    /** The hosts on which a move is about to make room. */
+    private long sources;
+
+    MoveScheduler(
+            RecoverySettings settings,
+            MasterTable table,
+            AssignmentFacts assignmentFacts,
+            PoolModel model,
+            WakeTime wake) {
+        this.settings = settings;
+        this.table = table;
+        this.assignmentFacts = assignmentFacts;
+        this.model = model;
+        this.wake = wake;
+    }
+
+    void clear() {
+        waiting.clear();
+        reserved.clear();
+        granted.clear();
+    }
+
+    /** Queues a move of the pool's own. The hold says whether it is a live migration. */
+    void request(VmRecord record, int to, Hold hold, Cause cause, long earliestNanos) {
+        withdraw(record.vm());
+        granted.remove(record.vm());
+        waiting.add(new Request(record, to, hold, cause, earliestNanos));
+        reserved.add(record.vm());
+    }
+
+    /** Stores the move of a command, whose room the caller has checked. */
+    void order(VmRecord record, int to, RecoveryView view) {
+        withdraw(record.vm());
+        table.put(record.withMove(table.permit(to, view.incarnation[to])));
+    }
+
+    void withdraw(VmId vm) {
+        if (reserved.remove(vm)) {
+            waiting.removeIf(request -> request.vm.vm().equals(vm));
+        }
+    }
+
+    void withdrawAll(Cause cause) {
+        waiting.removeIf(request -> request.cause == cause && reserved.remove(request.vm.vm()));
+    }
+
+    boolean isWaiting(VmId vm) {
+        return reserved.contains(vm);
+    }
+
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    /** Returns, once, the permit with which the VM's last request was granted, or null if it was not. */
+    Permit takeGrant(VmId vm) {
+        return granted.remove(vm);
+    }
+
+    /** Returns the pool with the room taken that the waiting moves will need. */
+    PlannerPool withReservations(PlannerPool pool) {
+        if (waiting.isEmpty()) {
+            return pool;
+        }
+        PlannerPool.Builder reserving = pool.toBuilder();
+        for (Request request : waiting) {
+            int place = isCurrent(request) ? table.placeOf(request.vm.vm()) : -1;
+            if (place >= 0
+                    && pool.vm(place).host() == request.from()
+                    && pool.host(request.from()).alive()) {
+                reserving.set(place, pool.vm(place).migratingTo(request.to));
+            }
+        }
+        return reserving.build();
+    }
+
+    /** Returns the pool as it will be when the moves in the table are complete. */
+    PlannerPool afterMoves(PlannerPool pool, RecoveryView view) {
+        PlannerPool.Builder after = pool.toBuilder();
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            PlannerVm vm = pool.vm(place);
+            if (vm.incomingHost() != PlannerVm.NO_HOST && sourceOf(table.at(place), view) >= 0) {
+                after.set(place, vm.on(vm.incomingHost()));
+            }
+        }
+        return after.build();
+    }
+
+    /** Returns the member that a VM is being moved off, or -1. */
+    private int sourceOf(VmRecord record, RecoveryView view) {
+        int source = record.move() == null ? -1 : assignmentFacts.claimer(record.vm(), view);
+        return source >= 0 && source != record.move().host() ? source : -1;
+    }
+
+    /** Counts the moves in the table. A call that has missed its deadline must not hold up the other VMs. */
+    void count(RecoveryView view) {
+        turned.clear();
+        ordered.clear();
+        sources = HostSet.EMPTY;
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            VmRecord record = table.at(place);
+            int source = sourceOf(record, view);
+            if (source < 0) {
+                continue;
+            }
+            sources = HostSet.with(sources, source);
+            if (isLive(record.hold())
+                    && assignmentFacts.claim(source, record.vm(), view).state() == ClaimState.RUNNING) {
+                ordered.add(source, record.move().host());
+                if (record.hasMoveTurned()) {
+                    turned.add(source, record.move().host());
+                }
+            }
+        }
+        if (sources != HostSet.EMPTY || hasWaiting()) {
+            limit = table.poolAttributes().movesAtOnce();
+        }
+    }
+
+    private boolean isLive(Hold hold) {
+        return settings.movesRunningVms() && !hold.isMoving();
+    }
+
+    /** Returns whether a move in the table may turn now, and counts it if so. */
+    boolean takeTurn(VmRecord record) {
+        if (!isLive(record.hold()) || !record.isToRunNow()) {
+            return true;
+        }
+        boolean hasTurn =
+                turned.hasTurn(record.assignment().host(), record.move().host());
+        if (hasTurn) {
+            turned.add(record.assignment().host(), record.move().host());
+        }
+        return hasTurn;
+    }
+
+    /** Puts the waiting moves into the table whose turn has come, and drops those that have become impossible. */
+    void advance(RecoveryView view) {
+        if (waiting.isEmpty()) {
+            return;
+        }
+        count(view);
+        Occupancy room = null;
+        // A later move must not take the room on a host that an earlier one is waiting for.
+        long full = HostSet.EMPTY;
+        List<Request> all = List.copyOf(waiting);
+        waiting.clear();
+        for (Request request : all) {
+            boolean waits = isCurrent(request)
+                    && model.isTarget(request.to, view)
+                    && assignmentFacts.isMovable(request.vm, view);
+            if (view.nowNanos - request.earliestNanos < 0) {
+                wake.at(request.earliestNanos);
+            } else if (waits
+                    && !HostSet.contains(full, request.to)
+                    && (!isLive(request.hold) || ordered.hasTurn(request.from(), request.to))) {
+                room = room == null ? new Occupancy(model.build(view, false)) : room;
+                int place = table.placeOf(request.vm.vm());
+                if (room.canMove(place, request.to)) {
+                    room.reserve(place, request.to);
+                    grant(request, view);
+                    continue;
+                }
+                waits = HostSet.contains(sources, request.to);
+                full = HostSet.with(full, request.to);
+            }
+            if (waits) {
+                waiting.add(request);
+                sources = HostSet.with(sources, request.from());
+            } else {
+                reserved.remove(request.vm.vm());
+                wake.at(view.nowNanos + view.timings.statefileIntervalNanos());
+            }
+        }
+    }
+
+    private boolean isCurrent(Request request) {
+        return request.vm.equals(table.find(request.vm.vm()));
+    }
+
+    private void grant(Request request, RecoveryView view) {
+        order(request.vm.withHold(request.hold), request.to, view);
+        granted.keySet().removeIf(vm -> table.find(vm) == null);
+        granted.put(request.vm.vm(), table.find(request.vm.vm()).move());
+        sources = HostSet.with(sources, request.from());
+        if (isLive(request.hold)) {
+            ordered.add(request.from(), request.to);
+        }
+    }
+}

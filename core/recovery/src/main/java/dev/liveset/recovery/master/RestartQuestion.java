@@ -1,0 +1,65 @@
+package dev.liveset.recovery.master;
+
+import dev.liveset.failover.FailoverPlan;
+import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.LeftOver;
+import dev.liveset.failover.Placement;
+import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.RestartWave;
+import dev.liveset.failover.targets.Placing;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * Asks where the VMs start that need a host.
+ *
+ * @param placement the pool, in which the moves that wait for their turn have their room
+ * @param unreserved the pool without those reservations
+ * @param last the VMs that get only the room that the others leave
+ * @param urgent the VMs that may take reserved room, because they are protected and have failed
+ */
+record RestartQuestion(Placing placement, PlannerPool unreserved, BitSet last, BitSet urgent)
+        implements Planning.Question<RestartQuestion.Plan> {
+    /** @param placements in restart order */
+    record Plan(List<Placement> placements, List<LeftOver> leftOver, boolean takesReservedRoom) {}
+
+    @Override
+    public Plan answer(FailoverPlanner planner) {
+        Plan polite = plan(placement, false, planner);
+        if (urgentLeftOver(polite) == 0 || unreserved.equals(placement.pool())) {
+            return polite;
+        }
+        Plan forced = plan(placement.in(unreserved), true, planner);
+        forced.placements.removeIf(placed -> !urgent.get(placed.vm()));
+        return urgentLeftOver(forced) < urgentLeftOver(polite) ? forced : polite;
+    }
+
+    private Plan plan(Placing in, boolean takesReservedRoom, FailoverPlanner planner) {
+        Plan all = new Plan(new ArrayList<>(), new ArrayList<>(), takesReservedRoom);
+        for (FailoverPlan plan : in.plans(last, planner)) {
+            for (RestartWave wave : plan.waves()) {
+                all.placements.addAll(wave.placements());
+            }
+            all.leftOver.addAll(plan.leftOver());
+        }
+        return all;
+    }
+
+    private int urgentLeftOver(Plan plan) {
+        int count = 0;
+        for (LeftOver left : plan.leftOver) {
+            count += urgent.get(left.vm()) ? 1 : 0;
+        }
+        return count;
+    }
+
+    @Override
+    public boolean isSameAs(Planning.Question<?> question) {
+        return question instanceof RestartQuestion other
+                && placement.isSameAs(other.placement)
+                && unreserved.equals(other.unreserved)
+                && last.equals(other.last)
+                && urgent.equals(other.urgent);
+    }
+}

@@ -1,0 +1,179 @@
+package dev.liveset.recovery.master;
+
+import dev.liveset.HostSet;
+import dev.liveset.VmId;
+import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.targets.Homecoming;
+import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.RecoveryActions;
+import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.regions.VmNote;
+import dev.liveset.recovery.support.WakeTime;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The part of {@link Failback} that migrates VMs back to their {@link Homes}, as soon as those take VMs again. */
+final class Returns {
+    private static final long RETRY_NANOS = 15_000_000_000L;
+
+    /** After this many failed migrations, a VM stays where it is. */
+    private static final int MOST_FAILURES = 3;
+
+    private record Question(Homecoming homecoming) implements Planning.Question<List<Homecoming.Move>> {
+        @Override
+        public List<Homecoming.Move> answer(FailoverPlanner planner) {
+            return homecoming.plan(planner);
+        }
+    }
+
+    private static final class Attempt {
+        /** The VM's assignment when its move was requested, or null once that move has been judged. */
+        Permit source;
+
+        int failures;
+        long retryNanos;
+    }
+
+    private final Planning planning;
+    private final MasterTable table;
+    private final AssignmentFacts assignmentFacts;
+    private final FailureRecords failures;
+    private final PoolModel model;
+    private final Homes homes;
+    private final MoveScheduler scheduler;
+    private final WakeTime wake;
+    private final Map<VmId, Attempt> attempts = new HashMap<>();
+
+    /** The VMs and homes of the last plan, and when it was made. The same question is not repeated at once. */
+    private int asked;
+
+    private long askedNanos = RecoveryView.NEVER;
+
+    Returns(
+            Planning planning,
+            MasterTable table,
+            AssignmentFacts assignmentFacts,
+            FailureRecords failures,
+            PoolModel model,
+            Homes homes,
+            MoveScheduler scheduler,
+            WakeTime wake) {
+        this.planning = planning;
+        this.table = table;
+        this.assignmentFacts = assignmentFacts;
+        this.failures = failures;
+        this.model = model;
+        this.homes = homes;
+        this.scheduler = scheduler;
+        this.wake = wake;
+    }
+
+    void clear() {
+        attempts.clear();
+    }
+
+    /** Whether the VM's home can take it, so that no other preferred host should. */
+    boolean isResponsibleFor(VmRecord record, RecoveryView view) {
+        return table.homeOf(record) >= 0 && homes.areReturnedTo() && model.isTarget(table.homeOf(record), view);
+    }
+
+    void advance(RecoveryView view, RecoveryActions actions) {
+        if (!attempts.isEmpty()) {
+            attempts.entrySet().removeIf(attempt -> isOver(table.find(attempt.getKey()), attempt.getValue(), view));
+        }
+        if (table.notes(VmNote.HOME).isEmpty() || scheduler.hasWaiting() || !homes.areReturnedTo()) {
+            return;
+        }
+        SortedMap<Integer, Integer> due = new TreeMap<>();
+        int about = 0;
+        for (VmId vm : table.notes(VmNote.HOME).keySet()) {
+            VmRecord record = table.find(vm);
+            if (isOnItsWay(record, view)) {
+                return; // The next plan builds on this move.
+            } else if (isDue(record, view)) {
+                due.put(table.placeOf(vm), table.homeOf(record));
+                about = 31 * about + vm.hashCode() + record.assignment().hashCode();
+            }
+        }
+        if (about == asked && view.nowNanos - askedNanos < RETRY_NANOS) {
+            wake.at(askedNanos + RETRY_NANOS);
+        } else if (!due.isEmpty()) {
+            plan(due, about, view, actions);
+        }
+    }
+
+    private void plan(SortedMap<Integer, Integer> due, int about, RecoveryView view, RecoveryActions actions) {
+        // Negative, because this stage also asks about single VMs.
+        List<Homecoming.Move> moves = planning.ask(
+                Planning.Stage.FAILBACK,
+                about | Integer.MIN_VALUE,
+                () -> new Question(new Homecoming(model.build(view, false), due, model.targets(view))),
+                view,
+                actions);
+        if (moves == null) {
+            return;
+        }
+        asked = about;
+        askedNanos = view.nowNanos;
+        wake.at(askedNanos + RETRY_NANOS);
+        for (Homecoming.Move move : moves) {
+            VmRecord record = table.at(move.vm());
+            Attempt attempt = attempts.computeIfAbsent(record.vm(), vm -> new Attempt());
+            attempt.source = record.assignment();
+            attempt.retryNanos = view.nowNanos;
+            scheduler.request(record, move.to(), VmRecord.Hold.NONE, MoveScheduler.Cause.RETURN, view.nowNanos);
+        }
+    }
+
+    /** A call that has missed its deadline is not waited for. */
+    private boolean isOnItsWay(VmRecord record, RecoveryView view) {
+        int claimer = assignmentFacts.claimer(record.vm(), view);
+        return record.move() != null
+                && claimer >= 0
+                && assignmentFacts.claim(claimer, record.vm(), view).state() == ClaimState.RUNNING;
+    }
+
+    /** Judges the VM's last move once it has ended, and returns whether the VM has no home to go to any more. */
+    private boolean isOver(VmRecord record, Attempt attempt, RecoveryView view) {
+        if (record == null) {
+            return true;
+        }
+        if (table.homeOf(record) < 0) {
+            scheduler.withdraw(record.vm());
+            return true;
+        }
+        if (attempt.source != null && record.move() == null && !scheduler.isWaiting(record.vm())) {
+            Permit move = scheduler.takeGrant(record.vm());
+            if (move != null && attempt.source.equals(record.assignment())) {
+                attempt.retryNanos = view.nowNanos + RETRY_NANOS;
+                if (model.isTarget(move.host(), view)
+                        && !assignmentFacts.wasBusy(record, move, view)
+                        && ++attempt.failures >= MOST_FAILURES) {
+                    homes.forget(record.vm());
+                }
+            }
+            attempt.source = null;
+        }
+        return false;
+    }
+
+    private boolean isDue(VmRecord record, RecoveryView view) {
+        Attempt attempt = attempts.get(record.vm());
+        if (attempt != null && view.nowNanos - attempt.retryNanos < 0) {
+            wake.at(attempt.retryNanos);
+            return false;
+        }
+        return isResponsibleFor(record, view)
+                && record.move() == null
+                && record.hold() == VmRecord.Hold.NONE
+                && assignmentFacts.isMovable(record, view)
+                && !record.isAssignedTo(table.homeOf(record))
+                && !table.intent().isDraining(record.assignment().host())
+                && !HostSet.contains(failures.of(record.vm()).barredWhileWorking(view.nowNanos), table.homeOf(record));
+    }
+}

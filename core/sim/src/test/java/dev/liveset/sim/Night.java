@@ -1,0 +1,292 @@
+package dev.liveset.sim;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.VmId;
+import dev.liveset.member.PoolOperations;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmBusyException;
+import dev.liveset.recovery.VmMove;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.sim.NightPool.Guest;
+import dev.liveset.sim.NightPool.Kind;
+import dev.liveset.sim.parts.SimRandom;
+import dev.liveset.sim.world.SimHost;
+import dev.liveset.sim.world.SimPool;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * One patch night on the shipped defaults. Each host in turn is emptied, by a maintenance or by a plain reboot, and
+ * comes back. A hasty operator goes on to the next host before the VMs are back. No command is repeated.
+ */
+final class Night {
+    private static final long SECOND = 1_000_000_000L;
+    private static final int BOOT_SECONDS = 60;
+    private static final int REJOIN_SECONDS = 3;
+    private static final int BACKUP_SECONDS = 40;
+    private static final double MOST_RATIO = 1.2;
+    private static final int[] SMALL = {2, 2, 3, 3, 3, 3, 4, 4, 5, 6};
+    private static final int[] LARGE = {16, 16, 16, 16, 16, 16, 16, 24, 32, 64};
+    private static final int LARGE_EVERY = 30;
+
+    /** A large pool's night ends after this many hosts, because it is slow to simulate. */
+    private static final int MOST_PATCHED = 6;
+
+    /**
+     * How a night went.
+     *
+     * @param ratio the time taken, divided by what the links, boots and rejoins need; 0 if the steps did not wait
+     * @param skipped how many hosts were left out, because their VMs had no room elsewhere
+     */
+    record Result(
+            String title, List<String> harms, double ratio, int vms, long atHome, int skipped, List<String> log) {}
+
+    private final Random random;
+    private final int hosts;
+    private final boolean usesMaintenance;
+    private final boolean isHasty;
+    private final int migrationSeconds;
+    private final NightPool plan;
+    private final TestPool kit;
+    private final NightJudge judge;
+    private final Map<UUID, Long> backupEndNanos = new HashMap<>();
+    private long neededSeconds;
+    private int skipped;
+    private int dead = -1;
+
+    Night(long seed) {
+        random = new Random(SimRandom.mix(seed, 93));
+        hosts = seed % LARGE_EVERY == 0
+                ? LARGE[(int) (seed / LARGE_EVERY % LARGE.length)]
+                : SMALL[random.nextInt(SMALL.length)];
+        usesMaintenance = random.nextBoolean();
+        isHasty = random.nextBoolean();
+        migrationSeconds = 3 + random.nextInt(10);
+        plan = new NightPool(hosts, random);
+        kit = TestPool.of(hosts).asShipped(seed);
+        judge = new NightJudge(kit.world(), plan);
+    }
+
+    Result play(boolean withDeath) {
+        double ratio = 0;
+        try (SimPool world = kit.world()) {
+            try {
+                setUp();
+                if (withDeath) {
+                    playWithDeath();
+                } else {
+                    ratio = playQuietly();
+                }
+            } catch (AssertionError e) {
+                judge.require(
+                        false, "BROKEN: " + e.getMessage().lines().findFirst().orElse(""));
+            }
+            long atHome = judge.layout().entrySet().stream()
+                    .filter(vm -> vm.getKey().home() == vm.getValue())
+                    .count();
+            String title =
+                    hosts + " hosts, " + (isHasty ? "hasty " : "") + (usesMaintenance ? "maintenance" : "reboots");
+            return new Result(
+                    title,
+                    judge.harms(),
+                    ratio,
+                    plan.guests().size(),
+                    atHome,
+                    skipped,
+                    world.log().lines());
+        }
+    }
+
+    private void setUp() {
+        kit.eachHost(
+                (host, member) -> member.vms(new MigratingHypervisor(host, this::checkMove), NightPool.HOST_GIB * 1024L)
+                        .journalListener(judge::onEvent));
+        PoolOperations operations = kit.member("h1").operations();
+        for (TestHost host : kit.hosts()) {
+            List<CompletableFuture<CommandResult>> results = new ArrayList<>();
+            for (Guest guest : plan.guests()) {
+                if (guest.home() == kit.hosts().indexOf(host)) {
+                    kit.world().log().nameVm(VmId.of(guest.id()), guest.name());
+                    kit.world().log().add(-1, guest::toString);
+                    results.add(operations.add(guest.id(), guest.name(), guest.gib() * 1024L, guest.settings()));
+                    results.add(operations.start(guest.id(), host.id()).written());
+                }
+            }
+            results.forEach(result -> kit.await(result).orThrow());
+        }
+        kit.runUntil(() -> kit.runningCount() == plan.guests().size());
+        kit.play("migration-time " + migrationSeconds * 1000).run(Duration.ofSeconds(5));
+        kit.world()
+                .showTo(Stream.concat(kit.world().checkers().stream(), Stream.of(judge))
+                        .toList());
+    }
+
+    private void checkMove(VmMove move) throws IOException {
+        UUID vm = move.vm().vm().uuid();
+        if (now() < backupEndNanos.getOrDefault(vm, 0L)) {
+            throw new VmBusyException("a backup is running");
+        }
+        if (plan.guests().stream().anyMatch(guest -> guest.id().equals(vm) && !guest.migrates())) {
+            throw new IOException("it has a host device");
+        }
+    }
+
+    private double playQuietly() {
+        long begunNanos = now();
+        patchAll();
+        double ratio = isHasty ? 0 : (double) (now() - begunNanos) / (neededSeconds * SECOND);
+        judge.require(ratio <= MOST_RATIO, "slow: " + ratio);
+        awaitRest();
+        judge.judgeQuietNight();
+        return ratio;
+    }
+
+    private void playWithDeath() {
+        int chosen = random.nextBoolean() ? -1 : random.nextInt(hosts);
+        int patched = Math.min(hosts, MOST_PATCHED);
+        long seconds =
+                patched * (BOOT_SECONDS + 3L * migrationSeconds * plan.guests().size() / (2L * hosts));
+        kit.world().queue().after(random.nextLong(seconds * SECOND), () -> {
+            dead = chosen >= 0 ? chosen : master();
+            kit.world().log().add(dead, () -> "# dies");
+            kit.world().host(dead).powerOff();
+        });
+        patchAll();
+        kit.runUntil(() -> dead >= 0, Duration.ofSeconds(seconds + 1));
+        kit.run(Duration.ofMinutes(2));
+        if (hosts == 2 && !kit.world().host(1 - dead).isOnline()) {
+            // FAULTS.md asks for this if the last running host fails while the others are out of the pool.
+            kit.await(kit.hosts()
+                    .get(1 - dead)
+                    .member()
+                    .operations()
+                    .confirmOff(kit.hosts().get(dead).id()));
+        }
+        kit.run(Duration.ofMinutes(1));
+        judge.judgeNightWithDeathOf(dead);
+    }
+
+    private void patchAll() {
+        int first = Math.floorMod(master() - random.nextInt(Math.min(hosts, MOST_PATCHED)), hosts);
+        for (int turn = 0; turn < Math.min(hosts, MOST_PATCHED) && dead < 0; turn++) {
+            patch((first + turn) % hosts);
+        }
+    }
+
+    private void patch(int index) {
+        TestHost host = kit.hosts().get(index);
+        Map<Guest, Integer> layout = judge.layout();
+        PoolTable table =
+                kit.hosts().get(master()).member().status().orElseThrow().table();
+        layout.replaceAll((guest, on) -> {
+            VmRecord vm = table.find(VmId.of(guest.id()));
+            return (vm.move() == null ? vm.assignment() : vm.move()).host();
+        });
+        if (!plan.canEmpty(index, layout)) {
+            skipped++;
+            return;
+        }
+        expect(layout.keySet().stream()
+                .filter(guest -> layout.get(guest) == index)
+                .toList());
+
+        kit.world().log().add(index, () -> "# is patched");
+        PoolOperations operations =
+                kit.hosts().get((index + 1) % hosts).member().operations();
+        boolean isOut = usesMaintenance
+                ? succeeds(operations.beginMaintenance(host.id())) && succeeds(operations.awaitMaintenance(host.id()))
+                : leavesForReboot(index);
+        if (isOut) {
+            reboot(index);
+        }
+        if (usesMaintenance && dead != index) {
+            var rejoined = host.member().rejoin();
+            kit.runUntil(() -> rejoined.isDone() || dead >= 0);
+        }
+        if (isHasty) {
+            kit.runUntil(() -> dead >= 0 || host.member().protectedIncarnation().isPresent());
+            kit.run(Duration.ofSeconds(1 + random.nextInt(30)));
+        } else if (dead < 0) {
+            var back = operations.awaitReturn(host.id());
+            kit.runUntil(() -> back.isDone() || dead >= 0, Duration.ofHours(1));
+            kit.world().log().add(index, () -> "# is back: " + back.getNow(null));
+        }
+    }
+
+    /** Notes what emptying a host of these VMs, and bringing them back, may cost. */
+    private void expect(List<Guest> guests) {
+        long linkSeconds = 0;
+        long backupSeconds = 0;
+        for (Guest guest : guests) {
+            if (guest.migrates()) {
+                linkSeconds += migrationSeconds;
+            } else {
+                judge.allowStart(guest);
+            }
+            if (guest.kind() == Kind.BACKUP) {
+                backupEndNanos.put(guest.id(), now() + BACKUP_SECONDS * SECOND);
+                backupSeconds = BACKUP_SECONDS + migrationSeconds;
+            }
+        }
+        neededSeconds += Math.max(linkSeconds, backupSeconds) + BOOT_SECONDS + REJOIN_SECONDS + linkSeconds;
+    }
+
+    private boolean leavesForReboot(int index) {
+        var left = kit.hosts().get(index).member().leaveForReboot();
+        kit.runUntil(() -> left.isDone() || dead == index, Duration.ofMinutes(20));
+        judge.require(dead >= 0 || !left.isCompletedExceptionally(), "needless refusal: " + left);
+        return true;
+    }
+
+    private void reboot(int index) {
+        SimHost machine = kit.world().host(index);
+        machine.powerOff();
+        machine.slowDownBoots(BOOT_SECONDS * SECOND);
+        if (dead != index) {
+            machine.powerOn();
+        }
+        kit.runUntil(() -> dead == index || kit.hosts().get(index).isRunning());
+    }
+
+    private boolean succeeds(CompletableFuture<CommandResult> step) {
+        kit.runUntil(() -> step.isDone() || dead >= 0, Duration.ofHours(1));
+        if (dead >= 0) {
+            kit.run(Duration.ofSeconds(random.nextInt(90))); // The operator notices the death, and calls the night off.
+            return false;
+        }
+        boolean isDone = step.join().status() == CommandResult.Status.DONE;
+        judge.require(isDone, "needless refusal: " + step.join().sentence());
+        return isDone;
+    }
+
+    private void awaitRest() {
+        Map<Guest, Integer> before = Map.of();
+        for (int looks = 0; !before.equals(judge.layout()); looks++) {
+            assertTrue(looks < 100, "VMs keep moving");
+            before = judge.layout();
+            kit.run(Duration.ofSeconds(45));
+        }
+    }
+
+    private int master() {
+        return kit.world().hosts().stream()
+                .filter(host -> host.isOnline() && host.process().master() == host.index())
+                .mapToInt(SimHost::index)
+                .findFirst()
+                .orElse(0);
+    }
+
+    private long now() {
+        return kit.world().queue().now();
+    }
+}

@@ -1,0 +1,59 @@
+package dev.liveset.sim;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.Words;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Plays patch nights. {@code -Dliveset.nights=1-300} chooses the seeds, and a single seed prints its log. */
+@Tag("slow")
+class NightsTest {
+    @Test
+    void shouldGoThroughAndEndAsItBegan() {
+        play(false);
+    }
+
+    @Test
+    void shouldRunEveryProtectedVmThatHasRoomAfterAHostHasDied() {
+        play(true);
+    }
+
+    private static void play(boolean withDeath) {
+        String[] range = System.getProperty("liveset.nights", "1-8").split("-", 2);
+        List<String> failures = new ArrayList<>();
+        DoubleSummaryStatistics ratios = new DoubleSummaryStatistics();
+        long vms = 0;
+        long atHome = 0;
+        int skipped = 0;
+        for (long seed = Long.parseLong(range[0]); seed <= Long.parseLong(range[range.length - 1]); seed++) {
+            Night.Result night = new Night(seed).play(withDeath);
+            if (range.length == 1) {
+                night.log().forEach(System.out::println);
+            }
+            if (!night.harms().isEmpty()) {
+                failures.add("Night " + seed + " (" + night.title() + "): " + Words.few(night.harms()));
+            }
+            if (night.ratio() > 0) {
+                ratios.accept(night.ratio());
+            }
+            vms += night.vms();
+            atHome += night.atHome();
+            skipped += night.skipped();
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "failed=%d vms=%d atHome=%d hostsWithoutRoom=%d meanRatio=%.2f worstRatio=%.2f%n",
+                failures.size(),
+                vms,
+                atHome,
+                skipped,
+                ratios.getAverage(),
+                Math.max(0, ratios.getMax()));
+        assertTrue(failures.isEmpty(), String.join("\n", failures));
+    }
+}

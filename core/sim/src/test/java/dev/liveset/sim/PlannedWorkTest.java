@@ -1,0 +1,372 @@
+package dev.liveset.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.LivesetException;
+import dev.liveset.Reason;
+import dev.liveset.member.JournalEvent;
+import dev.liveset.member.PoolOperations;
+import dev.liveset.member.Problem;
+import dev.liveset.member.VmView;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.CommandResult.Status;
+import dev.liveset.recovery.OnMaintenance;
+import dev.liveset.recovery.VmBusyException;
+import dev.liveset.recovery.VmMove;
+import dev.liveset.runtime.VmOrder;
+import dev.liveset.sim.faults.SimAction;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Maintenance, reboots and migrations on the shipped defaults. Each host has 64 GiB. */
+@Tag("slow")
+class PlannedWorkTest {
+    private final Map<String, UUID> vms = new LinkedHashMap<>();
+    private final Set<String> unmovable = new HashSet<>();
+    private final Set<String> busy = new HashSet<>();
+    private TestPool pool;
+
+    @AfterEach
+    void close() {
+        pool.close();
+    }
+
+    @Test
+    void shouldOnlyWarnAboutATargetThatNobodyHasChosen() {
+        beginHalfFull();
+        List<String> warnings = new ArrayList<>();
+
+        pool.await(pool.member("h2").enterMaintenance(host("h3"), false, warnings::add));
+
+        assertEquals(1, warnings.size());
+        assertTrue(warnings.get(0).startsWith("Until h3 is back, the pool is unprotected"), warnings::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"h1", "h2"})
+    void shouldOverrideAChosenTargetForOneMaintenanceOnly(String asked) {
+        beginHalfFull();
+        PoolOperations operations = pool.member(asked).operations();
+        done(operations.tolerate(1));
+        assertTrue(
+                pool.await(operations.beginMaintenance(host("h3"))).sentence().contains("--anyway"));
+
+        done(operations.beginMaintenanceAnyway(host("h3")));
+        done(operations.awaitMaintenance(host("h3")));
+        bringBack("h3");
+
+        assertEquals(
+                Reason.BREAKS_FAILOVER_PLAN,
+                pool.await(operations.beginMaintenance(host("h3"))).reason());
+    }
+
+    @Test
+    void shouldNameEveryVmInTheWayAndStopThemOnceTheyAllowIt() {
+        begin(2);
+        IntStream.range(0, 9).forEach(number -> start("pinned" + number, 1, "h2", "hosts=h2"));
+        String refusal = pool.await(operations().beginMaintenance(host("h2"))).sentence();
+        assertTrue(refusal.contains(String.join(", ", vms.keySet())) && refusal.contains("maintenance=stop"), refusal);
+
+        vms.values().forEach(vm -> done(operations().update(vm, spec -> spec.onMaintenance(OnMaintenance.STOP))));
+        assertEquals(Set.of(), pool.await(pool.member("h2").enterMaintenance()));
+        done(operations().poolOff());
+        done(operations().poolOn());
+        assertEquals(
+                Problem.Code.VM_WAITS_FOR_HOST,
+                pool.await(pool.member("h1").view())
+                        .vm("pinned0")
+                        .flatMap(VmView::whyNotRunning)
+                        .orElseThrow()
+                        .code());
+
+        bringBack("h2");
+        assertEquals(9, pool.host("h2").runningVms().size());
+    }
+
+    @Test
+    void shouldStopNothingWhileAnotherVmBlocksTheMaintenance() {
+        begin(3);
+        start("gpu", 4, "h3", "maintenance=stop");
+        start("tpm", 4, "h3");
+        unmovable.addAll(vms.keySet());
+        done(operations().beginMaintenance(host("h3")));
+        CommandResult stuck = pool.await(operations().awaitMaintenance(host("h3")));
+        assertTrue(
+                stuck.sentence().contains("tpm") && stuck.sentence().contains("maintenance=restart"), stuck::sentence);
+        assertEquals("h3", at("gpu"));
+
+        done(operations().setVm(vms.get("tpm"), Map.of("maintenance", "restart")));
+        pool.await(pool.member("h3").enterMaintenance());
+        pass(60);
+        assertEquals("", at("gpu"));
+        assertTrue(told("tpm").contains("tpm was shut down on h3 and restarted on h"), told("tpm"));
+
+        done(operations().start(vms.get("gpu")).done());
+    }
+
+    @Test
+    void shouldKeepTheSettingInAnExportAndRejectAnUnknownValue() {
+        begin(2);
+        start("tpm", 4, "h2", "maintenance=restart");
+        String export = pool.await(operations().export());
+        done(operations().setVm(vms.get("tpm"), Map.of("maintenance", "migrate")));
+        done(operations().setPool("return-vms", "no"));
+        assertNotEquals(export, pool.await(operations().export()));
+
+        done(operations().restore(export.lines().toList()));
+
+        assertEquals(export, pool.await(operations().export()));
+        assertTrue(assertThrows(
+                        LivesetException.class, () -> operations().setVm(vms.get("tpm"), Map.of("maintenance", "yes")))
+                .getMessage()
+                .contains("migrate or restart or stop"));
+    }
+
+    @Test
+    void shouldWaitForABackupAlthoughTheHostAllowsColdMoves() {
+        begin(2);
+        start("db", 4, "h2");
+        done(operations().setHost(host("h2"), Map.of("cold-moves", "yes")));
+        busy.add("db");
+        var out = pool.member("h2").enterMaintenance();
+        pass(300);
+        assertFalse(out.isDone());
+
+        busy.clear();
+        pool.await(out);
+        pool.play("expect-vm 1 h1", "expect-starts 1 1");
+    }
+
+    @Test
+    void shouldGiveTheRoomToProtectedVmsWhenAHostReboots() {
+        begin(2);
+        IntStream.range(0, 6).forEach(number -> start("prod" + number, 4, "h2"));
+        IntStream.range(0, 2).forEach(number -> start("test" + number, 4, "h2", "protection=none"));
+        start("big", 40, "h1");
+
+        pool.play("migration-time 10000", "call-time 10000", "switch-off h2");
+        pass(20);
+        done(operations().add(SimAction.vm(99).uuid(), "new", 4096, Map.of()));
+        done(operations().start(SimAction.vm(99).uuid(), host("h1")).written());
+        pass(100);
+
+        IntStream.rangeClosed(1, 6).forEach(vm -> pool.play("expect-vm " + vm + " h1", "expect-starts " + vm + " 1"));
+    }
+
+    @Test
+    void shouldLetAFailoverTakeTheRoomOfMovesThatWait() {
+        begin(3);
+        start("db", 40, "h3");
+        IntStream.range(0, 12).forEach(number -> start("test" + number, 4, "h2", "protection=none", "hosts=h1,h2"));
+        pool.play("migration-time 30000");
+        done(operations().beginMaintenance(host("h2")));
+
+        pool.play("power-off h3").runUntil(() -> at("db").equals("h1"), Duration.ofSeconds(40));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldPaceOrderedMigrationsFromOneHostOrToOne(boolean toOne) {
+        begin(3);
+        IntStream.range(0, 8).forEach(number -> start("vm" + number, 1, toOne ? "h" + (1 + number % 2) : "h3"));
+        pool.play("migration-time 5000");
+        List<VmOrder> orders = IntStream.range(0, 8)
+                .mapToObj(number ->
+                        operations().migrate(vms.get("vm" + number), host(toOne ? "h3" : "h" + (1 + number % 2))))
+                .toList();
+
+        pass(4);
+        assertEquals(
+                2,
+                pool.log().stream().filter(line -> line.contains(" moves VM ")).count());
+        orders.forEach(order -> done(order.done()));
+    }
+
+    @Test
+    void shouldKeepTheStartOrderForStartsOnAChosenHostAndForColdMoves() {
+        pool = TestPool.of(2).asShipped();
+        start("db", 1, "h2", "delay=20s");
+        done(operations().add(SimAction.vm(2).uuid(), "app", 1024, Map.of("order", "1")));
+        done(operations().start(SimAction.vm(2).uuid(), host("h2")).written());
+        pool.play("15 expect-no-vm 2", "25 expect-vm 2 h2");
+
+        done(operations().beginMaintenance(host("h2")));
+        pool.play("15 expect-vm 1 h1", "15 expect-no-vm 2", "35 expect-vm 2 h1");
+    }
+
+    @Test
+    void shouldKeepTheFirstHomeAndLeaveAVmWhereSomeoneHasMovedIt() {
+        begin(4);
+        start("wanderer", 4, "h4", "hosts=h2,h3,h4");
+        start("chosen", 4, "h4", "hosts=h2,h3,h4");
+        pool.await(pool.member("h4").enterMaintenance());
+        String refuge = at("wanderer");
+        pool.await(pool.member(refuge).enterMaintenance());
+        bringBack(refuge);
+        done(operations().migrate(vms.get("chosen"), host(refuge)).done());
+
+        bringBack("h4");
+        pass(60);
+
+        assertEquals(List.of("h4", refuge), List.of(at("wanderer"), at("chosen")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"setting", "failure", "age"})
+    void shouldLeaveAVmAwayAndEndItsNote(String cause) {
+        begin(2);
+        start("db", 40, "h2");
+        done(operations().setPool("return-vms", cause.equals("setting") ? "no" : "yes"));
+        pool.await(pool.member("h2").enterMaintenance());
+        if (cause.equals("failure")) {
+            unmovable.add("db");
+        }
+        if (cause.equals("age")) {
+            UUID squatter = SimAction.vm(2).uuid();
+            done(operations().add(squatter, "squatter", 40 * 1024, Map.of()));
+            done(operations().start(squatter).written());
+            done(operations().endMaintenance(host("h2")));
+            assertTrue(
+                    pool.await(operations().awaitReturn(host("h2"))).sentence().contains("not back: db."));
+            pass(3600);
+            done(operations().stop(squatter).done());
+        }
+
+        bringBack("h2");
+        unmovable.clear();
+        pass(60);
+
+        assertEquals("h1", at("db"));
+    }
+
+    @Test
+    void shouldNotRecordAFailedMoveAsDone() {
+        begin(2);
+        start("db", 4, "h2");
+        unmovable.add("db");
+
+        assertEquals(
+                Status.REFUSED,
+                pool.await(operations().migrate(vms.get("db"), host("h1")).done())
+                        .status());
+        pass(5);
+
+        assertFalse(told("db").contains("to h1. Done."), told("db"));
+        assertTrue(told("db").contains("to h1. Refused. VM db has not moved"), told("db"));
+    }
+
+    @Test
+    void shouldRaiseAnAlertForAGuestThatIsBackAtOnceAndEndItWithItsBeginning() {
+        begin(2);
+        start("db", 4, "h2");
+        start("web", 4, "h1");
+        pool.play("halt-vm 1", "halt-vm 2");
+        pass(70);
+
+        for (UUID vm : vms.values()) {
+            List<Problem> told = pool.journal().history(vm).stream()
+                    .filter(JournalEvent.ProblemEvent.class::isInstance)
+                    .map(event -> ((JournalEvent.ProblemEvent) event).problem())
+                    .filter(problem -> problem.isAlert() && problem.code() == Problem.Code.VM_CRASH_RESTARTED)
+                    .toList();
+            assertEquals(2, told.size());
+            assertEquals(told.get(0).since(), told.get(1).since());
+        }
+    }
+
+    @Test
+    void shouldAnswerAtOnceIfAVmIsAddedAndRemovedInOneWrite() {
+        begin(2);
+        List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
+        for (int number = 1; number <= 5; number++) {
+            answers.add(operations().add(SimAction.vm(number).uuid(), "vm" + number, 1, Map.of()));
+            answers.add(operations().remove(SimAction.vm(number).uuid()));
+        }
+
+        pool.runUntil(() -> answers.stream().allMatch(CompletableFuture::isDone), Duration.ofSeconds(5));
+    }
+
+    private void begin(int hosts) {
+        pool = TestPool.of(hosts)
+                .asShipped()
+                .eachHost((host, member) -> member.vms(new MigratingHypervisor(host, this::checkMove), 65_536));
+    }
+
+    private void checkMove(VmMove move) throws IOException {
+        if (busy.contains(move.vm().name())) {
+            throw new VmBusyException("a backup is running");
+        } else if (unmovable.contains(move.vm().name())) {
+            throw new IOException("it has a host device");
+        }
+    }
+
+    private void beginHalfFull() {
+        begin(3);
+        IntStream.range(0, 6).forEach(number -> start("vm" + number, 16, "h" + (1 + number % 3)));
+    }
+
+    private void start(String name, int gib, String host, String... settings) {
+        UUID vm = SimAction.vm(vms.size() + 1).uuid();
+        vms.put(name, vm);
+        done(operations()
+                .add(
+                        vm,
+                        name,
+                        gib * 1024L,
+                        Stream.of(settings)
+                                .map(setting -> setting.split("=", 2))
+                                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]))));
+        done(operations().start(vm, host(host)).done());
+    }
+
+    private void bringBack(String host) {
+        done(operations().endMaintenance(host(host)));
+        done(operations().awaitReturn(host(host)));
+    }
+
+    private String told(String vm) {
+        return pool.journal().history(vms.get(vm)).stream()
+                .map(JournalEvent::message)
+                .collect(Collectors.joining("\n"));
+    }
+
+    private String at(String vm) {
+        return pool.hostOf(vms.get(vm)).map(TestHost::name).orElse("");
+    }
+
+    private PoolOperations operations() {
+        return pool.member("h1").operations();
+    }
+
+    private UUID host(String name) {
+        return pool.host(name).id();
+    }
+
+    private void done(CompletableFuture<CommandResult> command) {
+        pool.await(command).orThrow();
+    }
+
+    private void pass(int seconds) {
+        pool.run(Duration.ofSeconds(seconds));
+    }
+}
