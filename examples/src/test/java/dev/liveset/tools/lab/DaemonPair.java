@@ -48,6 +48,11 @@ final class DaemonPair implements AutoCloseable {
         exec /usr/bin/swtpm "${words[@]}"
         """;
 
+    /** Gives a machine an fstab of its own, which advice may change. */
+    private static final String OWN_ETC = "mount -t tmpfs none /run && mkdir /run/etc /run/work"
+            + " && mount -t overlay -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/work none /etc"
+            + " && echo >/etc/fstab && exec \"$@\"";
+
     final LibvirtMachines machines;
     final LibvirtLog libvirtLog;
 
@@ -139,6 +144,19 @@ final class DaemonPair implements AutoCloseable {
         await("HA is on", () -> ask("h1", "ha on").code() == 0);
     }
 
+    /** Gives the definitions room for firmware files. */
+    void enlargeDefinitions() throws IOException {
+        tell(site, "mount -o remount,size=32m domains");
+    }
+
+    /** Mounts another share on both machines, and returns its path there. */
+    Path addShare(String name) throws Exception {
+        for (String host : LibvirtPair.NAMES) {
+            type(host, "mkdir -p %1$s %1$s.stored && %2$s%1$s.stored %1$s".formatted(name, MOUNT));
+        }
+        return directory.resolve(name);
+    }
+
     /** Its standard input is a pipe from here, so it ends with the test, however that ends. */
     private Process shell(String name, List<String> command) throws IOException {
         return new ProcessBuilder(command)
@@ -190,9 +208,12 @@ final class DaemonPair implements AutoCloseable {
         List<String> command =
                 new ArrayList<>(List.of("nsenter", "--target", Long.toString(site.pid()), "--mount", "--net"));
         command.addAll(List.of("env", "PATH=" + directory.resolve("bin") + ":" + System.getenv("PATH")));
+        command.addAll(List.of("unshare", "--mount", "sh", "-c", OWN_ETC, "sh"));
         command.addAll(machines.around(host, LibvirtPair.id(host), List.of("sh")));
         power.put(host, shell(host, command));
         boots.put(host, UUID.randomUUID());
+        tell(power.get(host), "export LIBVIRT_DEFAULT_URI=" + ShellWords.quote(machines.uri(host)));
+        tell(power.get(host), "liveset() { " + command(host).replace(" --config ", " \"$@\" --config ") + "; }");
         type(
                 host,
                 MOUNT + "stored images && " + MOUNT + "domains domains && mkdir -p /var/lib/libvirt/swtpm && " + MOUNT
@@ -209,6 +230,11 @@ final class DaemonPair implements AutoCloseable {
         String said = Files.readString(directory.resolve("said"));
         assertEquals("0", Files.readString(code).strip(), said);
         return said;
+    }
+
+    /** Like {@link #type}, for a line that may fail. */
+    String attempt(String host, String line) throws Exception {
+        return type(host, "(" + line + ") || true");
     }
 
     void powerOff(String host) throws Exception {

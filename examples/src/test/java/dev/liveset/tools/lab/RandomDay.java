@@ -69,6 +69,14 @@ final class RandomDay {
         THROW_AWAY_COPY
     }
 
+    /** Ordinary work, after which the VM must run if the administrator has followed the printed advice. */
+    enum Chore {
+        RESTORE_BACKUP,
+        REPLACE_STORAGE,
+        TIDY_VOLUMES,
+        PROTECT_WINDOWS
+    }
+
     /** Commands are given in a situation, and then the VM's host may lose its power. */
     record Episode(Situation situation, List<Command> commands, boolean endsInPowerCut) {}
 
@@ -88,6 +96,7 @@ final class RandomDay {
     private int files;
     private boolean isShareFull;
     private String withoutDaemon = "";
+    private String lastReply = "";
 
     RandomDay(DaemonPair pair, String name) {
         this.pair = pair;
@@ -116,18 +125,27 @@ final class RandomDay {
         return Trap.values()[Math.floorMod(seed, Trap.values().length)];
     }
 
+    /** Twenty consecutive seeds have every pair of a trap and a chore. */
+    static Chore chore(long seed) {
+        return Chore.values()[Math.floorMod(seed, Chore.values().length)];
+    }
+
     List<String> story() {
         return story;
     }
 
     /** Returns whether the day did no harm. If it did, or throws, the pair is of no further use. */
-    boolean play(List<Episode> episodes, Trap trap) throws Exception {
+    boolean play(List<Episode> episodes, Chore chore, Trap trap) throws Exception {
         protect();
         for (Episode episode : episodes) {
             play(episode);
             if (!harm().isEmpty()) {
                 return false;
             }
+        }
+        perform(chore);
+        if (!harm().isEmpty()) {
+            return false;
         }
         set(trap);
         if (!harm().isEmpty()) {
@@ -217,6 +235,99 @@ final class RandomDay {
         awaitCounting();
     }
 
+    private void perform(Chore chore) throws Exception {
+        story.add("-- " + chore);
+        String home = runner().orElse("h1");
+        switch (chore) {
+            case RESTORE_BACKUP -> restoreBackup(home);
+            case REPLACE_STORAGE -> replaceStorage(home);
+            case TIDY_VOLUMES -> tidyVolumes(home);
+            case PROTECT_WINDOWS -> protectWindows(home);
+        }
+    }
+
+    /** The guest's log is restored with its disks, so the counter must go on from the backup. */
+    private void restoreBackup(String home) throws Exception {
+        stop(name);
+        pair.type(home, "cp -a images backup");
+        byte[] logged = Files.readAllBytes(log);
+        awaitCounting();
+        stop(name);
+        losses.addAll(WitnessGuest.judge(WitnessGuest.lines(log)));
+        pair.type(home, "cp -aT backup images && rm -r backup");
+        Files.write(log, logged);
+        startAsAdvised(home);
+    }
+
+    /** The new storage gets the old path. The copy has neither the hidden files nor the times of the original. */
+    private void replaceStorage(String home) throws Exception {
+        stop(name);
+        pair.type(
+                home,
+                "mkdir new && cp stored/* new && find stored -mindepth 1 -delete && mv new/* stored && rmdir new");
+        startAsAdvised(other(home));
+    }
+
+    private void tidyVolumes(String home) throws Exception {
+        stop(name);
+        pair.machines.virsh(home, "pool-create-as tidy dir --target " + pair.images());
+        for (String volume : pair.type(home, "virsh -q vol-list tidy | awk '{ print $1 }'")
+                .lines()
+                .toList()) {
+            if (!volume.startsWith(name)) {
+                virsh(home, "vol-delete --pool tidy " + volume);
+            }
+        }
+        pair.machines.virsh(home, "pool-destroy tidy");
+        if (!order(home, "--wait vm start " + name)) {
+            losses.add("the VM stays down after unused volumes were deleted");
+        }
+    }
+
+    private void startAsAdvised(String host) throws Exception {
+        int count = WitnessGuest.lines(log).size();
+        if (!order(host, "--wait vm start " + name + " " + host)) {
+            story.add("as advised: " + new Advice(pair).follow(host, lastReply));
+        }
+        if (!within(RESTART.multipliedBy(3), () -> WitnessGuest.lines(log).size() > count + 3)) {
+            losses.add("the VM stays down after the printed advice");
+        }
+    }
+
+    /** A second VM has the firmware and the TPM of Windows 11, and has run before. */
+    private void protectWindows(String home) throws Exception {
+        String windows = name + "-win";
+        String id = UUID.randomUUID().toString();
+        Path key = createTpm(id);
+        pair.createDisk(windows + ".qcow2");
+        String xml = WitnessGuest.definition(
+                        windows, id, pair.images().resolve(windows + ".qcow2"), Path.of(log + ".win"))
+                .replace("<os>", "<os firmware='efi'>")
+                .replace("'pc'", "'q35'")
+                .replace(">16<", ">128<")
+                .replace("</devices>", "<tpm><backend type='emulator' version='2.0'/></tpm></devices>");
+        pair.machines.virsh(home, "define " + write(xml) + "; start --paused " + windows);
+        UefiVariables.mark(pair, home, windows);
+        pair.machines.virsh(home, "destroy " + windows);
+        String protect = "liveset vm protect " + windows + " shutdown-timeout=1s";
+        story.add("as advised: " + new Advice(pair).follow(home, pair.attempt(home, protect)));
+        story.add(pair.attempt(home, protect));
+        if (!order(home, "--wait vm start " + windows + " " + other(home))) {
+            losses.add("the Windows VM stays down after the printed advice");
+        } else if (!UefiVariables.areMarked(pair, pair.machines.runs(home, windows) ? home : other(home), windows)
+                || Files.notExists(key)) {
+            losses.add("the Windows VM has lost its UEFI variables or its TPM");
+        } else {
+            remove(windows);
+        }
+    }
+
+    /** Returns a file of the state. With existing state, libvirt skips the slow generation of keys. */
+    private Path createTpm(String id) throws IOException {
+        return Files.createFile(
+                Files.createDirectories(pair.tpms().resolve(id + "/tpm2")).resolve("key"));
+    }
+
     private void set(Trap trap) throws Exception {
         story.add("-- " + trap);
         String home = runner().orElse("h1");
@@ -255,9 +366,7 @@ final class RandomDay {
     private void rejectTpm(String home) throws Exception {
         String sealed = name + "-tpm";
         String id = UUID.randomUUID().toString();
-        // With existing state, libvirt skips the slow generation of keys.
-        Path key = Files.createFile(
-                Files.createDirectories(pair.tpms().resolve(id + "/tpm2")).resolve("key"));
+        Path key = createTpm(id);
         pair.createDisk(sealed + ".qcow2");
         add(
                 sealed,
@@ -319,7 +428,7 @@ final class RandomDay {
         stop(vm);
         await(vm + " has left the pool", () -> order("h1", "vm remove " + vm));
         for (String host : NAMES) {
-            virsh(host, "undefine " + vm);
+            virsh(host, "undefine --nvram " + vm);
         }
     }
 
@@ -492,6 +601,7 @@ final class RandomDay {
 
     private boolean order(String host, String words) {
         Reply reply = pair.ask(host, words);
+        lastReply = reply.text();
         story.add(host + ": liveset " + words + ": " + reply.text().replace('\n', ' '));
         return reply.code() == 0;
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Plays {@link RandomDay}s on two real libvirt daemons without shared locks. The judge knows nothing of the mirror: there
  * are never two writers, no image is corrupt, and the guest's counter never goes back. The VM must also run again,
- * and libvirtd may log only the errors that the administrator has seen.
+ * after a chore with no help but the printed advice, and libvirtd may log only the errors that the administrator has seen.
  *
  * <p>{@code -Dliveset.days=1-200} selects the seeds, and {@code -Dliveset.days.jar=FILE} another build.
  */
@@ -34,6 +34,7 @@ class RandomDaysIT {
     void shouldHarmNoData() throws Exception {
         assumeTrue(DaemonPair.missing() == null, DaemonPair::missing);
         assumeTrue(Files.exists(Path.of("/usr/bin/swtpm_setup")), "needs swtpm-tools");
+        assumeTrue(Files.exists(Path.of("/usr/share/OVMF")), "needs ovmf");
         List<String> failures = new ArrayList<>();
         try {
             for (long seed : seeds()) {
@@ -66,7 +67,7 @@ class RandomDaysIT {
         RandomDay day = new RandomDay(pair, "day" + seed);
         String end = "the day has ended";
         try {
-            if (day.play(RandomDay.draw(seed), RandomDay.trap(seed))) {
+            if (day.play(RandomDay.draw(seed), RandomDay.chore(seed), RandomDay.trap(seed))) {
                 return List.of();
             }
         } catch (DaemonPair.StuckException e) {
