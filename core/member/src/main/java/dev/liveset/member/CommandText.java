@@ -40,6 +40,9 @@ record CommandText(PoolConfig pool, PoolStatus status, long nowMillis) {
             return ofNew("define ", define.vm());
         } else if (operation instanceof Operation.AddVm add) {
             return ofNew(Protect.isAsked(add.vm()) ? "protect " : "add ", add.vm());
+        } else if (operation instanceof Operation.EditVm edit
+                && edit.values().attributes().equals(Attributes.anyway(true))) {
+            return ofVm("let ", edit.values().vm(), " start anyway, even on outdated data");
         } else if (operation instanceof Operation.EditVm edit) {
             return ofVm("set ", edit.values().vm(), " " + settings(edit.values(), edit.settings()));
         } else if (operation instanceof Operation.EditHost edit) {

@@ -5,6 +5,7 @@ import dev.liveset.recovery.VmSpec;
 import dev.liveset.runtime.VmOrder;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -28,6 +29,8 @@ interface Operations {
     VmOrder start(UUID vm);
 
     VmOrder start(UUID vm, UUID preferredHost);
+
+    VmOrder startAnyway(UUID vm, Optional<UUID> preferredHost);
 
     VmOrder stop(UUID vm);
 

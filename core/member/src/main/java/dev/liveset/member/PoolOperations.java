@@ -8,6 +8,7 @@ import dev.liveset.recovery.VmSpec;
 import dev.liveset.runtime.VmOrder;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -81,6 +82,19 @@ public final class PoolOperations {
     /** Starts a VM on the preferred host if that has room, and otherwise on another. */
     public VmOrder start(UUID vm, UUID preferredHost) {
         return operations.start(vm, preferredHost);
+    }
+
+    /**
+     * Starts a VM <b>even if its data may be outdated</b>, as after a restore from a backup. This includes
+     * {@link #acceptUnmirrored}. It holds for one start, and the journal records it. It never allows a second instance.
+     */
+    public VmOrder startAnyway(UUID vm) {
+        return operations.startAnyway(vm, Optional.empty());
+    }
+
+    /** Like {@link #startAnyway(UUID)}, with a preferred host. A host that passes the start check still comes first. */
+    public VmOrder startAnyway(UUID vm, UUID preferredHost) {
+        return operations.startAnyway(vm, Optional.of(preferredHost));
     }
 
     /**

@@ -45,6 +45,14 @@ public record Attributes(String text) {
     public static final String UNMIRRORED = "unmirrored";
 
     /**
+     * The key of {@link VmRecord#startsAnyway}.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final String ANYWAY = "anyway";
+
+    /**
      * The key of a pool setting that is no {@link Attribute}, because programs may switch over that enum.
      *
      * @hidden
@@ -131,6 +139,16 @@ public record Attributes(String text) {
     @Internal
     public static Attributes unmirrored(int host) {
         return new Attributes(UNMIRRORED + "=" + (host < 0 ? "" : Integer.toString(host)));
+    }
+
+    /**
+     * Returns the change that sets {@link VmRecord#startsAnyway}.
+     *
+     * @hidden
+     */
+    @Internal
+    public static Attributes anyway(boolean isSet) {
+        return new Attributes(ANYWAY + "=" + (isSet ? "yes" : ""));
     }
 
     /** Returns the attributes that this release knows, as the pairs that {@link #parse} reads. */

@@ -245,6 +245,15 @@ public record VmRecord(
         return !host.isEmpty() && host.matches("[1-5]?[0-9]|6[0-3]") ? Integer.parseInt(host) : -1;
     }
 
+    /**
+     * Returns whether an operator has accepted that the coming start may use outdated data. {@link Hypervisor#start}
+     * should then refuse no start for that reason, but must still refuse a second writer. This ends as soon as the VM runs
+     * or is stopped.
+     */
+    public boolean startsAnyway() {
+        return !attributes.get(Attributes.ANYWAY).isEmpty();
+    }
+
     /** Returns whether the VM is being moved to the host with the given index. */
     public boolean isMovingTo(int host) {
         return move != null && move.host() == host;

@@ -129,7 +129,11 @@ final class AdmissionControl {
         return change.vm().equals(model.vm(vm, view)) ? null : change;
     }
 
-    private Change start(VmRecord vm, int host, RecoveryView view) {
+    private Change start(VmRecord known, int host, RecoveryView view) {
+        // Every host reports the outdated data that the operator has just accepted.
+        VmRecord vm = known.startsAnyway()
+                ? known.withAttributes(known.attributes().merge(Attributes.NONE.with(Attribute.CANNOT_START_ON, "")))
+                : known;
         long hosts = facts.claimer(vm.vm(), view) < 0 ? PlacementRules.fitHosts(vm) : HostSet.EMPTY;
         return change(vm.withDesired(true).withHold(VmRecord.Hold.NONE).withAssignment(null), hosts, host, view);
     }

@@ -251,6 +251,7 @@ final class AssignmentFacts {
         }
         Claim claim = assignedClaim(record, view);
         return runsAsAssigned(record, view)
+                && !record.startsAnyway()
                 && claimers == HostSet.of(record.assignment().host())
                 && (claimers & view.vacant) == HostSet.EMPTY
                 && claim.migration() == Claim.Migration.NONE

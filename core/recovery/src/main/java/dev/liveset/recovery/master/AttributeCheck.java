@@ -36,6 +36,7 @@ final class AttributeCheck {
                     Attribute.named(key).filter(known -> known.scope() == scope).orElse(null);
             boolean isKnown = attribute != null
                     || scope == Attribute.Scope.VM && key.equals(Attributes.UNMIRRORED)
+                    || scope == Attribute.Scope.VM && key.equals(Attributes.ANYWAY)
                     || scope == Attribute.Scope.POOL && key.equals(Attributes.MOVES_AT_ONCE);
             if (!isKnown && !before.keys().contains(key)) {
                 return "The master does not know the setting '" + key + "'; "

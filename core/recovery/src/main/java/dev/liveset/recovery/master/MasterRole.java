@@ -256,6 +256,7 @@ public final class MasterRole {
         if (planning.enter(Stage.COMMANDS)) {
             migrations.advance(view, actions);
             correctSizes(view);
+            endOverrides(view);
             commandQueue.apply(view, actions);
         }
         if (planning.enter(Stage.MOVES)) {
@@ -292,6 +293,15 @@ public final class MasterRole {
             if (claim != null && claim.largerMib() > record.memoryMib()) {
                 VmRecord larger = VmRecord.agile(record.vm(), record.name(), claim.largerMib(), record.protection());
                 table.put(record.withSettings(larger, Set.of(VmSetting.MEMORY)));
+            }
+        }
+    }
+
+    /** An operator's acceptance of outdated data must not cover a later restart. */
+    private void endOverrides(RecoveryView view) {
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            if (table.at(place).startsAnyway() && assignmentFacts.runsAsAssigned(table.at(place), view)) {
+                table.endOverride(table.at(place));
             }
         }
     }

@@ -233,6 +233,13 @@ public final class MasterTable {
         unsettled.clear(place);
     }
 
+    /** Ends {@link VmRecord#startsAnyway}. */
+    void endOverride(VmRecord record) {
+        if (record.startsAnyway()) {
+            put(record.withAttributes(record.attributes().merge(Attributes.anyway(false))));
+        }
+    }
+
     /** Does nothing for a VM that is not in the table. */
     void unsettle(VmId vm) {
         Integer place = places.get(vm);

@@ -153,7 +153,9 @@ final class TableEditor {
                 : known.withSettings(given, VmSetting.ALL);
         // New settings neither hold a restart nor release it.
         int unmirrored = known == null ? -1 : known.unmirroredHost();
-        return VmNote.strip(vm.withAttributes(given.attributes().merge(Attributes.unmirrored(unmirrored))));
+        return VmNote.strip(vm.withAttributes(given.attributes()
+                .merge(Attributes.unmirrored(unmirrored))
+                .merge(Attributes.anyway(known != null && known.startsAnyway()))));
     }
 
     private String add(VmRecord vm, RecoveryView view) {
@@ -304,6 +306,7 @@ final class TableEditor {
             halted = finder < 0 ? halted : halted.withAssignment(table.permit(finder, view.incarnation[finder]));
         }
         table.put(halted);
+        table.endOverride(halted);
         restarts.shutDown(vm, view);
         return null;
     }
