@@ -45,7 +45,7 @@ step_blackout() {
 # The same share once more, with NFSv4 and its locks. The server's lease is 20 s.
 step_nfs4_power_cut() {
     together on "mountpoint -q /srv/nfs4 || { mkdir -p /srv/nfs4 && mount -o vers=4.1,hard nas:/export/pool /srv/nfs4 &&
-        echo 'nas:/export/pool /srv/nfs4 nfs vers=4.1,hard,bg,x-systemd.before=liveset.service 0 0' >>/etc/fstab && sync; }"
+        echo 'nas:/export/pool /srv/nfs4 nfs vers=4.1,hard,bg,x-systemd.before=liveset.service,x-systemd.before=libvirtd.service 0 0' >>/etc/fstab && sync; }"
     if [[ ! -e $RUN/nfs/db4.img ]]; then
         make_guest db4 /srv/nfs4
         on alpha "liveset vm stop db1 && virsh define /srv/nfs/db4.xml && virsh start db4 && liveset vm protect db4"

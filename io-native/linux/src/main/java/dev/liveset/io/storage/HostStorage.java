@@ -6,6 +6,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.ShellWords;
 import dev.liveset.Timings;
 import dev.liveset.member.FailoverTime;
+import dev.liveset.runtime.files.Fstab;
 import dev.liveset.runtime.files.MountTable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class HostStorage {
     /** With bg, systemd waits for the server without a limit, but no longer orders the mount before any service. */
-    private static final String AWAIT_SERVER = "bg,x-systemd.before=liveset.service";
+    private static final String AWAIT_SERVER = "bg," + Fstab.BEFORE_LIVESET + "," + Fstab.BEFORE_LIBVIRT;
 
     private final Path root;
     private final Path classes;
@@ -201,19 +202,32 @@ public final class HostStorage {
                     .filter(option -> option.matches("vers=3|nolock|local_lock=(all|posix)"))
                     .map(option -> "," + option)
                     .collect(Collectors.joining("", "defaults,_netdev", isNfs ? "," + AWAIT_SERVER : ""));
-            String line = String.join(
-                    " ", mount.source(), mount.point().toString().replace(" ", "\\040"), mount.type(), options, "0 0");
-            findings.add(new StorageFinding(
-                    true,
-                    mount.point() + " is not mounted at boot.",
-                    "Add it: echo " + ShellWords.quote(line) + " >> /etc/fstab"));
+            String command = boot.boundFrom(mount, mounts())
+                    .map(source -> Fstab.addBind(source, mount.point()))
+                    .orElse(Fstab.add(mount.source(), mount.point(), mount.type(), options));
+            findings.add(new StorageFinding(true, mount.point() + " is not mounted at boot.", "Add it: " + command));
         } else if (!isDevice(path) && isNfs && boot.givesUp(mount.point())) {
             findings.add(new StorageFinding(
                     false,
                     mount.point()
                             + " stays unmounted, and the VMs down, if its server boots 90 s later than this host.",
-                    "Add these options to its line in /etc/fstab, with the name of the unit that runs Liveset: "
-                            + AWAIT_SERVER));
+                    "Let it wait, and replace liveset.service if another unit runs Liveset: "
+                            + Fstab.addOptions(mount.point(), AWAIT_SERVER)));
+        } else if (!isDevice(path) && boot.racesLibvirt(mount.point())) {
+            findings.add(new StorageFinding(
+                    false,
+                    "At boot, libvirt may start guests outside the pool before " + mount.point() + " is mounted.",
+                    "Let libvirt wait, unless one of its guests serves that share: "
+                            + Fstab.addOptions(mount.point(), Fstab.BEFORE_LIBVIRT)));
+        }
+        if (!isDevice(path) && !isLocal(path) && mount.point().getNameCount() > 0) {
+            for (Path bound : boot.earlyBinds(mount.point())) {
+                findings.add(new StorageFinding(
+                        true,
+                        "The bind mount " + bound
+                                + " lacks _netdev in /etc/fstab, so the next boot may skip the network or the storage.",
+                        "Add the missing options: " + Fstab.addOptions(bound, Fstab.BOUND_FROM_SHARE)));
+            }
         }
         if (isNvmeOverFabrics(path)) {
             findings.add(new StorageFinding(

@@ -1,11 +1,13 @@
 package dev.liveset.io.storage;
 
+import dev.liveset.runtime.files.Fstab;
 import dev.liveset.runtime.files.MountTable;
 import dev.liveset.runtime.files.SystemdUnits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,17 +32,58 @@ record StorageAtBoot(Path root) {
     boolean givesUp(Path point) {
         return fstab(point)
                 .anyMatch(options -> options.stream()
-                        .noneMatch(option -> option.matches("bg|noauto|" + AUTOMOUNT + "|x-systemd.mount-timeout=.*")));
+                        .noneMatch(option ->
+                                option.matches("bg|r?bind|noauto|" + AUTOMOUNT + "|x-systemd.mount-timeout=.*")));
+    }
+
+    /** Whether the mount is ordered before Liveset, but not before this machine's libvirt. */
+    boolean racesLibvirt(Path point) {
+        return Files.isDirectory(root.resolve("etc/libvirt"))
+                && fstab(point)
+                        .anyMatch(options -> options.containsAll(List.of("bg", Fstab.BEFORE_LIVESET))
+                                && options.stream()
+                                        .noneMatch(option ->
+                                                option.matches("x-systemd.before=(libvirtd|virt[a-z]+d).service")));
+    }
+
+    /** Returns the mount points of the bind mounts from this share that systemd takes for local ones. */
+    List<Path> earlyBinds(Path share) {
+        return Fstab.read(root).stream()
+                .filter(line -> !Collections.disjoint(line.options(), List.of("bind", "rbind"))
+                        && Collections.disjoint(line.options(), List.of("_netdev", "noauto", AUTOMOUNT))
+                        && MountTable.path(line.source())
+                                .filter(source -> source.startsWith(share))
+                                .isPresent())
+                .map(Fstab.Entry::point)
+                .toList();
+    }
+
+    /** Returns the directory of an earlier mount that a bind mount shows. NFS names it in the source, others in the root. */
+    Optional<Path> boundFrom(MountTable.Entry mount, List<MountTable.Entry> mounted) {
+        String shown = shownBy(mount);
+        return mounted.stream()
+                .takeWhile(other -> !other.equals(mount))
+                .filter(other -> other.device().equals(mount.device()) && shown.startsWith(shownBy(other) + "/"))
+                .flatMap(other -> MountTable.path(shown.substring(shownBy(other).length())).stream()
+                        .map(below -> other.point().resolve(below.getRoot().relativize(below))))
+                .findFirst();
+    }
+
+    private String shownBy(MountTable.Entry mount) {
+        String directory = MountTable.lines(root.resolve("proc/self/mountinfo")).stream()
+                .map(line -> line.split(" ", -1))
+                .filter(fields ->
+                        fields.length > 4 && MountTable.path(fields[4]).equals(Optional.of(mount.point())))
+                .map(fields -> fields[3])
+                .reduce("/", (older, newer) -> newer);
+        return mount.source().replaceFirst("/$", "") + directory.replaceFirst("/$", "");
     }
 
     /** Returns the options of each line for the mount point. */
     private Stream<List<String>> fstab(Path point) {
-        return MountTable.lines(root.resolve("etc/fstab")).stream()
-                .map(line -> line.strip().split("\\s+", -1))
-                .filter(words -> words.length >= 4
-                        && !words[0].startsWith("#")
-                        && MountTable.path(words[1]).equals(Optional.of(point)))
-                .map(words -> List.of(words[3].split(",", -1)));
+        return Fstab.read(root).stream()
+                .filter(line -> line.point().equals(point))
+                .map(Fstab.Entry::options);
     }
 
     private static String unitOf(Path point) {
