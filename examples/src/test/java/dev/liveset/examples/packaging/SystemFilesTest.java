@@ -1,5 +1,6 @@
 package dev.liveset.examples.packaging;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.daemon.admin.InstalledFiles;
@@ -38,6 +39,7 @@ class SystemFilesTest {
     @Test
     void theUnitStopsBeforeLibvirtShutsDownTheGuests() throws IOException {
         assertTrue(InstalledFiles.unit("jar", "liveset").contains("\nAfter=libvirt-guests.service\n"));
+        assertFalse(InstalledFiles.unit("jar", "liveset").contains("start libvirt-guests"));
     }
 
     @Test
