@@ -2,11 +2,13 @@
 # Installed by Liveset. Refuses to start a VM of the pool without the pool's permit, because the VM may be running on
 # another host, and any other domain that has such a VM's name or would write to its disks or build on them. It touches
 # only local files and the starting domain's own disks: libvirtd waits for it, and calls it before Liveset has started.
+# It avoids the programs of coreutils, which some distributions keep where libvirtd's AppArmor profile may not run them.
 name=$1 operation=$2
 list=/var/lib/libvirt/liveset-vms
 guarded=/var/lib/libvirt/liveset-disks
 permits=/run/libvirt/liveset
 override=/run/libvirt/liveset-allow-$name
+voucher=/etc/libvirt/liveset-tpm-migrates
 tab=$(printf '\t')
 
 case $operation in
@@ -14,15 +16,26 @@ case $operation in
     *) exit 0 ;;
 esac
 
-xml=$(cat)
+xml=$(awk 1)
+case $xml in
+    *'<uuid>'*) ;;
+    *)
+        [ -s "$list" ] || exit 0
+        echo "Liveset's hook has read no XML for $name. Look for a denial by AppArmor or SELinux in the kernel's log." >&2
+        exit 1
+        ;;
+esac
 uuid=${xml#*<uuid>}
 uuid=${uuid%%</uuid>*}
 
-is_fresh() { [ -e "$1" ] && [ $(($(date +%s) - $(stat -c %Y "$1"))) -lt "$2" ]; } # FILE SECONDS
-use_up() { is_fresh "$1" "$2" && rm -f "$1"; }
-note() { mkdir -p "$permits" && touch "$permits/$uuid.$1"; }
+is_fresh() { [ -e "$1" ] && [ -n "$(find "$1" -maxdepth 0 -newermt "$2 seconds ago")" ]; } # FILE SECONDS
+remove() { [ ! -e "$1" ] || find "$1" -maxdepth 0 -delete; }
+use_up() { is_fresh "$1" "$2" && remove "$1"; }
+note() { { [ -d "$permits" ] || mkdir -p "$permits"; } && echo >"$permits/$uuid.$1"; }
 is_home() { is_fresh "$permits/$uuid.home" 10; }
-libvirt_is_before() { [ "$(printf '%s\n' "$1" "$(virsh --version)" | sort -V | head -n 1)" != "$1" ]; }
+libvirt_is_before() { # MAJOR MINOR
+    virsh --version | awk -F . -v major="$1" -v minor="$2" '$1 * 1000 + $2 >= major * 1000 + minor { exit 1 }'
+}
 
 quoted() {
     case $1 in
@@ -97,11 +110,11 @@ matches() { # KIND IMAGE INODE
 
 guard_disks() {
     taken=$(used_images | while IFS=$tab read -r kind image; do
-        case $image in /*) inode=$(stat -L -c %i "$image" 2>/dev/null) ;; *) inode= ;; esac
+        case $image in /*) inode=$(find -L "$image" -maxdepth 0 -printf %i 2>/dev/null) ;; *) inode= ;; esac
         matches "$kind" "$image" "$inode" | while IFS=$tab read -r vm path; do
             if [ "$path" = "$image" ] || [ "$path" -ef "$image" ]; then printf '%s\t%s\n' "$vm" "$image"; fi
         done
-    done | head -n 1)
+    done | sed 1q)
     [ -z "$taken" ] || refuse "$name would use ${taken#*"$tab"}, a disk of ${taken%%"$tab"*}. That VM is" "${taken%%"$tab"*}"
 }
 
@@ -110,7 +123,7 @@ if ! grep -qsxF -e "$uuid" "$list"; then
     # The pool may start a new VM before it has listed it, and has then compared the disks itself.
     [ ! -e "$permits/$uuid.starting" ] || exit 0
     case $operation in
-        prepare) rm -f "$permits/$uuid.allowed" ;;
+        prepare) remove "$permits/$uuid.allowed" ;;
         start) use_up "$permits/$uuid.allowed" 600 && exit 0 ;;
         *) exit 0 ;;
     esac
@@ -123,8 +136,9 @@ fi
 case $operation in
     start) exit 0 ;;
     migrate)
-        if printf '%s\n' "$xml" | grep -q "^      <backend type='emulator'" && libvirt_is_before 11.3; then
-            echo "Liveset refuses this migration: if it failed, libvirt before 11.3 would delete the TPM state of $name." >&2
+        if printf '%s\n' "$xml" | grep -q "^      <backend type='emulator'" && [ ! -e "$voucher" ] && libvirt_is_before 11 3; then
+            printf '%s\n' "Liveset refuses this migration: if it failed, libvirt before 11.3 would delete the TPM state of $name." \
+                "It also needs swtpm 0.8. If your libvirt has the fix of 11.3, run on every host: touch $voucher" >&2
             exit 1
         fi
         if [ -e "$permits/$uuid.barred" ] && ! use_up "$override" 600; then
@@ -137,17 +151,17 @@ case $operation in
         ;;
     restore) is_home && (guard_disks) && note once; exit 0 ;;
     started)
-        [ -e "$permits/$uuid.trial" ] && rm -f "$permits/$uuid.trial" || exit 0
+        [ -e "$permits/$uuid.trial" ] && remove "$permits/$uuid.trial" || exit 0
         grep -qs "<job .*async='snapshot'" "/run/libvirt/qemu/$name.xml" && exit 0
-        grep -qszx -e -loadvm "/proc/$(cat "/run/libvirt/qemu/$name.pid")/cmdline" && exit 0
+        grep -qszx -e -loadvm "/proc/$(awk 1 "/run/libvirt/qemu/$name.pid")/cmdline" && exit 0
         refuse "$name is" "$name"
         ;;
 esac
-rm -f "$permits/$uuid.trial"
+remove "$permits/$uuid.trial"
 
 # An offline migration starts nothing. It only writes a definition after its note.
 if [ -e "$permits/$uuid.once" ] && [ -n "$(find "/etc/libvirt/qemu/$name.xml" -newer "$permits/$uuid.once" 2>/dev/null)" ]; then
-    rm -f "$permits/$uuid.once"
+    remove "$permits/$uuid.once"
 fi
 use_up "$permits/$uuid.once" 60 && exit 0
 # A running domain starts again when it reverts to a snapshot, or reboots on Xen.
@@ -158,7 +172,7 @@ fi
 # a start, and a revert only as long as libvirt names the snapshot on the command line.
 has_snapshot() { grep -qs "$1" "/var/lib/libvirt/qemu/snapshot/$name"/*.xml; }
 may_be_revert() {
-    [ "${xml#*urn:liveset:run}" != "$xml" ] && has_snapshot "<memory snapshot='internal'" && libvirt_is_before 10.10
+    [ "${xml#*urn:liveset:run}" != "$xml" ] && has_snapshot "<memory snapshot='internal'" && libvirt_is_before 10 10
 }
 if is_home && [ ! -e "/var/lib/libvirt/qemu/save/$name.save" ] && { has_snapshot "snapshot='external'" || may_be_revert; }; then
     guard_disks
