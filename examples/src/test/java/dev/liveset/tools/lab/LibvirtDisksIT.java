@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real QEMU guests keep their data when they start again on another libvirtd. */
@@ -182,7 +183,7 @@ class LibvirtDisksIT {
         String why = assertThrows(VmNotStartedException.class, () -> failOver(vm, "h1", "h2"))
                 .getMessage();
         pair.startAgent("h1");
-        assertTrue(why.startsWith("the overlay " + path("upper") + " holds later writes"), why);
+        assertTrue(why.contains("the overlay " + path("upper") + " holds later writes"), why);
     }
 
     @Test

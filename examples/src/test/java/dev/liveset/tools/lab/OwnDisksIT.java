@@ -39,7 +39,7 @@ class OwnDisksIT {
             define("db", pair.images());
             order("vm add db");
             order("--wait vm start db h1");
-            pair.type("h1", "rm images/.liveset-*");
+            pair.type("h1", "rm -r images/.liveset*");
             pair.machines.virsh("h1", "desc db --config tidied"); // An edit brings the next check forward.
             await("the stamp is back", () -> pair.type("h1", "ls -A images").contains(".liveset-"));
             awaitRuledOut("db", "");

@@ -385,9 +385,9 @@ class VirshTableIT {
         Path key = Files.createFile(Files.createDirectories(directory.resolve("tpms/" + id + "/tpm2"))
                 .resolve("key"));
         virsh("define " + xml(os, tpm), "start VM --paused");
-        assertHas(assertThrows(IOException.class, this::protect).getMessage(), "persistent_state", "start it once");
+        assertHas(assertThrows(IOException.class, this::protect).getMessage(), "persistent_state", "virsh shutdown");
         virsh("define " + xml(os, tpm.replace("version", "persistent_state='yes' version")));
-        assertHas(assertThrows(IOException.class, this::protect).getMessage(), "shut it down and start it once");
+        assertHas(assertThrows(IOException.class, this::protect).getMessage(), "First shut it down");
         virsh("destroy VM");
         protect();
 

@@ -155,16 +155,13 @@ public final class VmVerbs {
             throw Call.invalid("There is no host '" + call.last() + "', and no such VM; this pool has "
                     + String.join(", ", call.hostNames()) + ".");
         }
-        if (call.request.has(Flag.ANYWAY)) {
-            for (VmView vm : call.vms(host.isEmpty() ? count : count - 1)) {
-                CommandResult released = call.pool().acceptUnmirrored(vm.id()).join();
-                if (released.status() != CommandResult.Status.DONE) {
-                    return call.reply(List.of(released));
-                }
-            }
-        }
-        Function<VmView, VmOrder> start =
-                vm -> host.isEmpty() ? call.pool().start(vm.id()) : call.pool().start(vm.id(), host.get());
+        Function<VmView, VmOrder> start = call.request.has(Flag.ANYWAY)
+                ? vm -> host.isEmpty()
+                        ? call.pool().startAnyway(vm.id())
+                        : call.pool().startAnyway(vm.id(), host.get())
+                : vm -> host.isEmpty()
+                        ? call.pool().start(vm.id())
+                        : call.pool().start(vm.id(), host.get());
         return each(
                 call,
                 call.vms(host.isEmpty() ? count : count - 1),
@@ -177,7 +174,10 @@ public final class VmVerbs {
                             .filter(present -> !host.orElse(present.id()).equals(present.id()))
                             .map(present -> "already assigned to " + present.name()
                                     + ". If it is running there, migrate it: " + command("migrate", vm, call.last()))
-                            .orElse("starting. To see where: liveset vm list");
+                            .orElse(
+                                    isRefusedEverywhere(vm) && !call.request.has(Flag.ANYWAY)
+                                            ? "set to run, but no host passes its start check. To see why: liveset doctor"
+                                            : "starting. To see where: liveset vm list");
                     String state = vm.whyNotRunning()
                             .filter(why ->
                                     vm.shouldRun() && !call.request.has(Flag.WAIT) && NO_PLACE.contains(why.code()))
@@ -186,6 +186,12 @@ public final class VmVerbs {
                             .orElse(running(call, vm, begun));
                     return call.worded(result, state, "");
                 });
+    }
+
+    private static boolean isRefusedEverywhere(VmView vm) {
+        List<UUID> unfit = vm.unfitHosts().stream().map(HostView::id).toList();
+        return !unfit.isEmpty()
+                && vm.allowedHosts().stream().allMatch(host -> !host.isLive() || unfit.contains(host.id()));
     }
 
     Reply stop(Call call) {
@@ -275,7 +281,10 @@ public final class VmVerbs {
         return await(order, limit.plus(shutdown));
     }
 
-    /** Scripts know a VM that fits on no host by a prompt refusal, although the command stays in effect. */
+    /**
+     * Scripts know a VM that fits on no host by a prompt refusal, although the command stays in effect. A start that keeps
+     * asking for an operator's decision is not waited for either.
+     */
     static CompletableFuture<CommandResult> await(VmOrder order, Duration limit) {
         long begunNanos = System.nanoTime();
         return order.done()
@@ -283,6 +292,7 @@ public final class VmVerbs {
                     Duration left = limit.minusNanos(System.nanoTime() - begunNanos);
                     boolean goesOn = early.status() == CommandResult.Status.UNKNOWN
                             && early.reason() != Reason.NO_ROOM
+                            && !early.sentence().contains("vm start " + Flag.ANYWAY.word())
                             && !left.isNegative();
                     return goesOn ? order.done(left) : CompletableFuture.completedFuture(early);
                 })

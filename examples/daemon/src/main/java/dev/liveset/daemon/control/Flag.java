@@ -10,9 +10,7 @@ public enum Flag {
     APPLY(
             "--apply",
             "Carry out the migrations, one at a time. Without live migration, each VM is stopped and started."),
-    ANYWAY(
-            "--anyway",
-            "Start a VM whose disks are not mirrored. It may lose writes, unless you have fixed its definition."),
+    ANYWAY("--anyway", "Start a VM even if its data may be outdated, as after a restore. This holds for one start."),
     ID("id=", "The host's id, which can be any UUID; a random one by default."),
     EVACUATE("evacuate", "First migrate its VMs to other hosts, live if the hypervisor supports it."),
     FOR_REBOOT(

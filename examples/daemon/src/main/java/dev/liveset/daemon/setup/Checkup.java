@@ -231,12 +231,18 @@ public final class Checkup {
         storage.add(domains);
         try (LibvirtDomains libvirt = libvirt(settings.libvirt())) {
             libvirt.connect();
-            Collection<VmId> vms = poolVms(libvirt);
+            Reply export = ask("vm", "export");
+            Collection<VmId> vms = poolVms(libvirt, export);
+            boolean mustMigrate = export.text()
+                    .lines()
+                    .noneMatch(line -> line.startsWith("host " + name + " ") && line.contains(" cold-moves=yes"));
             for (VmId vm : vms) {
-                LibvirtChecks.vm(libvirt, vm, findings).ifPresent(guests::add);
+                LibvirtChecks.vm(libvirt, vm, mustMigrate, findings).ifPresent(guests::add);
             }
-            guests.forEach(guest -> storage.addAll(guest.images()));
-            if (findings.isEmpty()) {
+            for (LibvirtDomains.Domain guest : guests) {
+                storage.addAll(LibvirtChecks.sharedStorage(libvirt, guest));
+            }
+            if (findings.stream().noneMatch(found -> found.level() == Finding.Level.PROBLEM)) {
                 findings.add(Finding.ok("This host has what all VMs need to start (" + vms.size() + ")."));
             }
             findings.add(new Finding(
@@ -252,8 +258,7 @@ public final class Checkup {
     }
 
     /** Without the daemon, every definition counts, although some may belong to removed VMs. */
-    private Collection<VmId> poolVms(LibvirtDomains libvirt) throws IOException {
-        Reply export = ask("vm", "export");
+    private static Collection<VmId> poolVms(LibvirtDomains libvirt, Reply export) throws IOException {
         // Each line of the export that describes a VM starts with its id.
         return export.code() != 0
                 ? libvirt.shared().values()

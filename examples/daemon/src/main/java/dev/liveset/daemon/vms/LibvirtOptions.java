@@ -6,6 +6,7 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.VmId;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.xen.XenWatch;
+import dev.liveset.io.Finding;
 import dev.liveset.io.XenHost;
 import dev.liveset.io.libvirt.LibvirtChecks;
 import dev.liveset.io.libvirt.LibvirtDomains;
@@ -16,6 +17,7 @@ import dev.liveset.recovery.VmRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,7 +134,12 @@ public final class LibvirtOptions {
 
     /** Returns the problems that libvirt itself cannot see. */
     public List<Problem> problems() {
-        return xen == null ? List.of() : xen.problems();
+        List<Problem> found = new ArrayList<>(xen == null ? List.of() : xen.problems());
+        for (Finding share : hypervisor == null ? List.<Finding>of() : hypervisor.hangingShares()) {
+            found.add(Problem.of(
+                    "hanging-share-" + Integer.toHexString(share.what().hashCode()), "", share.what(), share.fix()));
+        }
+        return found;
     }
 
     /** The domain that is defined under this name. */

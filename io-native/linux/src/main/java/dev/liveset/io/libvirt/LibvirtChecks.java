@@ -4,6 +4,7 @@ import dev.liveset.ShellWords;
 import dev.liveset.VmId;
 import dev.liveset.io.Finding;
 import dev.liveset.io.libvirt.checks.StartHook;
+import dev.liveset.io.libvirt.checks.TpmEmulator;
 import dev.liveset.io.libvirt.files.LibvirtPaths;
 import dev.liveset.runtime.files.SystemdUnits;
 import java.io.IOException;
@@ -34,11 +35,26 @@ public final class LibvirtChecks {
     /** Adds what the VM lacks for a start on this host, and returns the VM, whose storage needs a check of its own. */
     public static Optional<LibvirtDomains.Domain> vm(LibvirtDomains libvirt, VmId vm, List<Finding> findings)
             throws InterruptedException {
+        return vm(libvirt, vm, true, findings);
+    }
+
+    /**
+     * Like {@link #vm(LibvirtDomains, VmId, List)}.
+     *
+     * @param mustMigrate false if maintenance may restart the VM, so that a TPM that cannot migrate needs no warning
+     */
+    public static Optional<LibvirtDomains.Domain> vm(
+            LibvirtDomains libvirt, VmId vm, boolean mustMigrate, List<Finding> findings) throws InterruptedException {
         try {
             LibvirtDomains.Domain domain = libvirt.shared(vm);
             for (StartProblem problem : domain.problems()) {
-                if (problem.effect() != StartProblem.Effect.ONLY_HERE) { // The check of the storage reports those.
-                    findings.add(Finding.problem(domain.name() + ": " + problem.what() + ".", problem.fix()));
+                String what = domain.name() + ": " + problem.what() + ".";
+                // A host that lacks its own copy of a local file reports that as a problem.
+                if (problem.effect() == StartProblem.Effect.ONLY_HERE
+                        || mustMigrate && TpmEmulator.isOfMigration(problem)) {
+                    findings.add(Finding.warning(what, problem.fix()));
+                } else if (!TpmEmulator.isOfMigration(problem)) {
+                    findings.add(Finding.problem(what, problem.fix()));
                 }
             }
             return Optional.of(domain);
@@ -48,6 +64,11 @@ public final class LibvirtChecks {
                     "If it has no usable definition, restore " + vm + ".xml, or remove the VM."));
             return Optional.empty();
         }
+    }
+
+    /** Returns the VM's images, UEFI variables and TPM state on shared storage, which must come back after a reboot. */
+    public static List<Path> sharedStorage(LibvirtDomains libvirt, LibvirtDomains.Domain vm) throws IOException {
+        return libvirt.sharedStorage(vm);
     }
 
     /**

@@ -216,7 +216,6 @@ class LibvirtDomainsTest {
             assertEquals(
                     List.of(
                             "the disk " + disk + ".2 does not exist",
-                            "the host caches the disk vdb, so libvirt may refuse to migrate the VM",
                             "libvirt has no volume default-pool/gone",
                             "the ISO file " + disk + ".iso does not exist",
                             "the network device no-such-br does not exist",

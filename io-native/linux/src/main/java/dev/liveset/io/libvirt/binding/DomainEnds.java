@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -47,8 +48,8 @@ public final class DomainEnds {
     /** Domains that have started and not stopped since, as far as the events show. */
     private final Set<VmId> started = new HashSet<>();
 
-    /** Domains that have not run here yet, such as those that are migrating to this host. */
-    private final Set<VmId> arriving = new HashSet<>();
+    /** What the coming stop of a domain means, whatever libvirt says. One that is still arriving is just gone. */
+    private final Map<VmId, VmState> expected = new HashMap<>();
 
     /** Numbers the stop events, so that the agent can tell a domain's next stop from its last. */
     private long stops;
@@ -98,12 +99,12 @@ public final class DomainEnds {
             ended.remove(vm);
             shutdownRequested.remove(vm);
             if (detail == BY_MIGRATION) {
-                arriving.add(vm);
+                expected.put(vm, VmState.GONE);
             } else {
-                arriving.remove(vm);
+                expected.remove(vm);
             }
         } else if (event == RESUMED) {
-            arriving.remove(vm);
+            expected.remove(vm);
         } else if (event == SHUTDOWN && detail == BY_HOST) {
             shutdownRequested.add(vm);
         } else if (event == STOPPED) {
@@ -113,7 +114,7 @@ public final class DomainEnds {
             started.remove(vm);
             bootedNanos.remove(vm);
             boolean byHost = shutdownRequested.remove(vm);
-            VmState how = arriving.remove(vm) ? VmState.GONE : state(detail, byHost); // It never ran here.
+            VmState how = Objects.requireNonNullElse(expected.remove(vm), state(detail, byHost));
             if (how == VmState.MIGRATED) {
                 departures.accept(vm);
             }
@@ -138,8 +139,8 @@ public final class DomainEnds {
     }
 
     /** Keeps the domain's coming stop from looking like the end of a run. */
-    public synchronized void neverRan(VmId vm) {
-        arriving.add(vm);
+    public synchronized void expect(VmId vm, VmState outcome) {
+        expected.put(vm, outcome);
     }
 
     synchronized Set<VmId> started() {

@@ -4,6 +4,8 @@ import com.sun.nio.file.ExtendedOpenOption;
 import dev.liveset.IoReason;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Xml;
+import dev.liveset.io.libvirt.files.DiskImages;
+import dev.liveset.io.libvirt.home.LibvirtHost;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -44,17 +46,25 @@ public final class DiskAccess {
     private DiskAccess() {}
 
     /** Throws unless every disk is known to be within reach. */
-    public static void check(Xml domain) throws IOException {
+    public static void check(LibvirtHost host, Xml domain) throws IOException, InterruptedException {
         for (Disk disk : Disk.of(domain)) {
             if (disk.image().isEmpty() && disk.isRemovable() || disk.isOptional()) {
                 continue;
             }
-            for (Xml layer = disk.xml(); layer.has("source"); layer = layer.child("backingStore")) {
-                try {
-                    checkSource(layer.child("source"));
-                } catch (IOException e) {
-                    throw new IOException("disk " + disk.target() + " (" + disk.image() + "): " + IoReason.of(e), e);
+            String name = disk.image();
+            try {
+                for (DiskImages.Image image : DiskChains.images(host, disk)) {
+                    name = image.path().map(Path::toString).orElse(disk.image());
+                    if (image.path().isPresent()) {
+                        read(image.path().get());
+                    } else if (image.pool().isEmpty()) {
+                        checkSource(image.source());
+                    } else {
+                        throw new IOException("libvirt has no such volume");
+                    }
                 }
+            } catch (IOException e) {
+                throw new IOException("disk " + disk.target() + " (" + name + "): " + IoReason.of(e), e);
             }
         }
     }

@@ -4,33 +4,31 @@ import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.LibvirtException;
 import dev.liveset.io.libvirt.binding.Volumes;
 import dev.liveset.io.libvirt.binding.Xml;
-import dev.liveset.io.libvirt.files.Overlays;
-import dev.liveset.io.libvirt.files.StaleDisks;
+import dev.liveset.io.libvirt.files.DiskImages;
+import dev.liveset.io.libvirt.files.Shares;
 import dev.liveset.io.libvirt.home.LibvirtHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /** The files and devices behind a domain's disks on this host, with their backing files. */
-public final class DiskChains {
+final class DiskChains {
     private final LibvirtHost host;
     private final GuardedDisks guarded;
-    private final Map<Disk, List<Path>> chains = new LinkedHashMap<>();
-    private final List<String> missingVolumes = new ArrayList<>();
+    private final Map<Disk, List<DiskImages.Image>> chains = new LinkedHashMap<>();
 
     private DiskChains(LibvirtHost host, String name) {
         this.host = host;
         guarded = new GuardedDisks(name);
     }
 
-    public static DiskChains of(LibvirtHost host, Xml domain) throws IOException, InterruptedException {
+    static DiskChains of(LibvirtHost host, Xml domain) throws IOException, InterruptedException {
         DiskChains found = new DiskChains(host, domain.child("name").content());
         for (Disk disk : Disk.of(domain)) {
             found.chains.put(disk, found.guard(disk));
@@ -42,54 +40,54 @@ public final class DiskChains {
         return disk.xml().child("source").attribute("startupPolicy").equals("optional");
     }
 
-    /** Adds the disk's images to those that are guarded, and returns them. */
-    List<Path> guard(Disk disk) throws IOException, InterruptedException {
+    /** Adds the disk's images to those that are guarded, and returns them. On a share that hangs, only names count. */
+    List<DiskImages.Image> guard(Disk disk) throws IOException, InterruptedException {
         if (mayBeMissing(disk) && disk.isRemovable()) {
             return List.of();
         }
-        Set<Path> chain = new LinkedHashSet<>();
-        boolean isTop = true;
-        for (Xml layer : disk.layers()) {
-            guarded.add(disk, layer.child("source"), isTop);
-            Optional<Path> image = locate(layer.child("source"));
-            if (image.isPresent()) {
-                guarded.add(disk, image.get(), isTop);
+        try {
+            List<DiskImages.Image> images = images(host, disk);
+            for (DiskImages.Image image : images) {
+                guarded.add(disk, image.source(), image.isTop());
+                image.path().ifPresent(path -> guarded.add(disk, path, image.isTop()));
             }
-            while (image.isPresent() && chain.add(image.get().normalize()) && Disk.continuesInImage(layer)) {
-                image = Overlays.backingOf(image.get());
-                image.ifPresent(backing -> guarded.add(disk, backing, false));
-            }
-            isTop = false;
+            return images;
+        } catch (Shares.HangException e) {
+            guarded.addNames(disk);
+            return List.of();
         }
-        return List.copyOf(chain);
     }
 
-    private Optional<Path> locate(Xml source) throws IOException, InterruptedException {
-        if (source.attribute("pool").isEmpty()) {
-            return StaleDisks.path(source.attribute("file")
-                    + source.attribute("dev")
-                    + source.attribute("dir")
-                    + source.attribute("path"));
+    /** Walks the disk with the volumes that libvirtd knows. */
+    static List<DiskImages.Image> images(LibvirtHost host, Disk disk) throws IOException, InterruptedException {
+        Map<Xml, Optional<Path>> volumes = new HashMap<>();
+        for (DiskImages.Image image : DiskImages.listed(disk)) {
+            if (!image.pool().isEmpty()) {
+                volumes.put(image.source(), volume(host, image.source()));
+            }
         }
-        Optional<String> path = Optional.empty();
+        return DiskImages.of(disk, volumes::get);
+    }
+
+    private static Optional<Path> volume(LibvirtHost host, Xml source) throws IOException, InterruptedException {
+        Shares.requireAnswers(host.paths.volume(source).stream().toList());
         try {
-            path = Volumes.path(host.libvirtd, source);
+            return Volumes.path(host.libvirtd, source).flatMap(DiskImages::path);
         } catch (LibvirtException e) {
             if (e.outcome() != LibvirtException.Outcome.REFUSED) {
                 throw e;
             }
+            return Optional.empty();
         }
-        if (path.isEmpty()) {
-            missingVolumes.add(source.attribute("pool") + "/" + source.attribute("volume"));
-        }
-        return path.flatMap(StaleDisks::path);
     }
 
-    List<String> missingVolumes() {
-        return missingVolumes;
+    boolean lacksVolume() {
+        return chains.values().stream()
+                .flatMap(List::stream)
+                .anyMatch(image -> !image.pool().isEmpty() && image.path().isEmpty());
     }
 
-    List<Path> chain(Disk disk) {
+    List<DiskImages.Image> chain(Disk disk) {
         return chains.get(disk);
     }
 
@@ -98,12 +96,29 @@ public final class DiskChains {
     }
 
     /** Returns the images that the guest writes to, and that only this host has. */
-    public List<String> local() {
+    List<String> local() {
+        return localAmong(written());
+    }
+
+    /** Like {@link #local}, with templates and read-only disks. */
+    List<String> allLocal() {
+        return localAmong(chains.values().stream().flatMap(List::stream));
+    }
+
+    boolean writesToSharedStorage() {
+        return written().count() > local().size();
+    }
+
+    private Stream<DiskImages.Image> written() {
         return chains.keySet().stream()
                 .filter(Disk::keepsWrites)
-                .flatMap(disk -> chain(disk).stream().limit(1))
+                .flatMap(disk -> chain(disk).stream().limit(1));
+    }
+
+    private List<String> localAmong(Stream<DiskImages.Image> images) {
+        return images.flatMap(image -> image.path().stream())
                 .filter(image -> Files.isRegularFile(image) && host.firmware.isLeftBehind(image))
-                .map(Path::toString)
+                .map(image -> image.normalize().toString())
                 .toList();
     }
 }

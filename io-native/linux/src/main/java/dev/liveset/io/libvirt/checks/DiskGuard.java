@@ -6,9 +6,13 @@ import dev.liveset.io.libvirt.binding.Domains;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.io.libvirt.files.HomeRecord;
 import dev.liveset.io.libvirt.files.RunRecord;
+import dev.liveset.io.libvirt.files.Shares;
+import dev.liveset.io.libvirt.files.Stamps;
+import dev.liveset.io.libvirt.files.StartRefusal;
 import dev.liveset.io.libvirt.files.TimeMarks;
 import dev.liveset.io.libvirt.home.LibvirtHost;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,15 +50,32 @@ public final class DiskGuard {
 
     /** Comes before the checks of a start, which look at what these pools mount. */
     public void startStoragePools(VmId vm) throws IOException, InterruptedException {
-        StoragePools.start(host, host.files.parse(vm));
+        Xml definition = host.files.parse(vm);
+        try {
+            HostPaths.requireAnswers(host, definition);
+        } catch (Shares.HangException e) {
+            throw new StartRefusal(
+                    "its storage hangs", "Repair the share, or take its files out of the VM", e.getMessage());
+        }
+        StoragePools.start(host, definition);
     }
 
     /** Throws if the start would harm a disk. In any case, call {@link #endStart} afterwards. */
     public void beginStart(VmId vm, Xml definition) throws IOException, InterruptedException {
         DiskChains own = DiskChains.of(host, definition);
         OwnDisks ownDisks = new OwnDisks(host, vm);
-        ownDisks.requireNoLeftover(own);
-        ownDisks.accept(own.local());
+        List<String> leftovers = ownDisks.leftovers(own);
+        if (!leftovers.isEmpty()) {
+            String name = definition.child("name").content();
+            String how = StartRefusal.hasRoomFor(name)
+                    ? "with " + StartRefusal.cited(StartRefusal.anyway("protect", name))
+                    : "as 'liveset doctor' says";
+            throw new StartRefusal(
+                    "a disk is a local file there",
+                    "Mount the share, or accept the file there " + how,
+                    leftovers.get(0) + " may be an old copy");
+        }
+        ownDisks.learn(own, image -> true);
         // A share that takes no data will not take the record of this run either.
         boolean isMarked = marks.beginStart(vm);
         Set<VmId> all = host.files.ids();
@@ -63,7 +84,7 @@ public final class DiskGuard {
         resolved.keySet().retainAll(all);
         for (VmId other : all) {
             if (!other.equals(vm)) {
-                compare(vm, own.guarded(), isMarked, other);
+                compare(vm, own, isMarked, other);
             }
         }
         requireNoPlainDomain(vm, own, all);
@@ -76,32 +97,52 @@ public final class DiskGuard {
             if (conflict.isEmpty()) {
                 return;
             } else if (System.nanoTime() - begun > PATIENCE_NANOS) {
-                throw new IOException(conflict.get() + "; stop that domain, or detach the disk from one of the two");
+                throw inUse(conflict.get());
             }
         }
     }
 
-    private void compare(VmId vm, GuardedDisks own, boolean isMarked, VmId other)
+    private void compare(VmId vm, DiskChains own, boolean isMarked, VmId other)
             throws IOException, InterruptedException {
         Named disks = named(other);
         GuardedDisks files = resolved.getOrDefault(other, disks.next);
         Optional<String> image = Stream.of(disks.next, disks.last, files)
-                .flatMap(theirs -> own.conflictWith(theirs, files).stream())
+                .flatMap(theirs -> own.guarded().conflictWith(theirs, files).stream())
                 .findFirst();
         for (long begun = System.nanoTime(); image.isPresent(); Thread.sleep(POLL_MILLIS)) {
             boolean isWanted = host.pool.shouldRun(other);
             boolean isStarting = marks.isStarting(other, vm) || !isMarked && isWanted;
-            boolean isRunning =
-                    mayRun(other) && own.conflictWith(read(other).last, files).isPresent();
+            boolean isRunning = mayRun(other)
+                    && withinReach(own, other)
+                            .conflictWith(read(other).last, files)
+                            .isPresent();
             boolean isOver = System.nanoTime() - begun > PATIENCE_NANOS;
             // A VM that should run may only seem stopped for a moment, as during a migration or a revert.
             if (!isStarting && !isRunning && (!isWanted || isOver)) {
                 return;
             } else if (isOver || isRunning && isWanted || isStarting && vm.compareTo(other) > 0) {
-                throw new IOException("the VM " + disks.next.name() + " is using " + image.get()
-                        + "; stop that VM, or detach the disk from one of the two");
+                throw inUse("the VM " + disks.next.name() + " is using " + image.get());
             }
         }
+    }
+
+    private static StartRefusal inUse(String details) {
+        return new StartRefusal(
+                "another domain has its disk", "Stop that domain, or detach the disk from one of the two", details);
+    }
+
+    /** A VM on another host cannot use this host's local files, unless its stamp shows that they are exported to it. */
+    private GuardedDisks withinReach(DiskChains own, VmId other) throws IOException, InterruptedException {
+        List<String> local = own.allLocal();
+        Optional<RunRecord> run = host.files.intactRecord(other);
+        if (local.isEmpty() || run.isEmpty() || host.files.home(other).host().equals(host.id())) {
+            return own.guarded();
+        }
+        Stamps stamps = new Stamps(host.firmware, host.paths, host.files.parse(other));
+        return own.guarded()
+                .without(local.stream()
+                        .filter(image -> !stamps.covers(Path.of(image), run.get()))
+                        .toList());
     }
 
     /** A VM that ran on a fenced host keeps its disks while it waits for its restart. */

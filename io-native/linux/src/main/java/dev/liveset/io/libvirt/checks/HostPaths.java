@@ -1,13 +1,18 @@
 package dev.liveset.io.libvirt.checks;
 
+import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Xml;
-import dev.liveset.io.libvirt.files.StaleDisks;
+import dev.liveset.io.libvirt.files.DiskImages;
+import dev.liveset.io.libvirt.files.Shares;
+import dev.liveset.io.libvirt.home.LibvirtHost;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Looks for every absolute path in a definition, so that an element that libvirt adds later is checked too. */
 final class HostPaths {
@@ -41,6 +46,23 @@ final class HostPaths {
         HostPaths paths = new HostPaths();
         paths.visitChildren(domain);
         return List.copyOf(paths.missing);
+    }
+
+    /** Throws if a start of the domain, or a check of it, would hang on a share. */
+    static void requireAnswers(LibvirtHost host, Xml domain) throws Shares.HangException {
+        Shares.requireAnswers(Stream.concat(named(domain), host.firmware.paths(domain).stream())
+                .toList());
+        for (Disk disk : Disk.of(domain)) {
+            DiskImages.of(disk, host.paths::volume);
+        }
+    }
+
+    private static Stream<Path> named(Xml element) {
+        Stream<Path> own = Stream.concat(Stream.of(element.content()), element.attributes().values().stream())
+                .flatMap(text -> DiskImages.path(text).stream());
+        return NOT_OF_THE_HOST.contains(element.name())
+                ? Stream.empty()
+                : Stream.concat(own, element.children().stream().flatMap(HostPaths::named));
     }
 
     private void visitChildren(Xml parent) {
@@ -99,11 +121,11 @@ final class HostPaths {
     }
 
     private static boolean exists(String name) {
-        return StaleDisks.path(name).filter(Files::exists).isPresent();
+        return DiskImages.path(name).filter(Files::exists).isPresent();
     }
 
     private void require(String owner, String name, boolean isCreated) {
-        StaleDisks.path(name)
+        DiskImages.path(name)
                 .filter(path -> !OF_LIBVIRT.matcher(name).matches())
                 .map(path -> isCreated ? path.getParent() : path)
                 .filter(Files::notExists)

@@ -1,42 +1,53 @@
 package dev.liveset.io.libvirt.checks;
 
 import dev.liveset.VmId;
-import dev.liveset.io.libvirt.binding.Domains;
 import dev.liveset.io.libvirt.binding.Xml;
-import dev.liveset.io.libvirt.files.HomeRecord;
 import dev.liveset.io.libvirt.files.RunRecord;
-import dev.liveset.io.libvirt.files.Stamps;
+import dev.liveset.io.libvirt.files.Shares;
 import dev.liveset.io.libvirt.home.LibvirtHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Tells a VM's real images on this host from the old copies that a missing mount uncovers. */
-final class OwnDisks {
+/**
+ * Tells a VM's real images on this host from the old copies that a missing mount uncovers. A local file belongs to its
+ * host, which lists it once an operator has accepted it or the VM has run on it. The shared list of holders has two
+ * exceptions: a disk that libvirt has brought to one host, and a disk that any host may have.
+ */
+public final class OwnDisks {
+    private static final String ANY_HOST = "*";
+
     private final LibvirtHost host;
     private final VmId vm;
 
-    OwnDisks(LibvirtHost host, VmId vm) {
+    public OwnDisks(LibvirtHost host, VmId vm) {
         this.host = host;
         this.vm = vm;
     }
 
-    /** Throws for a local disk, unless the VM is known to have its data there. */
-    void requireNoLeftover(DiskChains disks) throws IOException {
+    /** Returns the local disks that are not known to hold the VM's data. */
+    List<String> leftovers(DiskChains disks) throws IOException, InterruptedException {
+        List<String> found = new ArrayList<>();
         for (String image : disks.local()) {
-            if (!host.copies.ownDisks(vm).contains(image) && !wasWrittenUnderEarlierRelease(Path.of(image))) {
-                throw new IOException("the disk " + image + " is a local file here, and may be an old copy; mount the"
-                        + " shared storage. If it is the real disk, protect the VM again on this host");
+            String holder = host.files.holders(vm).orElse(Map.of()).getOrDefault(image, host.id());
+            boolean isOwn = host.copies.ownDisks(vm).contains(image) || wasWrittenUnderEarlierRelease(Path.of(image));
+            if (!(isOwn && holder.equals(host.id()) || holder.equals(ANY_HOST))) {
+                found.add(image);
             }
         }
+        return found;
     }
 
     /** Releases before 0.5.0 kept no list, stamp or mark. Their last run shows only in the time of the image. */
     private boolean wasWrittenUnderEarlierRelease(Path image) throws IOException {
-        Optional<RunRecord> run = host.files.record(vm);
+        Optional<RunRecord> run = host.files.intactRecord(vm);
         return !host.copies.listsOwnDisks(vm)
                 && !host.files.marks().hasLook(vm)
                 && run.isPresent()
@@ -44,56 +55,60 @@ final class OwnDisks {
                 && Files.getLastModifiedTime(image).compareTo(host.files.recordTime(vm)) >= 0;
     }
 
-    /** Adds local images to the list, and drops those whose path leads to shared storage by now. */
-    void accept(List<String> images) throws IOException {
+    /** Lets the pool start the VM on the local disks that it has on this host, because an operator says so. */
+    public void accept(Xml definition) throws IOException, InterruptedException {
+        List<String> local = DiskChains.of(host, definition).local();
+        list(local);
+        if (!local.isEmpty()) {
+            Map<String, String> holders = new TreeMap<>(host.files.holders(vm).orElse(Map.of()));
+            holders.entrySet()
+                    .removeIf(held ->
+                            local.contains(held.getKey()) && !held.getValue().equals(ANY_HOST));
+            host.files.writeHolders(vm, holders);
+        }
+    }
+
+    /** Adds local images to this host's list, and drops those whose path leads to shared storage by now. */
+    void list(List<String> images) throws IOException {
         host.copies.keepOwnDisks(
                 vm,
                 Stream.concat(host.copies.ownDisks(vm).stream(), images.stream())
                         .distinct()
-                        .filter(image -> !Files.exists(Path.of(image)) || host.firmware.isLeftBehind(Path.of(image)))
+                        .filter(image -> !isShared(Path.of(image)))
                         .toList());
     }
 
-    /** An image that the VM is running on is its real one, until the VM runs on another host. */
-    void update(Xml definition) throws IOException, InterruptedException {
-        Optional<String> running = host.libvirtd.ask(connection -> Domains.xml(connection, vm));
-        HomeRecord home = host.files.home(vm);
-        // While a home changes, its record has no domain, and still tells of the former home's run.
-        if (home.runningMib() > 0 && !home.domain().isEmpty() && !home.host().equals(host.id())) {
-            if (host.copies.listsOwnDisks(vm)
-                    || !DiskChains.of(host, definition).local().isEmpty()) {
-                host.copies.disownDisks(vm);
-            }
-        } else if (running.isPresent()) {
-            learnFrom(Xml.parse("its state", running.get()));
-        } else {
-            accept(List.of());
-        }
+    private boolean isShared(Path image) {
+        return !Shares.answers(image) || Files.exists(image) && !host.firmware.isLeftBehind(image);
     }
 
-    private void learnFrom(Xml running) throws IOException, InterruptedException {
-        // A running VM keeps its files when their mount goes, so its paths may lead to others by now.
-        List<Path> open = host.paths.openFiles(running.child("name").content());
-        accept(DiskChains.of(host, running).local().stream()
-                .filter(image -> open.isEmpty() || isAmong(open, Path.of(image)))
-                .toList());
+    /**
+     * Notes the local images that the VM runs on, or is about to. If there is neither list, the VM was protected before
+     * 0.5.0, when each host started it with its own swap disk or the like. That stays so, unless all its disks are local:
+     * this host may then be the one that exports them.
+     *
+     * @param isInUse whether the path still leads to the VM's file
+     */
+    void learn(DiskChains disks, Predicate<Path> isInUse) throws IOException, InterruptedException {
+        List<String> used = disks.local().stream()
+                .filter(image -> isInUse.test(Path.of(image)))
+                .toList();
+        Optional<Map<String, String>> stored = host.files.holders(vm);
+        Map<String, String> holders = new TreeMap<>(stored.orElse(Map.of()));
+        holders.keySet().removeIf(image -> isShared(Path.of(image)));
+        boolean isInherited = stored.isEmpty() && !host.copies.listsOwnDisks(vm) && disks.writesToSharedStorage();
+        for (String image : isInherited ? used : leftovers(disks)) {
+            if (used.contains(image)) {
+                holders.put(image, isInherited ? ANY_HOST : host.id());
+            }
+        }
         try {
-            Optional<RunRecord> record = host.files.record(vm);
-            if (record.isPresent() && record.get().run().equals(Domains.runOf(running))) {
-                new Stamps(host.firmware, host.paths, running).restore(record.get(), image -> isAmong(open, image));
+            if (!stored.equals(Optional.of(holders))) {
+                host.files.writeHolders(vm, holders);
             }
         } catch (IOException e) {
-            // The start check reports the damaged record or the missing stamp.
+            return; // A full share must not keep the VM down, and the next check tries again.
         }
-    }
-
-    private static boolean isAmong(List<Path> open, Path image) {
-        return open.stream().anyMatch(descriptor -> {
-            try {
-                return Files.isSameFile(descriptor, image);
-            } catch (IOException e) {
-                return false;
-            }
-        });
+        list(used);
     }
 }

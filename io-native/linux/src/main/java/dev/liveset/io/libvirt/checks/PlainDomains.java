@@ -109,7 +109,7 @@ public final class PlainDomains {
         Set<String> ignored = poolVms.stream().map(VmId::toString).collect(Collectors.toSet());
         for (Map.Entry<String, String> list :
                 host.files.marks().plainDomains(vm).entrySet()) {
-            List<String> unreachable = list.getKey().equals(HomeRecord.digest(host.id())) ? List.of() : own.local();
+            List<String> unreachable = list.getKey().equals(HomeRecord.digest(host.id())) ? List.of() : own.allLocal();
             for (String domain : list.getValue().split("\n\n", -1)) {
                 String[] parts = domain.split("\n(name\t)?", 3);
                 if (parts.length == 3 && !parts[0].equals(vm.toString()) && !ignored.contains(parts[0])) {

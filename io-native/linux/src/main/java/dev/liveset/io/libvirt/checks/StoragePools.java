@@ -5,8 +5,8 @@ import dev.liveset.io.libvirt.binding.LibvirtException;
 import dev.liveset.io.libvirt.binding.LibvirtLinks;
 import dev.liveset.io.libvirt.binding.Volumes;
 import dev.liveset.io.libvirt.binding.Xml;
+import dev.liveset.io.libvirt.files.DiskImages;
 import dev.liveset.io.libvirt.files.LibvirtPaths;
-import dev.liveset.io.libvirt.files.StaleDisks;
 import dev.liveset.io.libvirt.home.LibvirtHost;
 import java.io.File;
 import java.io.IOException;
@@ -30,8 +30,8 @@ final class StoragePools {
         LibvirtLinks libvirtd = host.libvirtd;
         List<String> haveRun = noteRunning(host.paths);
         List<Xml> sources = Disk.of(domain).stream()
-                .flatMap(disk -> disk.layers().stream())
-                .map(layer -> layer.child("source"))
+                .flatMap(disk -> DiskImages.listed(disk).stream())
+                .map(DiskImages.Image::source)
                 .filter(source -> !source.attribute("pool").isEmpty()
                         || path(source).filter(Files::notExists).isPresent())
                 .toList();
@@ -79,7 +79,7 @@ final class StoragePools {
     }
 
     private static Optional<Path> path(Xml source) {
-        return StaleDisks.path(source.attribute("file") + source.attribute("dev"));
+        return DiskImages.path(source.attribute("file") + source.attribute("dev"));
     }
 
     /** Most tools name a volume by its path, and not by its pool. */
@@ -89,7 +89,7 @@ final class StoragePools {
             return !isDirectory || Volumes.isInDirectory(pool, source);
         }
         return !isDirectory
-                && StaleDisks.path(pool.child("target").child("path").content())
+                && DiskImages.path(pool.child("target").child("path").content())
                         .flatMap(target -> path(source).filter(image -> image.startsWith(target)))
                         .isPresent();
     }

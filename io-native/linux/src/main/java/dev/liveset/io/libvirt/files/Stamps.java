@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -21,10 +20,13 @@ import java.util.function.Predicate;
 /**
  * Shows that a path means the same storage as on the VM's last host, which the type of a file system cannot. The host that
  * runs the VM writes a random stamp next to its disks, UEFI variables and TPM state, and into the {@link RunRecord}. A host
- * that finds another stamp refuses to start the VM.
+ * that finds another stamp may be looking at an old copy.
  */
 public final class Stamps {
-    private static final String DISKS = "disks";
+    static final String DISKS = "disks";
+
+    /** libvirt lists every file of a storage pool as a volume, but cannot delete a directory that has files. */
+    private static final String DIRECTORY = ".liveset";
 
     private static final int MOST_LINKS = 40;
 
@@ -33,14 +35,11 @@ public final class Stamps {
      *
      * @param what names it in messages
      * @param key names it in the record, and is the same on every host
+     * @param stampFiles copies of its stamp, of which any one counts
      */
-    record Place(String what, String key, Path path, Path stampFile) {
-        Place(String what, Path path, Path stampFile) {
-            this(what, path.toString(), path, stampFile);
-        }
-    }
+    record Place(String what, String key, Path path, List<Path> stampFiles) {}
 
-    private final LibvirtPaths paths;
+    private final FirmwareState firmware;
     private final String vm;
 
     /** Each place with its images. A directory has one stamp, because every snapshot brings a new file. */
@@ -52,50 +51,43 @@ public final class Stamps {
     /** A storage pool can be removed under a running VM, and must not lose its stamp by that. */
     private final Set<String> poolKeys = new HashSet<>();
 
-    public Stamps(FirmwareState firmware, LibvirtPaths paths, Xml domain) {
-        this.paths = paths;
+    public Stamps(FirmwareState firmware, LibvirtPaths paths, Xml domain) throws Shares.HangException {
+        this.firmware = firmware;
         vm = domain.child("uuid").content().toLowerCase(Locale.ROOT);
-        firmware.places(domain).forEach(place -> places.put(place, List.of()));
+        Shares.requireAnswers(firmware.paths(domain));
+        firmware.places(domain).forEach(place -> places.put(place, List.of(place.path)));
         written.addAll(places.keySet());
-        Disk.of(domain).stream().filter(Disk::keepsWrites).forEach(this::addChain);
-    }
-
-    private void addChain(Disk disk) {
-        boolean isTop = true;
-        for (Xml layer : disk.layers()) {
-            Optional<Path> image = addSource(layer.child("source"), isTop);
-            isTop = false;
-            Set<Path> seen = new HashSet<>();
-            while (Disk.continuesInImage(layer) && image.isPresent() && seen.add(image.get())) {
-                image = Overlays.backingOf(image.get()).map(Path::normalize);
-                image.ifPresent(backing -> addImage(String.valueOf(backing.getParent()), backing, false));
+        for (Disk disk : Disk.of(domain)) {
+            if (disk.keepsWrites()) {
+                DiskImages.of(disk, paths::volume).forEach(this::add);
             }
         }
     }
 
-    private Optional<Path> addSource(Xml source, boolean isWritten) {
-        String pool = source.attribute("pool");
-        if (pool.isEmpty()) {
-            Optional<Path> file = StaleDisks.path(source.attribute("file"));
-            file.ifPresent(image -> addImage(image.getParent().toString(), image, isWritten));
-            return file;
+    /** Returns the copies of a stamp. Hosts of 0.5.0 and earlier know only the second. */
+    static List<Path> filesIn(Path directory, String name) {
+        return List.of(directory.resolve(DIRECTORY).resolve(name), directory.resolve(name));
+    }
+
+    private void add(DiskImages.Image image) {
+        if (image.pool().isEmpty()) {
+            DiskImages.path(image.source().attribute("file"))
+                    .ifPresent(file -> add(file.getParent().toString(), file, image.isTop()));
+        } else {
+            String key = "pool:" + image.pool();
+            poolKeys.add(key);
+            image.path().ifPresent(volume -> add(key, volume, image.isTop()));
         }
-        String key = "pool:" + pool;
-        poolKeys.add(key);
-        Optional<Path> volume = paths.poolDirectory(pool)
-                .flatMap(directory -> StaleDisks.path(directory + "/" + source.attribute("volume")));
-        volume.ifPresent(image -> addImage(key, image, isWritten));
-        return volume;
     }
 
     /** The stamp lies with the data, because a link to shared storage may be local to each host. */
-    private void addImage(String directoryKey, Path image, boolean isWritten) {
+    private void add(String directoryKey, Path image, boolean isWritten) {
         Path directory = target(image).getParent();
-        if (directory != null && !StaleDisks.isOfDevices(directory.normalize())) {
+        if (directory != null && !DiskImages.isOfDevices(directory.normalize())) {
             String key = directory.equals(image.getParent()) ? directoryKey : directoryKey + "/" + image.getFileName();
             // Two keys may lead to one directory.
             Place place =
-                    new Place(DISKS, key, directory, directory.resolve(".liveset-" + HomeRecord.digest(vm + key)));
+                    new Place(DISKS, key, directory, filesIn(directory, ".liveset-" + HomeRecord.digest(vm + key)));
             places.computeIfAbsent(place, any -> new ArrayList<>()).add(image);
             if (isWritten) {
                 written.add(place);
@@ -106,27 +98,35 @@ public final class Stamps {
     /** Unlike a real path, this also follows a link whose storage is missing. */
     private static Path target(Path image) {
         Path target = image;
-        try {
-            for (int links = 0; links < MOST_LINKS && Files.isSymbolicLink(target); links++) {
-                target = target.resolveSibling(Files.readSymbolicLink(target));
-            }
-        } catch (IOException e) {
-            // The link has just been removed.
+        for (int links = 0; links < MOST_LINKS && Files.isSymbolicLink(target); links++) {
+            target = Shares.target(target);
         }
         return target;
     }
 
-    /** Throws if this host does not see the copy that the VM used last. */
-    public void check(RunRecord record, Path recordFile) throws IOException {
-        for (Place place : places.keySet()) {
-            String stamp = record.stamps().get(place.key);
-            if (stamp != null && !has(place, stamp)) {
-                throw new IOException("this host does not see the " + place.what + " that the VM has used last in "
-                        + place.path + "; mount that storage as on the other hosts. If the data has moved, bring "
-                        + place.stampFile.getFileName() + " along, or delete " + recordFile
-                        + " to start with what this host has");
-            }
-        }
+    /** Returns the places at which this host does not see the copy that the VM used last. */
+    List<Place> unseen(Map<String, String> recorded) {
+        return places.keySet().stream()
+                .filter(place -> recorded.containsKey(place.key) && !has(place, recorded.get(place.key)))
+                .toList();
+    }
+
+    /** Returns the recorded stamps without those that a start has overruled, so that these places get new ones. */
+    public Map<String, String> withoutUnseen(Map<String, String> recorded) {
+        Map<String, String> rest = new TreeMap<>(recorded);
+        unseen(recorded).forEach(place -> rest.remove(place.key));
+        return rest;
+    }
+
+    /** Whether the VM's host has stamped the directory in which this host has the file. */
+    public boolean covers(Path image, RunRecord record) {
+        return places.keySet().stream()
+                .anyMatch(place ->
+                        holds(place, image) && has(place, record.stamps().get(place.key)));
+    }
+
+    private static boolean holds(Place place, Path image) {
+        return place.path.equals(target(image).getParent());
     }
 
     /**
@@ -135,8 +135,9 @@ public final class Stamps {
      *
      * @param isNewHere whether the domain has just arrived on this host, where the state may be a copy that carries the
      *     recorded stamp
+     * @param ownDisks the VM's real images among this host's local files
      */
-    public Map<String, String> write(Map<String, String> recorded, boolean isNewHere) {
+    public Map<String, String> write(Map<String, String> recorded, boolean isNewHere, List<String> ownDisks) {
         Map<String, String> stamps = new TreeMap<>(recorded);
         stamps.keySet().retainAll(poolKeys);
         for (Place place : places.keySet()) {
@@ -145,45 +146,69 @@ public final class Stamps {
                 former = ""; // A migration brings firmware state along, so the copy here is the latest.
             }
             // A running VM keeps its open files when their mount goes, so what the path shows then must not be stamped.
-            if (!former.isEmpty() && (!isNewHere || !has(place, former))) {
+            if (place.what.equals(DISKS) && firmware.isLeftBehind(place.path)) {
+                // No other host could have the stamp of a local disk.
+                boolean isOwn = ownDisks.stream().anyMatch(image -> holds(place, Path.of(image)));
+                stamps.put(place.key, isOwn ? "" : former);
+            } else if (!former.isEmpty() && (!isNewHere || !has(place, former))) {
                 stamps.put(place.key, former);
             } else if ((written.contains(place) || !former.isEmpty()) && Files.exists(place.path)) {
                 String stamp = UUID.randomUUID().toString();
-                try {
-                    DurableFile.replace(place.stampFile, stamp + "\n" + former + "\n");
-                    stamps.put(place.key, stamp);
-                } catch (IOException e) {
-                    stamps.put(place.key, former); // The storage is full, or only libvirtd may write there.
-                }
+                stamps.put(place.key, store(place.stampFiles, stamp + "\n" + former + "\n") ? stamp : former);
             }
         }
         stamps.values().removeIf(String::isEmpty);
         return stamps;
     }
 
-    /** Puts a deleted stamp back next to images that the VM has open. libvirt lists it as a volume, which invites that. */
-    public void restore(RunRecord record, Predicate<Path> isOpen) throws IOException {
-        for (Place place : places.keySet()) {
+    /** Returns false if the storage is full, or only libvirtd may write there. */
+    private static boolean store(List<Path> files, String text) {
+        try {
+            for (Path file : files) {
+                if (file.getParent().endsWith(DIRECTORY)) {
+                    file.getParent().toFile().mkdir();
+                }
+                DurableFile.replace(file, text);
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Completes the copies of each stamp where one is left, or where the running VM has all files open. */
+    public void repair(RunRecord record, Predicate<Path> isOpen) {
+        places.forEach((place, images) -> {
             String stamp = record.stamps().get(place.key);
-            if (stamp != null
-                    && place.what.equals(DISKS)
-                    && Files.notExists(place.stampFile)
-                    && places.get(place).stream().allMatch(isOpen)) {
-                DurableFile.replace(place.stampFile, stamp + "\n");
+            List<Path> lacking = place.stampFiles.stream()
+                    .filter(file -> stamp != null && !has(file, stamp))
+                    .toList();
+            if (!lacking.isEmpty()
+                    && (lacking.size() < place.stampFiles.size()
+                            || images.stream().allMatch(isOpen))) {
+                store(lacking, stamp + "\n");
+            }
+        });
+    }
+
+    /** A stamp that cannot be deleted does no harm. The last VM takes the directory with it. */
+    public void remove() {
+        for (Place place : places.keySet()) {
+            for (Path file : place.stampFiles) {
+                file.toFile().delete();
+                file.resolveSibling(DIRECTORY).toFile().delete();
             }
         }
     }
 
-    /** A stamp that cannot be deleted does no harm. */
-    public void remove() {
-        places.keySet().forEach(place -> place.stampFile.toFile().delete());
+    private static boolean has(Place place, String stamp) {
+        return place.stampFiles.stream().anyMatch(file -> has(file, stamp));
     }
 
-    private static boolean has(Place place, String stamp) {
-        DomainFile.refresh(place.stampFile.getParent());
+    private static boolean has(Path file, String stamp) {
+        DomainFile.refresh(file.getParent());
         try {
-            return Files.readAllLines(place.stampFile, StandardCharsets.ISO_8859_1)
-                    .contains(stamp);
+            return Files.readAllLines(file, StandardCharsets.ISO_8859_1).contains(stamp);
         } catch (IOException e) {
             return false;
         }

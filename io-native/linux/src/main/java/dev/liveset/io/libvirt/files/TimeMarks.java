@@ -1,6 +1,7 @@
 package dev.liveset.io.libvirt.files;
 
 import dev.liveset.VmId;
+import dev.liveset.io.libvirt.binding.Xml;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Files that note a moment by the shared storage's clock. They have a directory of their own, because each change
@@ -27,6 +29,8 @@ public final class TimeMarks {
     private static final String STARTING = ".starting";
     private static final String LOOKING = ".looking";
     private static final String MIRRORED = ".mirrored";
+    private static final Map<String, String> FIRMWARE =
+            Map.of(FirmwareState.TPM, ".tpm", FirmwareState.VARIABLES, ".variables");
 
     private final Path directory;
 
@@ -138,8 +142,27 @@ public final class TimeMarks {
         }
     }
 
+    /** Notes which firmware state the VM has, so that it is missed even after its path was edited. */
+    public void noteFirmware(VmId vm, FirmwareState firmware, Xml domain) {
+        FIRMWARE.forEach((what, ending) -> {
+            List<Stamps.Place> places = firmware.places(domain).stream()
+                    .filter(place -> place.what().equals(what))
+                    .toList();
+            if (places.isEmpty()) {
+                path(vm, ending).toFile().delete();
+            } else if (!hasHad(vm, what) && places.stream().noneMatch(FirmwareState::isBlank)) {
+                set(vm, ending);
+            }
+        });
+    }
+
+    boolean hasHad(VmId vm, String firmwareState) {
+        DomainFile.refresh(directory);
+        return Files.exists(path(vm, FIRMWARE.get(firmwareState)));
+    }
+
     void remove(VmId vm) {
-        List.of(STARTING, LOOKING, MIRRORED)
+        Stream.concat(Stream.of(STARTING, LOOKING, MIRRORED), FIRMWARE.values().stream())
                 .forEach(ending -> path(vm, ending).toFile().delete());
     }
 }

@@ -113,6 +113,7 @@ class HostNeedsTest {
     @Test
     void shouldMigrateATpmOnlyWhereLibvirtSparesItsState() {
         assertTrue(TpmEmulator.danger(List.of("nfs"), 11_002_000).isPresent());
+        assertTrue(TpmEmulator.danger(List.of("cifs"), 11_003_000).isPresent());
         assertTrue(TpmEmulator.danger(List.of("fuse.sshfs"), 11_003_000).isPresent());
         assertEquals(Optional.empty(), TpmEmulator.danger(List.of("nfs4"), 11_003_000));
     }

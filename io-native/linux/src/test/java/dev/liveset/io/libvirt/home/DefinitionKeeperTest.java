@@ -8,10 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Xml;
+import dev.liveset.io.libvirt.files.DataVerdict;
 import dev.liveset.io.libvirt.files.DomainFile;
 import dev.liveset.io.libvirt.files.FirmwareState;
+import dev.liveset.io.libvirt.files.HomeRecord;
 import dev.liveset.io.libvirt.files.LibvirtPaths;
 import dev.liveset.io.libvirt.files.LocalCopies;
+import dev.liveset.io.libvirt.files.Overlays;
+import dev.liveset.io.libvirt.files.Stamps;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +65,7 @@ class DefinitionKeeperTest {
                     VM,
                     new DomainFile(directory),
                     new LocalCopies(state),
-                    new FirmwareState(directory, state, false),
+                    firmware(),
                     new LibvirtPaths(state, "qemu:///system"),
                     this,
                     () -> nowNanos,
@@ -90,8 +94,39 @@ class DefinitionKeeperTest {
             return false;
         }
 
-        void start(String running) throws Exception {
+        Xml definitionForStart() throws IOException {
             Xml definition = keeper.definitionForStart();
+            new DataVerdict(
+                            VM,
+                            new DomainFile(directory),
+                            firmware(),
+                            new LibvirtPaths(state, "qemu:///system"),
+                            definition)
+                    .withImages(new Overlays())
+                    .enforce("db");
+            return definition;
+        }
+
+        FirmwareState firmware() {
+            return new FirmwareState(directory, state, false);
+        }
+
+        String advice() throws IOException {
+            assertTrue(refusal().contains("liveset doctor"), this::refusal);
+            return firmware()
+                    .obstacles(new DomainFile(directory).parse(VM))
+                    .get(0)
+                    .fix();
+        }
+
+        void startAnyway(String running) throws Exception {
+            assertTrue(refusal().contains("'liveset vm start --anyway db'"), this::refusal);
+            devices = running;
+            keeper.onCreated(keeper.definitionForStart());
+        }
+
+        void start(String running) throws Exception {
+            Xml definition = definitionForStart();
             devices = running;
             keeper.onCreated(definition);
         }
@@ -102,12 +137,12 @@ class DefinitionKeeperTest {
         }
 
         String refusal() {
-            return assertThrows(IOException.class, keeper::definitionForStart).getMessage();
+            return assertThrows(IOException.class, this::definitionForStart).getMessage();
         }
 
         /** The disks that it would start the VM with. */
         List<String> disks() throws IOException {
-            return Disk.of(keeper.definitionForStart()).stream()
+            return Disk.of(definitionForStart()).stream()
                     .map(disk -> disk.target() + "=" + disk.image().replace(directory + "/", ""))
                     .toList();
         }
@@ -449,7 +484,7 @@ class DefinitionKeeperTest {
     @Test
     void shouldFindUefiVariablesInAVarstore() throws Exception {
         define("<os firmware='efi'><varstore path='" + alpha.state + "/qemu/nvram/db.json'/></os>", "");
-        assertTrue(alpha.refusal().contains("<varstore path="), alpha::refusal);
+        assertTrue(alpha.advice().contains("<varstore path="), alpha::refusal);
         define("<os firmware='efi'><varstore path='" + directory + "/db.json'/></os>", "");
         assertEquals(List.of(), alpha.disks());
     }
@@ -472,7 +507,7 @@ class DefinitionKeeperTest {
     void shouldRefuseADamagedRecordAtAStartAndRenewItWhileTheVmRuns() throws Exception {
         start(disk("vda", "base"));
         Files.writeString(record, "<liveset-run");
-        assertTrue(beta.refusal().endsWith("then delete the record"), beta::refusal);
+        assertTrue(beta.refusal().contains("is not whole XML"), beta::refusal);
         alpha.keeper.follow();
         assertEquals(List.of("vda=base"), beta.disks());
     }
@@ -480,7 +515,7 @@ class DefinitionKeeperTest {
     @Test
     void shouldRefuseATpmWhoseStateWouldBeDeletedOrLeftBehind() throws Exception {
         define("<tpm><backend type='emulator'/></tpm>");
-        assertTrue(alpha.refusal().contains("Add persistent_state='yes'"), alpha::refusal);
+        assertTrue(alpha.advice().contains("Add persistent_state='yes'"), alpha::refusal);
         define("<tpm><backend type='passthrough'/></tpm>");
         assertTrue(alpha.refusal().contains("the TPM of its host"), alpha::refusal);
     }
@@ -489,10 +524,13 @@ class DefinitionKeeperTest {
     void shouldRefuseAHostThatSeesAnotherCopyOfTheTpmState() throws Exception {
         Path state = Files.createDirectories(directory.resolve("shared/" + VM));
         String tpm = TPM.replace("'/>", "'><source type='dir' path='" + state + "'/></backend>");
+        Files.createFile(state.resolve("key"));
         start(tpm);
         assertEquals(List.of(), beta.disks());
         Files.move(state, directory.resolve("on-alpha"));
         Files.createDirectory(state);
+        assertTrue(beta.refusal().startsWith("it would get a blank TPM"), beta::refusal);
+        Files.createFile(state.resolve("key"));
         assertTrue(beta.refusal().contains("does not see the TPM state"), beta::refusal);
     }
 
@@ -512,6 +550,7 @@ class DefinitionKeeperTest {
         assertEquals(List.of(), alpha.disks(), "a host may die before it has recorded its stamp");
         Files.writeString(record, secondRecord);
         Files.writeString(stamp, copied);
+        Files.writeString(directory.resolve(".liveset/db.fd.stamp"), copied);
         assertTrue(alpha.refusal().contains("does not see the UEFI variables"), alpha::refusal);
     }
 
@@ -523,7 +562,7 @@ class DefinitionKeeperTest {
                 "<os firmware='efi'><nvram template='/vars.fd'/></os>",
                 "<os><nvram>" + alpha.state + "/qemu/nvram/db_VARS.fd</nvram></os>")) {
             define(os, "");
-            assertTrue(alpha.refusal().contains(".vars</nvram> into <os>"), os);
+            assertTrue(alpha.advice().contains(".vars</nvram> into <os>"), os);
         }
         for (String os : List.of(
                 "<os firmware='efi'><loader stateless='yes'/></os>",
@@ -541,5 +580,54 @@ class DefinitionKeeperTest {
         alpha.keeper.follow();
         assertEquals(1, warnings.size());
         assertTrue(warnings.get(0).contains("persistent_state"), warnings::toString);
+    }
+
+    @Test
+    void shouldTakeAnAcceptedCopyForTheLatestAndTheOriginalForOutdated() throws Exception {
+        Path images = Files.createDirectory(directory.resolve("images"));
+        start(disk("vda", "images/db"));
+        Path original = Files.move(images, directory.resolve("original"));
+        Files.createDirectory(images);
+
+        beta.startAnyway(disk("vda", "images/db"));
+
+        assertEquals(List.of("vda=images/db"), alpha.disks());
+        Files.move(images, directory.resolve("restored"));
+        Files.move(original, images);
+        assertTrue(alpha.refusal().contains("does not see the disks"), alpha::refusal);
+    }
+
+    @Test
+    void shouldKeepTheStampWhereTheLastReleaseReadsAndWritesIt() throws Exception {
+        start(disk("vda", "db"));
+        Path released = directory.resolve(".liveset-" + HomeRecord.digest(VM + directory.toString()));
+        String stamp = Files.readAllLines(released).get(0);
+        assertTrue(Files.readString(record).contains("stamp='" + stamp + "'"));
+
+        // A host of 0.5.0 runs the VM.
+        Files.writeString(released, "newer\n" + stamp + "\n");
+        Files.writeString(record, Files.readString(record).replace(stamp, "newer"));
+        assertEquals(List.of("vda=db"), beta.disks());
+
+        DomainFile files = new DomainFile(directory);
+        Stamps stamps = new Stamps(beta.firmware(), new LibvirtPaths(beta.state, "qemu:///system"), files.parse(VM));
+        stamps.repair(files.record(VM).orElseThrow(), image -> false);
+        Files.delete(released);
+        assertEquals(List.of("vda=db"), beta.disks());
+        stamps.repair(files.record(VM).orElseThrow(), image -> false);
+        assertEquals(List.of("newer"), Files.readAllLines(released));
+        stamps.remove();
+        assertFalse(Files.exists(directory.resolve(".liveset")));
+    }
+
+    @Test
+    void shouldMissFirmwareStateWhosePathWasEditedButNotOneThatIsNew() throws Exception {
+        alpha.os = "<os><nvram>" + Files.createFile(directory.resolve("db.fd")) + "</nvram></os>";
+        define(alpha.os, "");
+        alpha.start("");
+        define(alpha.os, TPM);
+        assertEquals(List.of(), beta.disks());
+        define(alpha.os.replace("db.fd", "moved.fd"), "");
+        assertTrue(beta.refusal().startsWith("it would get blank UEFI variables"), beta::refusal);
     }
 }

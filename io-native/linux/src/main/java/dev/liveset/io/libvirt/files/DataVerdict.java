@@ -1,0 +1,229 @@
+package dev.liveset.io.libvirt.files;
+
+import dev.liveset.VmId;
+import dev.liveset.io.libvirt.StartProblem;
+import dev.liveset.io.libvirt.binding.Disk;
+import dev.liveset.io.libvirt.binding.Xml;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The one verdict on whether a start on this host might use outdated data. The regular check reports it, a start obeys it,
+ * and an operator can overrule it for one start. It says nothing about a second writer.
+ */
+public final class DataVerdict {
+    /** QEMU may still write to an overlay as it closes it after a commit. */
+    private static final long CLOSING_MILLIS = 5_000;
+
+    /** What is in doubt, with the gravest first. */
+    private enum Subject {
+        BLANK_TPM("it would get a blank TPM"),
+        BLANK_VARIABLES("it would get blank UEFI variables"),
+        TPM("its TPM state may be outdated"),
+        STORAGE("its disks may be an old copy"),
+        IMAGES("its disks may be outdated"),
+        VARIABLES("its UEFI variables may be outdated"),
+        MEMORY("it would lose its saved memory");
+
+        private final String summary;
+
+        Subject(String summary) {
+            this.summary = summary;
+        }
+    }
+
+    /** @param repair how to get the latest data back, as a sentence */
+    private record Doubt(Subject subject, String what, String repair) {}
+
+    private final VmId vm;
+    private final DomainFile files;
+    private final LibvirtPaths paths;
+    private final Xml definition;
+    private final List<Doubt> doubts = new ArrayList<>();
+    private Optional<RunRecord> record = Optional.empty();
+
+    /** Judges the places of the VM's data, which is possible even while the VM runs. */
+    public DataVerdict(VmId vm, DomainFile files, FirmwareState firmware, LibvirtPaths paths, Xml definition)
+            throws IOException {
+        this.vm = vm;
+        this.files = files;
+        this.paths = paths;
+        this.definition = definition;
+        try {
+            record = files.record(vm);
+        } catch (DomainFile.DamagedRecordException e) {
+            doubt(Subject.IMAGES, e.getMessage(), "Check that the definition names the VM's latest images.");
+        }
+        Map<String, String> recorded = record.map(RunRecord::stamps).orElse(Map.of());
+        List<Stamps.Place> unseen = new ArrayList<>(new Stamps(firmware, paths, definition).unseen(recorded));
+        for (Stamps.Place place : firmware.places(definition)) {
+            if (FirmwareState.isBlank(place)
+                    && (recorded.containsKey(place.key()) || files.marks().hasHad(vm, place.what()))) {
+                unseen.remove(place);
+                doubt(
+                        place.what().equals(FirmwareState.TPM) ? Subject.BLANK_TPM : Subject.BLANK_VARIABLES,
+                        "the VM has had " + place.what() + ", but " + place.path() + " is missing or empty",
+                        "Put that back, from a backup if need be.");
+            }
+        }
+        for (Stamps.Place place : unseen) {
+            doubt(
+                    switch (place.what()) {
+                        case Stamps.DISKS -> Subject.STORAGE;
+                        case FirmwareState.TPM -> Subject.TPM;
+                        default -> Subject.VARIABLES;
+                    },
+                    "this host does not see the " + place.what() + " that the VM has used last in " + place.path(),
+                    "Unless you have restored or moved that data, mount its storage as on the VM's last host.");
+        }
+    }
+
+    private void doubt(Subject subject, String what, String repair) {
+        doubts.add(new Doubt(subject, what, repair));
+        doubts.sort(Comparator.comparing(Doubt::subject));
+    }
+
+    void doubtMemory(String what, String repair) {
+        doubt(Subject.MEMORY, what, repair);
+    }
+
+    /** Also judges whether the definition names the latest images. While the VM runs, its host sees to that. */
+    public DataVerdict withImages(Overlays overlays) throws IOException {
+        // The last host may have died between writing the record and writing the definition.
+        Xml next =
+                record.map(run -> DiskMerge.merge(definition, run.unsettled())).orElse(definition);
+        Set<Path> directories = new HashSet<>();
+        Set<Path> left = new HashSet<>();
+        for (RunRecord.Entry entry : record.map(RunRecord::disks).orElse(List.of())) {
+            findFormerImage(next, entry);
+            for (String former : entry.formerImages()) {
+                DiskImages.path(former).ifPresent(image -> directories.add(image.getParent())); // Backups reuse it.
+                realPath(former).ifPresent(left::add);
+            }
+        }
+        Map<Disk, Path> tops = new LinkedHashMap<>();
+        for (Disk disk : Disk.of(next).stream().filter(Disk::keepsWrites).toList()) {
+            DiskImages.of(disk, paths::volume).stream()
+                    .findFirst()
+                    .flatMap(DiskImages.Image::path)
+                    .ifPresent(top -> {
+                        directories.add(top.getParent());
+                        realPath(top.toString()).ifPresent(real -> tops.put(disk, real));
+                    });
+        }
+        tops.values().forEach(top -> directories.add(top.getParent()));
+        directories.removeIf(directory -> DiskImages.isOfDevices(directory) || !Shares.answers(directory));
+        for (Map.Entry<Disk, Path> top : tops.entrySet()) {
+            for (Overlays.Overlay overlay : overlays.above(top.getValue(), directories)) {
+                if (isMissedSnapshot(overlay, top.getValue(), left)) {
+                    doubt(
+                            Subject.IMAGES,
+                            "the overlay " + overlay.file() + " holds later writes than "
+                                    + top.getKey().image() + ", which the definition names for the disk "
+                                    + top.getKey().target(),
+                            "To keep those writes, name the overlay with virsh edit.");
+                }
+            }
+        }
+        return this;
+    }
+
+    private void findFormerImage(Xml next, RunRecord.Entry entry) {
+        String newer = entry.disk().image();
+        DiskMerge.outdated(next, entry, record.orElseThrow())
+                .filter(stale -> stale.keepsWrites() && !isDeleted(newer))
+                .ifPresent(stale -> doubt(
+                        Subject.IMAGES,
+                        "the definition names " + stale.image() + " for the disk " + stale.target()
+                                + ", but the VM has written to " + newer + " since",
+                        "Unless you have committed or copied those writes, name that image with virsh edit."));
+    }
+
+    /** A file does not count as deleted if its whole directory is missing, because the storage may not be mounted. */
+    private static boolean isDeleted(String image) {
+        return DiskImages.path(image)
+                .filter(file -> Shares.answers(file) && Files.notExists(file) && Files.isDirectory(file.getParent()))
+                .isPresent();
+    }
+
+    /**
+     * Whether the overlay may be a snapshot that was not recorded before its host died. One that the mirror has outlived
+     * was never the VM's disk.
+     *
+     * @param left the images that the VM is known to have left
+     */
+    private boolean isMissedSnapshot(Overlays.Overlay overlay, Path image, Set<Path> left) throws IOException {
+        boolean isCommitted = left.contains(overlay.file())
+                && overlay.modified().toMillis() <= files.recordTime(vm).toMillis() + CLOSING_MILLIS;
+        boolean isOfJob = record.stream()
+                .flatMap(run -> run.jobFiles().stream())
+                .anyMatch(file -> realPath(file).equals(Optional.of(overlay.file())));
+        // The modification time of a device node says nothing about its contents.
+        boolean isOvertaken =
+                Files.isRegularFile(image) && Files.getLastModifiedTime(image).compareTo(overlay.modified()) >= 0;
+        return overlay.hasWrites()
+                && !isCommitted
+                && !isOfJob
+                && !isOvertaken
+                && !overlay.file().getFileName().toString().contains(".TRANSIENT")
+                && Files.exists(overlay.file())
+                && !files.marks().isMirroredSince(vm, overlay);
+    }
+
+    private static Optional<Path> realPath(String image) {
+        try {
+            Optional<Path> path = DiskImages.path(image).filter(Shares::answers);
+            return path.isEmpty() ? path : Optional.of(path.get().toRealPath());
+        } catch (IOException e) {
+            return Optional.empty(); // libvirt reports what is wrong with it.
+        }
+    }
+
+    public boolean isSound() {
+        return doubts.isEmpty();
+    }
+
+    /** Whether the running VM would find other files here. A migration brings the UEFI variables along. */
+    public boolean barsMigration() {
+        return doubts.stream()
+                .map(Doubt::subject)
+                .anyMatch(Set.of(Subject.STORAGE, Subject.TPM, Subject.BLANK_TPM)::contains);
+    }
+
+    /** Returns all doubts, worded to follow a colon. */
+    public String details() {
+        return doubts.stream().map(Doubt::what).collect(Collectors.joining("; "));
+    }
+
+    /** @param name what the operator's commands call the VM */
+    public List<StartProblem> problems(String name) {
+        return doubts.stream()
+                .map(doubt -> new StartProblem(
+                        StartProblem.Effect.NOT_HERE,
+                        doubt.subject.summary + ", because " + doubt.what,
+                        doubt.repair + " To start the stopped VM with what is there: "
+                                + StartRefusal.anyway("start", name)))
+                .toList();
+    }
+
+    /** Throws unless the data is sound. */
+    public void enforce(String name) throws StartRefusal {
+        if (!isSound()) {
+            throw new StartRefusal(
+                    doubts.get(0).subject.summary,
+                    "See 'liveset doctor', or accept that with "
+                            + StartRefusal.cited(StartRefusal.anyway("start", name)),
+                    details());
+        }
+    }
+}

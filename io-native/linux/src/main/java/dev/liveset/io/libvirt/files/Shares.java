@@ -1,0 +1,106 @@
+package dev.liveset.io.libvirt.files;
+
+import dev.liveset.runtime.files.MountTable;
+import dev.liveset.runtime.support.DaemonThreads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+
+/**
+ * Finds out whether the network file system behind a path answers, before a loop that serves all VMs touches that path. A
+ * call to a dead {@code hard} mount cannot be interrupted, so the process has at most one in progress for each mount.
+ */
+public final class Shares {
+    private static final long PATIENCE_NANOS = 5_000_000_000L;
+    private static final int MOST_LINKS = 40;
+    private static final Pattern REMOTE =
+            Pattern.compile("nfs4?|cifs|smb3|ceph|fuse(\\..*)?|gfs2|ocfs2|gpfs|lustre|beegfs|acfs|afs|9p|virtiofs");
+    private static final ExecutorService THREADS = DaemonThreads.growing("libvirt-share-probe");
+    private static final Map<MountTable.Entry, Probe> PROBES = new ConcurrentHashMap<>();
+
+    private record Probe(Future<Long> answer, long untilNanos) {}
+
+    /** Thrown instead of touching a share that does not answer. */
+    public static final class HangException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        HangException(Path share) {
+            super("the share " + share + " does not answer");
+        }
+    }
+
+    private Shares() {}
+
+    public static boolean answers(Path path) {
+        try {
+            requireAnswers(List.of(path));
+            return true;
+        } catch (HangException e) {
+            return false;
+        }
+    }
+
+    /** Waits a few seconds for a share that has just stopped answering, and throws at once from then on. */
+    public static void requireAnswers(Collection<Path> paths) throws HangException {
+        Map<Path, MountTable.Entry> unasked = new HashMap<>();
+        MountTable.read(Path.of("/proc/self/mountinfo")).forEach(mount -> unasked.put(mount.point(), mount));
+        unasked.values().removeIf(mount -> !REMOTE.matcher(mount.type()).matches());
+        for (Path path : paths) {
+            walk(path.toAbsolutePath(), unasked, MOST_LINKS);
+        }
+    }
+
+    /** Follows links by itself, because the kernel would follow one onto a share that has not been asked. */
+    private static void walk(Path path, Map<Path, MountTable.Entry> unasked, int links) throws HangException {
+        Path reached = path.getRoot();
+        for (int at = 0; at < path.getNameCount(); at++) {
+            reached = reached.resolve(path.getName(at)).normalize();
+            if (unasked.containsKey(reached)) {
+                ask(unasked.remove(reached));
+            }
+            if (!unasked.isEmpty() && links > 0 && Files.isSymbolicLink(reached)) {
+                Path rest = at + 1 < path.getNameCount() ? path.subpath(at + 1, path.getNameCount()) : Path.of("");
+                walk(target(reached).resolve(rest), unasked, links - 1);
+                return;
+            }
+        }
+    }
+
+    static Path target(Path link) {
+        try {
+            return link.resolveSibling(Files.readSymbolicLink(link));
+        } catch (IOException e) {
+            return link; // It has just been removed.
+        }
+    }
+
+    /** Asks for the size, which no client answers from its cache. */
+    private static void ask(MountTable.Entry mount) throws HangException {
+        PROBES.values().removeIf(probe -> probe.answer.isDone());
+        Probe probe = PROBES.computeIfAbsent(
+                mount,
+                any -> new Probe(
+                        THREADS.submit(mount.point().toFile()::getTotalSpace), System.nanoTime() + PATIENCE_NANOS));
+        try {
+            probe.answer.get(probe.untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            // An error is an answer too.
+        } catch (TimeoutException e) {
+            throw new HangException(mount.point());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new HangException(mount.point());
+        }
+    }
+}
