@@ -1,0 +1,203 @@
+package dev.liveset.tools.lab;
+
+import static dev.liveset.tools.lab.DaemonPair.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Provokes each refusal that advises a command, does what it says, and finds the VM running with its data. */
+@Tag("release")
+class AdviceIT extends OperatorStory {
+    private static final String TPM = "<tpm><backend type='emulator' version='2.0' persistent_state='yes'/></tpm>";
+    private static final String TPMS = "/var/lib/libvirt/swtpm";
+
+    private void startAsAdvised(String vm, String reason) throws Exception {
+        awaitRuledOut(vm, "h1,h2"::equals);
+        String found = doctor("h2", vm + ":");
+        assertHas(found, reason);
+        assertHas(found, "liveset vm start --anyway");
+        follow("h2", refusal(vm));
+        assertCountsOn(vm);
+        stop(vm);
+        start(vm, "h2");
+        stop(vm);
+    }
+
+    @Test
+    void shouldOverruleEachDoubtAboutTheDisksForOneStart() throws Exception {
+        String vm = "a-name-so-long-that-the-remedy-would-not-fit-into-a-reason";
+        protect(vm);
+        stop(vm);
+        pair.type("h1", "rm -r images/" + vm + "/.liveset*");
+        startAsAdvised(vm, "does not see the disks");
+
+        Files.writeString(shared(vm, ".run"), "<liveset-run");
+        startAsAdvised(vm, "is not whole XML");
+
+        start(vm, "h1");
+        pair.type("h1", "virsh blockcopy " + vm + " vda " + disk(vm) + ".new --transient-job --wait --pivot");
+        stop(vm);
+        pair.type("h1", "cp " + disk(vm) + ".new " + disk(vm));
+        advice.edit("h1", vm, xml -> xml.replace(".new", ""));
+        startAsAdvised(vm, "has written to");
+    }
+
+    @Test
+    void shouldOverruleANewerOverlayButNeverASecondWriter() throws Exception {
+        protect("base");
+        stop("base");
+        pair.type(
+                "h1",
+                "cd images/base && qemu-img create -f qcow2 -F qcow2 -b disk.qcow2 top && qemu-io -c 'write 1M 4k' top && touch -d '1 hour' top");
+        follow("h1", refusal("base"));
+        assertCountsOn("base");
+
+        define("h1", "twin", drive("disk", disk("base"), "vdb"));
+        pair.type("h1", "liveset vm protect --anyway twin");
+        order("--anyway vm start twin h2");
+        assertHas(refusal("twin"), "Stop that domain");
+        assertEquals(List.of(), WitnessGuest.lines(log("twin")));
+        stop("twin");
+        stop("base");
+    }
+
+    @Test
+    void shouldBootRatherThanResumeSavedMemoryOverRestoredDisks() throws Exception {
+        protect("saved");
+        pair.type(
+                "h1", "virsh desc saved --live remembered && virsh managedsave saved && rm -r images/saved/.liveset*");
+        await("it stays down", () -> order("vm get saved power-state").equals("halted"));
+        follow("h1", refusal("saved"));
+        assertCountsOn("saved");
+        assertFalse(pair.type("h1", "virsh desc saved").contains("remembered"));
+        stop("saved");
+    }
+
+    @Test
+    void shouldMoveALocalDiskAndEjectALocalMedium() throws Exception {
+        pair.type("h1", "echo data >data.img && truncate -s 1M data.img setup.iso");
+        define(
+                "h1",
+                "local",
+                drive("disk", directory.resolve("data.img"), "vdb")
+                        + drive("cdrom", directory.resolve("setup.iso"), "hdc"));
+        pair.type("h1", "virsh start local");
+        follow("h1", pair.attempt("h1", "liveset vm protect local").replace("NEW-PATH", pair.images() + "/data.img"));
+        assertFalse(pair.type("h1", "liveset vm protect local").contains("no other host can reach"));
+        stop("local");
+        pair.type("h1", "cmp data.img images/data.img && rm data.img setup.iso");
+        start("local", "h2");
+        stop("local");
+    }
+
+    @Test
+    void shouldStartANetwork() throws Exception {
+        Path network = Files.writeString(
+                directory.resolve("net.xml"),
+                "<network><name>lan</name><forward mode='bridge'/><bridge name='lan0'/></network>");
+        pair.type("h1", "ip link add lan0 type bridge && virsh net-define " + network);
+        define("h1", "wired", "<interface type='network'><source network='lan'/></interface>");
+        follow("h1", pair.attempt("h1", "liveset vm protect wired"));
+        pair.type("h1", "liveset vm protect wired && virsh net-autostart --disable lan");
+        follow("h1", doctor("h1", "wired:"));
+        assertEquals("", doctor("h1", "wired:"));
+    }
+
+    @Test
+    void shouldInstallTheHookAndTurnHaOn() throws Exception {
+        pair.type("h2", "rm /etc/libvirt/hooks/qemu.d/liveset && liveset ha off");
+        String found = doctor("h2", "second copy|HA is off");
+        assertEquals(
+                2, found.lines().filter(line -> line.contains(": liveset ")).count(), found);
+        // The lab has no ssh, and its doctor always misses a watchdog.
+        follow("h2", found.replace("--install-hook", "--install-hook --here || true"));
+        assertEquals("", doctor("h2", "second copy|HA is off"));
+    }
+
+    @Test
+    void shouldRecoverATpmThatAMountHidesAndNeverReplaceItSilently() throws Exception {
+        define("h1", "sealed", TPM);
+        String state = TPMS + "/" + pair.type("h1", "virsh domuuid sealed").strip();
+        pair.type(
+                "h1",
+                "unshare -m sh -c 'umount -l %s && mkdir -p %2$s/tpm2 && echo secret >%2$s/tpm2/key'"
+                        .formatted(TPMS, state));
+        String refused = pair.attempt("h1", "liveset vm protect sealed");
+        assertHas(refused, "cannot be protected");
+        follow("h1", refused);
+        pair.type("h1", "liveset vm protect sealed && mv " + state + " lost");
+
+        assertHas(refusal("sealed"), "it would get a blank TPM");
+
+        stop("sealed");
+        pair.type("h1", "mv lost " + state);
+        start("sealed", "h2");
+        assertEquals("secret\n", pair.type("h2", "cat " + state + "/tpm2/key"));
+        assertHas(doctor("h2", "sealed:"), "WARNING  sealed: the VM cannot migrate");
+        follow("h2", pair.attempt("h2", "virsh migrate --live --p2p sealed " + pair.machines.uri("h1")));
+        assertEquals("", doctor("h2", "sealed:"));
+        stop("sealed");
+    }
+
+    @Test
+    void shouldKeepTheTpmOfARunningTransientDomain() throws Exception {
+        define("h1", "brief", TPM.replace(" persistent_state='yes'", ""));
+        String state = TPMS + "/" + pair.type("h1", "virsh domuuid brief").strip() + "/tpm2";
+        pair.type(
+                "h1",
+                "virsh dumpxml brief >brief.xml && virsh undefine brief && mkdir -p %1$s && touch %1$s/key && virsh create brief.xml"
+                        .formatted(state));
+        follow("h1", pair.attempt("h1", "liveset vm protect brief").replaceAll(".*cannot migrate.*", ""));
+        pair.type("h1", "liveset vm protect brief");
+        start("brief", "h2");
+        pair.type("h2", "test -e " + state + "/key");
+        stop("brief");
+    }
+
+    @Test
+    void shouldReplaceTheHostsTpmOnlyOnTheRecord() throws Exception {
+        define("h1", "bound", "<tpm><backend type='passthrough'><device path='/dev/null'/></backend></tpm>");
+        follow("h1", pair.attempt("h1", "liveset vm protect bound"));
+        assertHas(pair.attempt("h1", "liveset vm protect bound"), "use --anyway");
+        assertHas(pair.type("h1", "liveset vm protect --anyway bound"), "blank TPM");
+    }
+
+    @Test
+    void shouldCopyVariablesThatAnEditHasLeftBehind() throws Exception {
+        define("h1", "uefi", "");
+        advice.edit(
+                "h1", "uefi", xml -> xml.replace("<os>", "<os firmware='efi'>").replace(">16384<", ">131072<"));
+        pair.type("h1", "virsh start --paused uefi");
+        UefiVariables.mark(pair, "h1", "uefi");
+        pair.type("h1", "virsh destroy uefi");
+        advice.edit(
+                "h1",
+                "uefi",
+                xml -> xml.replaceFirst("<nvram.*", "")
+                        .replace("</os>", "<nvram>" + disk("uefi") + ".vars</nvram></os>"));
+        follow("h1", pair.attempt("h1", "liveset vm protect uefi"));
+        pair.type("h1", "liveset vm protect uefi shutdown-timeout=1s");
+        order("--wait vm start uefi h2");
+        assertTrue(UefiVariables.areMarked(pair, "h2", "uefi"));
+        stop("uefi");
+    }
+
+    @Test
+    void shouldNeedNoCoreutilsInTheHookAndSayWhenItHasNoXml() throws Exception {
+        protect("hooked");
+        pair.type("h1", "virsh dumpxml hooked >hooked.xml && mkdir few && ln -s $(which awk grep find sed) few");
+        String hook = "PATH=$PWD/few /etc/libvirt/hooks/qemu.d/liveset hooked prepare begin - <";
+        assertEquals("", pair.type("h1", hook + "hooked.xml"));
+        assertHas(pair.attempt("h1", hook + "/dev/null"), "has read no XML");
+        follow("h2", pair.attempt("h2", hook + "hooked.xml"));
+        assertEquals("", pair.type("h2", hook + "hooked.xml"));
+        assertHas(pair.attempt("h2", hook + "hooked.xml"), "protected by Liveset");
+        stop("hooked");
+    }
+}

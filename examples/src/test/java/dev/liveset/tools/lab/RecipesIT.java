@@ -1,0 +1,131 @@
+package dev.liveset.tools.lab;
+
+import static dev.liveset.tools.lab.DaemonPair.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the recipes of LIBVIRT.md as they are written, with the lab's paths. */
+@Tag("release")
+class RecipesIT extends OperatorStory {
+    /** The lab has no watchdog, service, key, alert program or second network, and its statefile is a local file. */
+    private static final String NOT_OF_THE_LAB =
+            "^(?!.*(watchdog|Liveset does not start|no key|alert program|statefile|could not restart all|timings))";
+
+    /** Returns each block of commands under the heading, as one line. */
+    private List<String> recipe(String heading) throws IOException {
+        String section = Files.readString(Path.of("../core/docs/operate/LIBVIRT.md"))
+                .split("### " + heading + "\n", 2)[1]
+                .split("\n#", 2)[0];
+        return Stream.of(section.split("\n\n", -1))
+                .filter(block -> block.startsWith("    "))
+                .map(block -> block.strip()
+                        .replace("\n", " &&")
+                        .replace("/srv/nfs2", directory + "/second")
+                        .replace("/srv/nfs", pair.images().toString())
+                        .replace("/backup", directory + "/backup"))
+                .toList();
+    }
+
+    @Test
+    void shouldRestoreAVmFromABackup() throws Exception {
+        protect("db1");
+        stop("db1");
+        pair.type("h1", "mkdir backup && cp -a images/db1 backup");
+        List<String> backedUp = WitnessGuest.lines(log("db1"));
+        start("db1", "h2");
+
+        pair.type("h1", recipe("Restore a VM from a backup").get(0));
+
+        await(
+                "the guest counts from the backup",
+                () -> !WitnessGuest.judge(WitnessGuest.lines(log("db1"))).isEmpty());
+        assertTrue(WitnessGuest.judge(WitnessGuest.lines(log("db1"))).get(0).endsWith(" to " + (backedUp.size() + 1)));
+        await("the journal has it", () -> order("--all why db1").contains("was booted anyway"));
+        assertHas(order("--all why db1"), "let db1 start anyway");
+        stop("db1");
+        Files.delete(log("db1"));
+        start("db1", "h1");
+        stop("db1");
+    }
+
+    @Test
+    void shouldMoveDisksToOtherStorage() throws Exception {
+        assumeTrue(Files.exists(Path.of("/usr/bin/virt-xml")), "needs virtinst");
+        pair.addShare("second");
+        List<String> ways = recipe("Move a VM's disks to other storage");
+        for (int way = 0; way < ways.size(); way++) {
+            String vm = "moved" + way;
+            protect(vm);
+            pair.type("h1", ways.get(way).replace("db1", vm));
+            assertCountsOn(vm);
+            pair.type("h1", "rm -r images/" + vm);
+            stop(vm);
+            start(vm, "h2");
+            stop(vm);
+        }
+        assertEquals(2, ways.size());
+    }
+
+    @Test
+    void shouldProtectTheDefaultVmsOfVirtInstall() throws Exception {
+        assumeTrue(Files.exists(Path.of("/usr/bin/virt-install")), "needs virtinst");
+        pair.enlargeDefinitions();
+        for (String host : LibvirtPair.NAMES) {
+            pair.type(
+                    host,
+                    "umount /var/lib/libvirt/swtpm && for place in /var/log/swtpm /var/lib/swtpm-localca; do mkdir -p $place && mount -t tmpfs none $place; done");
+        }
+        install("h1", "linux", "debian11");
+        pair.type("h1", "liveset vm protect linux shutdown-timeout=1s");
+        install("h1", "win11", "win11");
+        install("h2", "second", "win11");
+        List<String> steps = recipe("Protect a Windows 11 VM");
+
+        follow("h1", pair.attempt("h1", steps.get(0)));
+        pair.type("h1", steps.get(1));
+        follow("h2", pair.attempt("h2", steps.get(0).replace("win11", "second")));
+        pair.type("h2", steps.get(1).replace("win11", "second"));
+
+        for (String vm : List.of("win11", "second")) {
+            String other = vm.equals("win11") ? "h2" : "h1";
+            order("vm set " + vm + " shutdown-timeout=1s");
+            stop(vm);
+            order("--wait vm start " + vm + " " + other);
+            assertTrue(UefiVariables.areMarked(pair, other, vm));
+            stop(vm);
+        }
+        order("--wait vm start linux h1");
+        order("--wait vm migrate linux h2");
+        stop("linux");
+        for (String host : LibvirtPair.NAMES) {
+            assertEquals(
+                    "1\n",
+                    pair.type(host, "cat /var/log/swtpm/libvirt/qemu/* | grep -c 'Starting vTPM manufacturing'"));
+            follow(host, doctor(host, NOT_OF_THE_LAB));
+            assertEquals("", doctor(host, NOT_OF_THE_LAB));
+        }
+    }
+
+    /** Runs the VM once. It differs from the defaults only in its size, and in a network that needs no bridge. */
+    private void install(String host, String vm, String system) throws Exception {
+        pair.createDisk(vm + ".qcow2");
+        pair.type(
+                host,
+                "virt-install -q --name %1$s --osinfo %2$s --memory 256 --network user --import --disk %3$s/%1$s.qcow2 --print-xml >%1$s.xml"
+                        .formatted(vm, system, pair.images()));
+        pair.type(host, "virsh define %1$s.xml && virsh start --paused %1$s".formatted(vm));
+        if (system.equals("win11")) {
+            UefiVariables.mark(pair, host, vm);
+        }
+        pair.type(host, "virsh destroy " + vm);
+    }
+}
