@@ -147,7 +147,10 @@ final class HostWait {
         if (!picture.isIn(host) || picture.isOff(host) || picture.isSilent(host) || manifest == null) {
             return lack(name + " is not online. Check that Liveset runs there.", LONG);
         }
-        if (!manifest.armed() && !picture.table().haOff() && (picture.table().haEnabled() || picture.isLivesetOnly())) {
+        // A pool in shadow mode has no watchdog to wait for.
+        boolean usesWatchdogs = !picture.table().haOff()
+                && picture.hosts().stream().map(picture::manifest).anyMatch(other -> other != null && other.armed());
+        if (!manifest.armed() && usesWatchdogs) {
             return lack(name + " is online, but its watchdog is not armed. Check the pool's problems.", SHORT);
         }
         List<VmRecord> away = picture.vms().stream()

@@ -31,8 +31,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -250,6 +252,31 @@ class PoolClientTest {
             JournalEvent first = events.take();
             assertEquals(JournalEvent.Type.GAP, first.type());
             assertEquals(9, first.position());
+        }
+    }
+
+    @Test
+    @Tag("release")
+    void shouldNotCallAHostUnreachableThatKeepsAcceptingCommands() {
+        AtomicInteger accepted = new AtomicInteger();
+        PoolClient.Transport slow = request -> {
+            if (!request.contains("pool on")) {
+                return "0\nhost\tid=" + HOST + "\nend";
+            }
+            LockSupport.parkNanos(Connection.LIMIT.toNanos() / 20);
+            accepted.incrementAndGet();
+            return "0\nticket\tticket=1\nend";
+        };
+        try (PoolClient pool = PoolClient.overAny(List.of(slow, slow))) {
+            var answers = IntStream.range(0, 44)
+                    .mapToObj(any -> pool.operations().poolOn())
+                    .toList();
+            while (accepted.get() < answers.size()
+                    && !answers.get(answers.size() - 1).isDone()) {
+                LockSupport.parkNanos(50_000_000);
+            }
+
+            assertEquals(answers.size(), accepted.get());
         }
     }
 }

@@ -283,4 +283,19 @@ class PoolContractTest {
             }
         }
     }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldWaitUntilAHostIsEmptyAndUntilItIsBack(Kind kind) {
+        PoolOperations operations = pool(kind).operations();
+        operations.beginMaintenanceAnyway(second.id).join().orThrow();
+
+        operations.awaitMaintenance(second.id).join().orThrow();
+        assertFalse(second.armed);
+        assertEquals(Set.of(), second.running);
+
+        operations.endMaintenance(second.id).join().orThrow();
+        operations.awaitReturn(second.id).join().orThrow();
+        assertTrue(second.armed);
+    }
 }

@@ -227,6 +227,17 @@ final class AssignmentFacts {
         return claimer(vm, claims.claimers(vm), view);
     }
 
+    /** Like {@link #claimer}, but prefers the member that runs the VM to one that is clearing up after a failed move. */
+    int holder(VmId vm, RecoveryView view) {
+        for (long rest = claims.claimers(vm); rest != 0; rest &= rest - 1) {
+            Claim claim = claim(HostSet.lowest(rest), vm, view);
+            if (claim != null && claim.state() == ClaimState.RUNNING) {
+                return HostSet.lowest(rest);
+            }
+        }
+        return claimer(vm, view);
+    }
+
     private int claimer(VmId vm, long among, RecoveryView view) {
         for (long rest = among; rest != 0; rest &= rest - 1) {
             Claim claim = claim(HostSet.lowest(rest), vm, view);

@@ -37,7 +37,8 @@ final class AttributeCheck {
                     Attribute.named(key).filter(known -> known.scope() == scope).orElse(null);
             boolean isKnown = attribute != null
                     || scope == Attribute.Scope.VM && key.equals(Attributes.UNMIRRORED)
-|| scope == Attribute.Scope.VM && key.equals(Attributes.ANYWAY) || PlainSetting.named(scope, key).isPresent();
+                    || scope == Attribute.Scope.VM && key.equals(Attributes.ANYWAY)
+                    || PlainSetting.named(scope, key).isPresent();
             if (!isKnown && !before.keys().contains(key)) {
                 return "The master does not know the setting '" + key + "'; "
                         + NearestWord.hint(key, PlainSetting.allKeys(scope)) + ".";

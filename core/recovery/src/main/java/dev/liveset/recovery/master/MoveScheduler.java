@@ -168,7 +168,7 @@ final class MoveScheduler {
 
     /** Returns the member that a VM is being moved off, or -1. */
     private int sourceOf(VmRecord record, RecoveryView view) {
-        int source = record.move() == null ? -1 : assignmentFacts.claimer(record.vm(), view);
+        int source = record.move() == null ? -1 : assignmentFacts.holder(record.vm(), view);
         return source >= 0 && source != record.move().host() ? source : -1;
     }
 

@@ -217,7 +217,7 @@ final class PoolModel {
      * answered.
      */
     private int occupied(VmRecord record, RecoveryView view) {
-        int claimer = assignmentFacts.claimer(record.vm(), view);
+        int claimer = assignmentFacts.holder(record.vm(), view);
         if (claimer >= 0) {
             return claimer;
         }

@@ -132,7 +132,7 @@ final class Returns {
 
     /** A call that has missed its deadline is not waited for. */
     private boolean isOnItsWay(VmRecord record, RecoveryView view) {
-        int claimer = assignmentFacts.claimer(record.vm(), view);
+        int claimer = assignmentFacts.holder(record.vm(), view);
         return record.move() != null
                 && claimer >= 0
                 && assignmentFacts.claim(claimer, record.vm(), view).state() == ClaimState.RUNNING;
