@@ -56,6 +56,7 @@ final class DaemonPair implements AutoCloseable {
     final LibvirtMachines machines;
     final LibvirtLog libvirtLog;
 
+    private final List<String> hosts;
     private final Path directory;
     private final List<String> liveset;
     /** Holds the network and the mounts that the machines share. */
@@ -75,6 +76,12 @@ final class DaemonPair implements AutoCloseable {
 
     /** @param jar the build to run, or an empty string for this one */
     DaemonPair(Path directory, String jar) throws IOException {
+        this(directory, jar, LibvirtPair.NAMES);
+    }
+
+    /** For the few stories that need more than two machines. */
+    DaemonPair(Path directory, String jar, List<String> hosts) throws IOException {
+        this.hosts = hosts;
         this.directory = directory;
         machines = new LibvirtMachines(directory);
         libvirtLog = new LibvirtLog(directory);
@@ -108,13 +115,15 @@ final class DaemonPair implements AutoCloseable {
                 statefile = %s
                 vms = 16
                 timings = balanced
-                host.h1 = %s 127.0.0.1:21694
-                host.h2 = %s 127.0.0.2:21694
-                """.formatted(directory.resolve("statefile"), LibvirtPair.id("h1"), LibvirtPair.id("h2"));
+                """.formatted(directory.resolve("statefile"))
+                + hosts.stream()
+                        .map(host -> "host." + host + " = " + LibvirtPair.id(host) + " 127.0.0." + host.substring(1)
+                                + ":21694\n")
+                        .collect(Collectors.joining());
         Path file = Files.writeString(directory.resolve("pool.conf"), pool);
         run(Stream.concat(liveset.stream(), Stream.of("format", "--pool", file.toString()))
                 .toArray(String[]::new));
-        for (String host : LibvirtPair.NAMES) {
+        for (String host : hosts) {
             Files.writeString(
                     directory.resolve(host + ".conf"),
                     pool
@@ -136,7 +145,7 @@ final class DaemonPair implements AutoCloseable {
             powerOn(host);
             tell(power.get(host), command(host, "doctor", "--here", "--install-hook") + "; touch " + host + ".hook");
         }
-        for (String host : LibvirtPair.NAMES) {
+        for (String host : hosts) {
             await("the hook is installed", () -> Files.exists(directory.resolve(host + ".hook")));
             startDaemon(host);
         }
@@ -151,7 +160,7 @@ final class DaemonPair implements AutoCloseable {
 
     /** Mounts another share on both machines, and returns its path there. */
     Path addShare(String name) throws Exception {
-        for (String host : LibvirtPair.NAMES) {
+        for (String host : hosts) {
             type(host, "mkdir -p %1$s %1$s.stored && %2$s%1$s.stored %1$s".formatted(name, MOUNT));
         }
         return directory.resolve(name);
@@ -284,8 +293,10 @@ final class DaemonPair implements AutoCloseable {
     }
 
     void awaitWhole() throws Exception {
-        for (String host : LibvirtPair.NAMES) {
-            await("both hosts are online", () -> ask(host, "status").text().contains("2 of 2 hosts online"));
+        for (String host : hosts) {
+            await(
+                    "all hosts are online",
+                    () -> ask(host, "status").text().contains(hosts.size() + " of " + hosts.size() + " hosts online"));
         }
     }
 

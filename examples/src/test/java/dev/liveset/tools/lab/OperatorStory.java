@@ -33,9 +33,13 @@ abstract class OperatorStory {
     void powerOn(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path temporary) throws Exception {
         assumeTrue(DaemonPair.missing() == null, DaemonPair::missing);
         directory = temporary;
-        pair = new DaemonPair(directory, System.getProperty("liveset.days.jar", ""));
+        pair = new DaemonPair(directory, System.getProperty("liveset.days.jar", ""), hosts());
         advice = new Advice(pair);
         pair.start();
+    }
+
+    List<String> hosts() {
+        return LibvirtPair.NAMES;
     }
 
     @AfterAll

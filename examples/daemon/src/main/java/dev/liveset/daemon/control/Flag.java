@@ -10,7 +10,9 @@ public enum Flag {
     APPLY(
             "--apply",
             "Carry out the migrations, one at a time. Without live migration, each VM is stopped and started."),
-    ANYWAY("--anyway", "Start a VM even if its data may be outdated, as after a restore. This holds for one start."),
+    ANYWAY(
+            "--anyway",
+            "This once, start a VM whose data may be outdated, or service a host although the pool then misses its target."),
     ID("id=", "The host's id, which can be any UUID; a random one by default."),
     EVACUATE("evacuate", "First migrate its VMs to other hosts, live if the hypervisor supports it."),
     FOR_REBOOT(

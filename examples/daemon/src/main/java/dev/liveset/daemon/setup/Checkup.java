@@ -237,7 +237,12 @@ public final class Checkup {
                     .lines()
                     .noneMatch(line -> line.startsWith("host " + name + " ") && line.contains(" cold-moves=yes"));
             for (VmId vm : vms) {
-                LibvirtChecks.vm(libvirt, vm, mustMigrate, findings).ifPresent(guests::add);
+                boolean mayBeShutDown = export.text()
+                        .lines()
+                        .anyMatch(line ->
+                                line.startsWith(vm + " ") && line.split(" name=", 2)[0].contains(" maintenance="));
+                LibvirtChecks.vm(libvirt, vm, mustMigrate && !mayBeShutDown, findings)
+                        .ifPresent(guests::add);
             }
             for (LibvirtDomains.Domain guest : guests) {
                 storage.addAll(LibvirtChecks.sharedStorage(libvirt, guest));
