@@ -147,6 +147,14 @@ stage_sweep() { slow_tests -pl core/sim -am -Dsurefire.includes='**/SweepTest.ja
 # Each version has seeds of its own, and a repeated stage plays the same ones again.
 first_seed() { echo $(($(version | cksum | cut -d' ' -f1) % 100000 * 10000)); }
 
+stage_nights() {
+    local first method=shouldGo
+    first=$(first_seed)
+    [[ $1 == death ]] && method=shouldRun
+    slow_tests -pl core/sim -am -Dtest="NightsTest#$method*" -Dsurefire.failIfNoSpecifiedTests=false \
+        -Dliveset.nights="$((first + 1))-$((first + 300))"
+}
+
 stage_campaign() {
     local all=(--seed "$(first_seed)" --other-hands --strange-hosts --successors --changes --operations --guest-faults
         --sick-parts --remounts)
