@@ -65,7 +65,7 @@ class ArchitectureTest {
             and(PROTOCOL_AND_CODEC, "observer", "observer.protocol", "runtime.metrics", "runtime.support");
 
     private static final Set<String> LIBVIRT_BASE =
-            Set.of("", "recovery", "io", "io.storage", "runtime.files", "runtime.support");
+            Set.of("", "recovery", "io", "io.fstab", "io.storage", "runtime.files", "runtime.support");
 
     /** Released values that cannot move, and that the packages below their own may use. */
     private static final Set<String> USED_FROM_BELOW =
@@ -193,7 +193,8 @@ class ArchitectureTest {
                             "member",
                             "io.storage")),
             Map.entry("micrometer", and(A_HOST, "member")),
-            Map.entry("io.storage", Set.of("", "statefile", "codec", "runtime.files", "member")),
+            Map.entry("io.fstab", Set.of("", "runtime.files")),
+            Map.entry("io.storage", Set.of("io.fstab", "", "statefile", "codec", "runtime.files", "member")),
             Map.entry("io.libvirt.binding", LIBVIRT_BASE),
             Map.entry("io.libvirt.files", and(LIBVIRT_BASE, "io.libvirt.binding")),
             Map.entry("io.libvirt.home", and(LIBVIRT_BASE, "io.libvirt.binding", "io.libvirt.files")),

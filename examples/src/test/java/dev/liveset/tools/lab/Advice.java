@@ -31,7 +31,7 @@ final class Advice {
             if (found.find()) {
                 String command = found.group(found.group(1) == null ? 2 : 1);
                 for (String where : step.contains("n every host") ? LibvirtPair.NAMES : List.of(host)) {
-                    give(where, command.replace("HOST", where), step);
+                    give(where, command, step);
                 }
                 given.add(command);
             }

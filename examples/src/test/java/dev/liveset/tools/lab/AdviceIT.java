@@ -153,7 +153,7 @@ class AdviceIT extends OperatorStory {
                 "h1",
                 "virsh dumpxml brief >brief.xml && virsh undefine brief && mkdir -p %1$s && touch %1$s/key && virsh create brief.xml"
                         .formatted(state));
-        follow("h1", pair.attempt("h1", "liveset vm protect brief").replaceAll(".*cannot migrate.*", ""));
+        follow("h1", pair.attempt("h1", "liveset vm protect brief"));
         pair.type("h1", "liveset vm protect brief");
         start("brief", "h2");
         pair.type("h2", "test -e " + state + "/key");
@@ -161,7 +161,7 @@ class AdviceIT extends OperatorStory {
     }
 
     @Test
-    void shouldReplaceTheHostsTpmOnlyOnTheRecord() throws Exception {
+    void shouldReplaceTheHostsTpmOnlyWithAWarning() throws Exception {
         define("h1", "bound", "<tpm><backend type='passthrough'><device path='/dev/null'/></backend></tpm>");
         follow("h1", pair.attempt("h1", "liveset vm protect bound"));
         assertHas(pair.attempt("h1", "liveset vm protect bound"), "use --anyway");
@@ -199,5 +199,25 @@ class AdviceIT extends OperatorStory {
         assertEquals("", pair.type("h2", hook + "hooked.xml"));
         assertHas(pair.attempt("h2", hook + "hooked.xml"), "protected by Liveset");
         stop("hooked");
+    }
+
+    @Test
+    void shouldOnlyMountTheSharedTpmsAgainOnAHostThatHasTheirLine() throws Exception {
+        define("h1", "unmounted", TPM);
+        String state = TPMS + "/" + pair.type("h1", "virsh domuuid unmounted").strip() + "/tpm2";
+        pair.type(
+                "h1",
+                "mkdir -p %1$s && echo secret >%1$s/key && liveset vm protect unmounted hosts=h1".formatted(state));
+        pair.type(
+                "h1",
+                "mkdir bound && mount --move %1$s bound && echo $PWD/bound %1$s none bind,_netdev 0 0 >>/etc/fstab"
+                        .formatted(TPMS));
+        pair.type("h1", "mkdir -p %1$s && echo outdated >%1$s/key".formatted(state));
+        order("--anyway vm start unmounted");
+        assertHas(refusal("unmounted"), "To see the fix: liveset doctor");
+        follow("h1", doctor("h1", "PROBLEM +unmounted:"));
+        start("unmounted", "h1");
+        assertEquals("secret\n", pair.type("h1", "cat " + state + "/key"));
+        stop("unmounted");
     }
 }

@@ -14,6 +14,7 @@ import dev.liveset.daemon.status.StatusFormatter;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.daemon.support.Names;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.daemon.support.Remedies;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.member.HostView;
 import dev.liveset.member.PoolView;
@@ -184,7 +185,8 @@ public final class VmVerbs {
                             .map(why -> vm.name() + " is set to run. " + why.message() + " "
                                     + ProblemText.toDo(why, call.view()))
                             .orElse(running(call, vm, begun));
-                    return call.worded(result, state, "");
+                    String remedy = Remedies.commandFor(result.sentence(), vm.name());
+                    return call.worded(new CommandResult(result.status(), result.sentence() + remedy), state, "");
                 });
     }
 
@@ -292,7 +294,7 @@ public final class VmVerbs {
                     Duration left = limit.minusNanos(System.nanoTime() - begunNanos);
                     boolean goesOn = early.status() == CommandResult.Status.UNKNOWN
                             && early.reason() != Reason.NO_ROOM
-                            && !early.sentence().contains("vm start " + Flag.ANYWAY.word())
+                            && !Remedies.isOfOutdatedData(early.sentence())
                             && !left.isNegative();
                     return goesOn ? order.done(left) : CompletableFuture.completedFuture(early);
                 })

@@ -13,6 +13,7 @@ import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.daemon.support.Remedies;
 import dev.liveset.io.FenceAgents;
 import dev.liveset.io.Finding;
 import dev.liveset.io.XenHost;
@@ -32,6 +33,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -237,7 +239,12 @@ public final class Checkup {
                     .lines()
                     .noneMatch(line -> line.startsWith("host " + name + " ") && line.contains(" cold-moves=yes"));
             for (VmId vm : vms) {
-                LibvirtChecks.vm(libvirt, vm, mustMigrate, findings).ifPresent(guests::add);
+                List<Finding> ofVm = new ArrayList<>();
+                Optional<LibvirtDomains.Domain> guest = LibvirtChecks.vm(libvirt, vm, mustMigrate, ofVm);
+                guest.ifPresent(guests::add);
+                String called = guest.map(LibvirtDomains.Domain::name).orElse(vm.toString());
+                ofVm.forEach(found -> findings.add(new Finding(
+                        found.level(), found.what(), found.fix() + Remedies.commandFor(found.fix(), called, name))));
             }
             for (LibvirtDomains.Domain guest : guests) {
                 storage.addAll(LibvirtChecks.sharedStorage(libvirt, guest));

@@ -1,6 +1,7 @@
 package dev.liveset.daemon.status;
 
 import dev.liveset.ShellWords;
+import dev.liveset.daemon.support.Remedies;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.daemon.support.TimeText;
 import dev.liveset.fencing.VerdictCode;
@@ -44,6 +45,10 @@ public final class ProblemText {
 
     /** The advice. A command comes last, so that it can be copied. */
     public static String toDo(Problem problem, PoolView view) {
+        String remedy = Remedies.commandFor(problem.message(), problem.subject());
+        if (!remedy.isEmpty()) {
+            return problem.advice() + remedy;
+        }
         String command = command(problem, view);
         return command.isEmpty() ? problem.advice() : problem.advice().replaceFirst("\\.$", ": ") + command;
     }

@@ -1,6 +1,6 @@
 package dev.liveset.io.storage;
 
-import dev.liveset.runtime.files.Fstab;
+import dev.liveset.io.fstab.Fstab;
 import dev.liveset.runtime.files.MountTable;
 import dev.liveset.runtime.files.SystemdUnits;
 import java.io.IOException;

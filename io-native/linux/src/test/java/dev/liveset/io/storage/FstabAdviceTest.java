@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.liveset.io.fstab.Fstab;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.io.libvirt.files.FirmwareState;
-import dev.liveset.runtime.files.Fstab;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -66,13 +66,10 @@ public final class DiskGuard {
         OwnDisks ownDisks = new OwnDisks(host, vm);
         List<String> leftovers = ownDisks.leftovers(own);
         if (!leftovers.isEmpty()) {
-            String name = definition.child("name").content();
-            String how = StartRefusal.hasRoomFor(name)
-                    ? "with " + StartRefusal.cited(StartRefusal.anyway("protect", name))
-                    : "as 'liveset doctor' says";
+
             throw new StartRefusal(
                     "a disk is a local file there",
-                    "Mount the share, or accept the file there " + how,
+                    "Mount the share, or protect the VM anyway if it is to use that file",
                     leftovers.get(0) + " may be an old copy");
         }
         ownDisks.learn(own, image -> true);

@@ -42,7 +42,7 @@ public final class DataVerdict {
         }
     }
 
-    /** @param repair how to get the latest data back, as a sentence */
+    /** @param repair how to get the latest data back, as a sentence without its period */
     private record Doubt(Subject subject, String what, String repair) {}
 
     private final VmId vm;
@@ -62,7 +62,10 @@ public final class DataVerdict {
         try {
             record = files.record(vm);
         } catch (DomainFile.DamagedRecordException e) {
-            doubt(Subject.IMAGES, e.getMessage(), "Check that the definition names the VM's latest images.");
+            doubt(
+                    Subject.IMAGES,
+                    e.getMessage(),
+                    "First check that the definition names the VM's latest images. Then restore the record");
         }
         Map<String, String> recorded = record.map(RunRecord::stamps).orElse(Map.of());
         List<Stamps.Place> unseen = new ArrayList<>(new Stamps(firmware, paths, definition).unseen(recorded));
@@ -73,7 +76,7 @@ public final class DataVerdict {
                 doubt(
                         place.what().equals(FirmwareState.TPM) ? Subject.BLANK_TPM : Subject.BLANK_VARIABLES,
                         "the VM has had " + place.what() + ", but " + place.path() + " is missing or empty",
-                        "Put that back, from a backup if need be.");
+                        "Put that back, from a backup if need be");
             }
         }
         for (Stamps.Place place : unseen) {
@@ -84,7 +87,7 @@ public final class DataVerdict {
                         default -> Subject.VARIABLES;
                     },
                     "this host does not see the " + place.what() + " that the VM has used last in " + place.path(),
-                    "Unless you have restored or moved that data, mount its storage as on the VM's last host.");
+                    "If nobody has restored or moved that data, a mount is wrong. Correct it");
         }
     }
 
@@ -131,7 +134,7 @@ public final class DataVerdict {
                             "the overlay " + overlay.file() + " holds later writes than "
                                     + top.getKey().image() + ", which the definition names for the disk "
                                     + top.getKey().target(),
-                            "To keep those writes, name the overlay with virsh edit.");
+                            "Name the overlay with virsh edit");
                 }
             }
         }
@@ -146,7 +149,7 @@ public final class DataVerdict {
                         Subject.IMAGES,
                         "the definition names " + stale.image() + " for the disk " + stale.target()
                                 + ", but the VM has written to " + newer + " since",
-                        "Unless you have committed or copied those writes, name that image with virsh edit."));
+                        "Name that image with virsh edit"));
     }
 
     /** A file does not count as deleted if its whole directory is missing, because the storage may not be mounted. */
@@ -205,25 +208,19 @@ public final class DataVerdict {
         return doubts.stream().map(Doubt::what).collect(Collectors.joining("; "));
     }
 
-    /** @param name what the operator's commands call the VM */
-    public List<StartProblem> problems(String name) {
+    public List<StartProblem> problems() {
         return doubts.stream()
                 .map(doubt -> new StartProblem(
                         StartProblem.Effect.NOT_HERE,
                         doubt.subject.summary + ", because " + doubt.what,
-                        doubt.repair + " To start the stopped VM with what is there: "
-                                + StartRefusal.anyway("start", name)))
+                        doubt.repair + ", or start the VM anyway."))
                 .toList();
     }
 
     /** Throws unless the data is sound. */
-    public void enforce(String name) throws StartRefusal {
+    public void enforce() throws StartRefusal {
         if (!isSound()) {
-            throw new StartRefusal(
-                    doubts.get(0).subject.summary,
-                    "See 'liveset doctor', or accept that with "
-                            + StartRefusal.cited(StartRefusal.anyway("start", name)),
-                    details());
+            throw new StartRefusal(doubts.get(0).subject.summary, "Repair that, or start the VM anyway", details());
         }
     }
 }

@@ -103,7 +103,7 @@ class DefinitionKeeperTest {
                             new LibvirtPaths(state, "qemu:///system"),
                             definition)
                     .withImages(new Overlays())
-                    .enforce("db");
+                    .enforce();
             return definition;
         }
 
@@ -112,7 +112,7 @@ class DefinitionKeeperTest {
         }
 
         String advice() throws IOException {
-            assertTrue(refusal().contains("liveset doctor"), this::refusal);
+            assertTrue(refusal().contains("The start check has the fix"), this::refusal);
             return firmware()
                     .obstacles(new DomainFile(directory).parse(VM))
                     .get(0)
@@ -120,7 +120,7 @@ class DefinitionKeeperTest {
         }
 
         void startAnyway(String running) throws Exception {
-            assertTrue(refusal().contains("'liveset vm start --anyway db'"), this::refusal);
+            assertTrue(refusal().contains("or start the VM anyway"), this::refusal);
             devices = running;
             keeper.onCreated(keeper.definitionForStart());
         }

@@ -1,6 +1,7 @@
-package dev.liveset.runtime.files;
+package dev.liveset.io.fstab;
 
 import dev.liveset.ShellWords;
+import dev.liveset.runtime.files.MountTable;
 import java.nio.file.Path;
 import java.util.List;
 
