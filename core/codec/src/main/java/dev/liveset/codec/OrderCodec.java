@@ -234,7 +234,10 @@ public final class OrderCodec implements AutoCloseable {
         } else if (operation instanceof Operation.MoveVm move) {
             return put(MOVE_VM, move.toHost(), move.vm());
         } else if (operation instanceof Operation.Maintenance maintenance) {
-            return put(MAINTENANCE, maintenance.host(), maintenance.anyway() ? Operation.Maintenance.ANYWAY : null);
+            return put(
+                    MAINTENANCE,
+                    maintenance.host(),
+                    Operation.Maintenance.isAnyway(order) ? Operation.Maintenance.ANYWAY : null);
         } else if (operation instanceof Operation.LeaveForReboot reboot) {
             return put(LEAVE_FOR_REBOOT, reboot.host(), null);
         } else if (operation instanceof Operation.HostOn on) {

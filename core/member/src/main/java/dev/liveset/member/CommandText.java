@@ -59,7 +59,8 @@ record CommandText(PoolConfig pool, PoolStatus status, long nowMillis) {
         } else if (operation instanceof Operation.MoveVm move) {
             return ofVm("migrate ", move.vm(), " to " + name(move.toHost()));
         } else if (operation instanceof Operation.Maintenance maintenance) {
-            return ofHost(maintenance.anyway() ? MAINTENANCE_ANYWAY : MAINTENANCE, maintenance.host());
+            return ofHost(
+                    Operation.Maintenance.isAnyway(command) ? MAINTENANCE_ANYWAY : MAINTENANCE, maintenance.host());
         } else if (operation instanceof Operation.LeaveForReboot reboot) {
             return ofHost(REBOOT, reboot.host());
         } else if (operation instanceof Operation.HostOn on) {

@@ -3,10 +3,10 @@ package dev.liveset.member;
 import dev.liveset.Timings;
 import dev.liveset.answers.Refusal;
 import dev.liveset.member.support.Tasks;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.Manifest;
-import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.VmRecord;
 import java.time.Duration;
 import java.util.HashMap;
@@ -174,7 +174,9 @@ final class HostWait {
         boolean isStarting = vm.state() == PoolPicture.VmState.STARTS
                 || record.hold() == VmRecord.Hold.RESUME
                 || picture.table().waitsForItsHost(record);
-        return record.isAssignedTo(host) && isStarting || record.shouldRun() && PlacementRules.home(record) == host;
+        return record.isAssignedTo(host) && isStarting
+                || record.shouldRun()
+                        && record.attributes().get(Attributes.HOME).equals(Integer.toString(host));
     }
 
     private static String names(List<VmRecord> vms) {

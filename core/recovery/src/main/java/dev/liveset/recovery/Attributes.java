@@ -4,9 +4,9 @@ import dev.liveset.HostSet;
 import dev.liveset.Internal;
 import dev.liveset.LivesetException;
 import dev.liveset.NearestWord;
-import dev.liveset.recovery.settings.PlainSetting;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +61,30 @@ public record Attributes(String text) {
     @Internal
     public static final String MOVES_AT_ONCE = "moves-at-once";
 
+    /**
+     * The key of the pool setting that brings VMs back after a maintenance.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final String RETURN_VMS = "return-vms";
+
+    /**
+     * The key of {@link OnMaintenance}.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final String MAINTENANCE = "maintenance";
+
+    /**
+     * The key of the master's note on the host that a VM will return to.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final String HOME = "home";
+
     private static final String USUAL_MOVES = "2";
 
     /**
@@ -103,8 +127,8 @@ public record Attributes(String text) {
                         LivesetException.Code.INVALID_CONFIG,
                         attribute.isPresent() || plain.isPresent()
                                 ? "'" + pair + "' has no value; write " + pair + "=VALUE."
-                                : "'" + parts[0] + "' is unknown; "
-                                        + NearestWord.hint(parts[0], PlainSetting.allKeys(scope)) + ".");
+                                : "'" + parts[0] + "' is unknown; " + NearestWord.hint(parts[0], settingKeys(scope))
+                                        + ".");
             }
             parsed = parsed.with(attribute.get(), attribute.get().parse(parts[1], hosts));
         }
@@ -151,6 +175,31 @@ public record Attributes(String text) {
                 .filter(setting -> setting.isSetIn(this))
                 .map(setting -> setting.key() + "=" + setting.valueIn(this));
         return Stream.concat(known, plain).toList();
+    }
+
+    /**
+     * Returns the keys of all settings that are stored as attributes.
+     *
+     * @hidden
+     */
+    @Internal
+    public static List<String> settingKeys(Attribute.Scope scope) {
+        return Stream.concat(
+                        Attribute.keys(scope).stream(),
+                        PlainSetting.of(scope).stream().map(PlainSetting::key))
+                .toList();
+    }
+
+    /**
+     * Returns the values, or the defaults, of the settings that are no {@link Attribute}.
+     *
+     * @hidden
+     */
+    @Internal
+    public Map<String, String> plainSettings(Attribute.Scope scope) {
+        Map<String, String> values = new LinkedHashMap<>();
+        PlainSetting.of(scope).forEach(setting -> values.put(setting.key(), setting.valueIn(this)));
+        return values;
     }
 
     public boolean isEmpty() {

@@ -1,6 +1,5 @@
 package dev.liveset.recovery;
 
-import dev.liveset.recovery.settings.PlainSetting;
 import org.jspecify.annotations.NullMarked;
 
 /**

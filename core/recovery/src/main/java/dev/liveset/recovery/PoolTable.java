@@ -144,6 +144,9 @@ public record PoolTable(
 
     /** Returns whether the VM was stopped until its host is back; see {@link OnMaintenance#STOP}. */
     public boolean waitsForItsHost(VmRecord vm) {
-        return vm.hold() == VmRecord.Hold.OFF && !intent.poolOff() && vm.assignment() != null;
+        return vm.hold() == VmRecord.Hold.OFF
+                && !intent.poolOff()
+                && vm.assignment() != null
+                && OnMaintenance.of(vm) == OnMaintenance.STOP;
     }
 }

@@ -9,7 +9,6 @@ import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.recovery.VmRecord.Protection;
 import dev.liveset.recovery.settings.HostWords;
-import dev.liveset.recovery.settings.PlainSetting;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumMap;

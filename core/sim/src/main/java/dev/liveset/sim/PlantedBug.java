@@ -486,7 +486,7 @@ public enum PlantedBug {
      */
     REBOOT_SHUTS_VMS_DOWN(edit(
             "recovery/master/OrderedStops",
-            "hold(record, Hold.RESUME, view);",
+            "hold(record, asksToWait(record) ? Hold.OFF : Hold.RESUME, view);",
             "table.put(record.withDesired(false));")),
     /**
      * When the master fails, the pool forgets which hosts are in maintenance and whether a pool shutdown was requested.

@@ -11,7 +11,6 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.regions.AttributeSpace;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
-import dev.liveset.recovery.settings.PlainSetting;
 
 /** Decides whether the master may store {@link Attributes}: every host must know them, and the table must still fit. */
 final class AttributeCheck {
@@ -38,10 +37,10 @@ final class AttributeCheck {
             boolean isKnown = attribute != null
                     || scope == Attribute.Scope.VM && key.equals(Attributes.UNMIRRORED)
                     || scope == Attribute.Scope.VM && key.equals(Attributes.ANYWAY)
-                    || PlainSetting.named(scope, key).isPresent();
+                    || Attributes.settingKeys(scope).contains(key);
             if (!isKnown && !before.keys().contains(key)) {
                 return "The master does not know the setting '" + key + "'; "
-                        + NearestWord.hint(key, PlainSetting.allKeys(scope)) + ".";
+                        + NearestWord.hint(key, Attributes.settingKeys(scope)) + ".";
             }
             if (attribute != null && !after.get(attribute).equals(before.get(attribute))) {
                 int older = olderHost(view);

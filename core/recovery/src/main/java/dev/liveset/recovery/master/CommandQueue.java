@@ -127,7 +127,8 @@ public final class CommandQueue {
                             .map(breach -> admission.result(breach, view))
                             .orElse(CommandResult.OK);
             if (operation instanceof Operation.Maintenance maintenance) {
-                result = maintenanceCheck.judge(maintenance, view, actions);
+                result = maintenanceCheck.judge(
+                        maintenance.host(), Operation.Maintenance.isAnyway(next.command()), view, actions);
                 if (planning.hasPassStopped()) {
                     return;
                 }

@@ -3,11 +3,11 @@ package dev.liveset.recovery.master;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.regions.VmNote;
-import dev.liveset.recovery.settings.PlainSetting;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.HashMap;
 import java.util.List;
@@ -52,7 +52,8 @@ final class Homes {
 
     /** Whether running VMs go back. Without live migration, that would restart them once more. */
     boolean areReturnedTo() {
-        return settings.movesRunningVms() && PlainSetting.RETURN_VMS.isSetIn(table.poolAttributes());
+        return settings.movesRunningVms()
+                && !table.poolAttributes().get(Attributes.RETURN_VMS).isEmpty();
     }
 
     /** Lets the VM stay where it is, or where it is going. */

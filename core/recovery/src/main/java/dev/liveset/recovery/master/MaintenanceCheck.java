@@ -10,7 +10,6 @@ import dev.liveset.failover.targets.HostDrain;
 import dev.liveset.failover.targets.Placing;
 import dev.liveset.failover.targets.Targets;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.Operation;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
@@ -48,8 +47,8 @@ final class MaintenanceCheck {
     }
 
     /** Returns a refusal, or a success that may have a warning. It does not count if {@link Planning#hasPassStopped}. */
-    CommandResult judge(Operation.Maintenance command, RecoveryView view, RecoveryActions actions) {
-        int host = command.host();
+    CommandResult judge(int host, boolean anyway, RecoveryView view, RecoveryActions actions) {
+
         if (host < 0
                 || host >= view.hostCount
                 || !HostSet.contains(view.liveset & ~table.intent().maintenance(), host)) {
@@ -57,7 +56,7 @@ final class MaintenanceCheck {
         }
         evacuation.tryAgain(host);
         HostDrain.Outcome outcome =
-                planning.ask(Planning.Stage.COMMANDS, host, () -> question(command, view), view, actions);
+                planning.ask(Planning.Stage.COMMANDS, host, () -> question(host, anyway, view), view, actions);
         if (outcome == null) {
             return CommandResult.POOL_BUSY;
         }
@@ -99,8 +98,8 @@ final class MaintenanceCheck {
     }
 
     /** A target that nobody has chosen must not keep a host from being serviced. */
-    private Question question(Operation.Maintenance command, RecoveryView view) {
-        long others = HostSet.without(table.intent().draining() & view.liveset, command.host());
+    private Question question(int host, boolean anyway, RecoveryView view) {
+        long others = HostSet.without(table.intent().draining() & view.liveset, host);
         Placing placement = model.withPreferences(view, false, Map.of());
         Optional<Targets> all = table.isHaEnabled() ? Optional.of(model.targets(view)) : Optional.empty();
         boolean isDefault = FirstTable.hasDefaultTarget(table.poolAttributes());
@@ -108,9 +107,9 @@ final class MaintenanceCheck {
                 ? all.filter(Targets::rack).map(set -> new Targets(0, true, set.unfit(), set.mostAtOnce()))
                 : all;
         return new Question(
-                evacuation.drain(placement, HostSet.with(others, command.host()), view),
+                evacuation.drain(placement, HostSet.with(others, host), view),
                 evacuation.drain(placement, others, view),
-                command.anyway() ? Optional.empty() : chosen,
-                command.anyway() || isDefault ? all : Optional.empty());
+                anyway ? Optional.empty() : chosen,
+                anyway || isDefault ? all : Optional.empty());
     }
 }

@@ -11,7 +11,7 @@ public enum VmNote {
     /** The source of a move, which the assignment no longer names once the move has turned. */
     FROM("from"),
     /** The index of the host that the VM had to leave for a maintenance or a reboot. */
-    HOME("home");
+    HOME(Attributes.HOME);
 
     private static final Pattern HOST = Pattern.compile("[1-5]?[0-9]|6[0-3]");
 

@@ -34,7 +34,7 @@ public final class ExportLines {
                             .filter(field -> field != VmFields.NAME)
                             .map(VmFields::key),
                     Stream.of(TO_RUN, VmFields.NAME.key()),
-                    PlainSetting.allKeys(Attribute.Scope.VM).stream())
+                    Attributes.settingKeys(Attribute.Scope.VM).stream())
             .flatMap(keys -> keys)
             .toList();
 

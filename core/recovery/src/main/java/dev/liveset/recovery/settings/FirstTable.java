@@ -21,7 +21,7 @@ public final class FirstTable {
 
     /** Returns the table that {@code pool create} writes. Unlike an embedder's pool, its VMs return to their hosts. */
     public static PoolTable asShipped(PoolConfig pool, boolean haEnabled, List<VmRecord> vms) {
-        return of(pool, haEnabled, new Attributes(PlainSetting.RETURN_VMS.key() + "=yes"), vms);
+        return of(pool, haEnabled, new Attributes(Attributes.RETURN_VMS + "=yes"), vms);
     }
 
     private static PoolTable of(PoolConfig pool, boolean haEnabled, Attributes settings, List<VmRecord> vms) {

@@ -8,6 +8,7 @@ import dev.liveset.NearestWord;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmRecord.Protection;
 import dev.liveset.recovery.VmSetting;
@@ -138,8 +139,11 @@ public enum VmFields {
         }
 
         private void readAttribute(String key, String text) {
-            if (key.equals(PlainSetting.MAINTENANCE.key())) {
-                vm.attribute(Attribute.COLD_MOVES, PlainSetting.MAINTENANCE.parse(text));
+            if (key.equals(Attributes.MAINTENANCE)) {
+                vm.attribute(
+                        Attribute.COLD_MOVES,
+                        Attributes.parse(Attribute.Scope.VM, List.of(key + "=" + text), host -> -1)
+                                .get(key));
                 return;
             }
             Attribute attribute = Attribute.named(key).orElseThrow();

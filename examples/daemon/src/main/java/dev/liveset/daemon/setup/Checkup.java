@@ -13,6 +13,7 @@ import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.daemon.support.Remedies;
 import dev.liveset.io.FenceAgents;
 import dev.liveset.io.Finding;
 import dev.liveset.io.XenHost;
@@ -32,6 +33,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -241,8 +243,13 @@ public final class Checkup {
                         .lines()
                         .anyMatch(line ->
                                 line.startsWith(vm + " ") && line.split(" name=", 2)[0].contains(" maintenance="));
-                LibvirtChecks.vm(libvirt, vm, mustMigrate && !mayBeShutDown, findings)
-                        .ifPresent(guests::add);
+                List<Finding> ofVm = new ArrayList<>();
+                Optional<LibvirtDomains.Domain> guest =
+                        LibvirtChecks.vm(libvirt, vm, mustMigrate && !mayBeShutDown, ofVm);
+                guest.ifPresent(guests::add);
+                String called = guest.map(LibvirtDomains.Domain::name).orElse(vm.toString());
+                ofVm.forEach(found -> findings.add(new Finding(
+                        found.level(), found.what(), found.fix() + Remedies.commandFor(found.fix(), called))));
             }
             for (LibvirtDomains.Domain guest : guests) {
                 storage.addAll(LibvirtChecks.sharedStorage(libvirt, guest));
