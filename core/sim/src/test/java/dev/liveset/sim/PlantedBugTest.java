@@ -52,7 +52,6 @@ class PlantedBugTest {
                 Arguments.of(PlantedBug.DISARMED_BEFORE_IT_IS_DURABLE, 3, 1, 20, "ArmedTruthfully"),
                 Arguments.of(PlantedBug.UNARMED_HOSTS_VMS_RESTARTED, 3, 1278, 20, "AssignedUnclaimed"),
                 Arguments.of(PlantedBug.MOVED_BEFORE_THE_SOURCE_LETS_GO, 3, 1, 20, "AssignedUnclaimed"),
-                Arguments.of(PlantedBug.MAJORITY_NOT_ASKED, 3, 107, 20, "RemovedIsDead"),
                 Arguments.of(PlantedBug.RULE_2_EXCUSES_ALL, 3, 1, 20, "FedByWrites"),
                 Arguments.of(PlantedBug.THIRD_JOIN_RULE_UNGUARDED, 3, 3185, 20, "RemovedStaysOut"),
                 Arguments.of(PlantedBug.UNREADABLE_TAKEN_AS_EMPTY, 3, 1530, 20, "AssignedUnclaimed"));
@@ -123,6 +122,27 @@ class PlantedBugTest {
                                 ((List<?>) row[4])
                                         .stream().map(String.class::cast).toList())));
         return first.entrySet().stream().map(test -> dynamicTest(test.getKey(), test.getValue()));
+    }
+
+    @Test
+    void shouldSeeTheRemovalOfAHostThatAnotherOneHasHeard() {
+        List<String> timeline = List.of(
+                "0 power-on h1",
+                "0 power-on h2",
+                "0 power-on h3",
+                "3 enable-ha",
+                "11 hang-storage h3 for 10",
+                "11 cut-link h1 h3 for 10",
+                "12.5 suspend h3 for 14",
+                "30 enable-ha");
+        Simulation ours = simulation(PlantedBug.MAJORITY_NOT_ASKED, 3);
+        assertNull(ours.play(timeline, 1).violation());
+        assertEquals(
+                "RemovedIsDead",
+                ours.withBug(PlantedBug.MAJORITY_NOT_ASKED)
+                        .play(timeline, 1)
+                        .violation()
+                        .checker());
     }
 
     @Test
