@@ -165,7 +165,8 @@ final class HostWait {
                 ? Optional.empty()
                 : lack(
                         name + " is online, but these VMs are not back: " + names(away)
-                                + ". Check that it takes VMs and has room for them, and that the pool would still meet its target.",
+                                + ". Check that no backup holds them, that the host takes VMs and has room for them,"
+                                + " and that the pool would still meet its target.",
                         isBusy ? LONG : SHORT);
     }
 

@@ -163,7 +163,7 @@ public final class PoolOperations {
     }
 
     /**
-     * Waits until a host is online after a maintenance or a reboot, its watchdog is armed unless HA is off, and its VMs are
+     * Waits until a host is online after a maintenance or a reboot, its watchdog is armed if that of any host is, and its VMs are
      * back. VMs that have migrated come back only with the pool setting {@code return-vms=yes}. The result is {@code
      * UNKNOWN}, with the reason, if the host is not online within 15 minutes, or its VMs stay away.
      */

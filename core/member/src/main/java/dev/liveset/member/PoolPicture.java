@@ -419,6 +419,8 @@ final class PoolPicture {
     private static VmState stateOf(VmRecord vm, ClaimState state) {
         return switch (state) {
             case CLAIMED -> VmState.STARTS;
+            // A VM that was stopped for its move may have to wait for its start group.
+            case INCOMING -> vm.hasMoveTurned() && vm.hold().isMoving() ? VmState.STARTS : VmState.UNCLEAR;
             case RUNNING -> vm.move() == null ? VmState.RUNS : VmState.MOVES;
             case STOPPING -> vm.isToRunNow() ? VmState.MOVES : VmState.STOPS;
             default -> VmState.UNCLEAR;

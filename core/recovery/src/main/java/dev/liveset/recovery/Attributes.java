@@ -85,6 +85,14 @@ public record Attributes(String text) {
     @Internal
     public static final String HOME = "home";
 
+    /**
+     * The key of the master's note on a command's move that waits for its turn.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final String TO = "to";
+
     private static final String USUAL_MOVES = "2";
 
     /**

@@ -40,7 +40,7 @@ final class Night {
     private static final int LARGE_EVERY = 30;
 
     /** A large pool's night ends after this many hosts, because it is slow to simulate. */
-    private static final int MOST_PATCHED = 6;
+    private static final int PATCHED_IF_LARGE = 2;
 
     /**
      * How a night went.
@@ -153,7 +153,7 @@ final class Night {
 
     private void playWithDeath() {
         int chosen = random.nextBoolean() ? -1 : random.nextInt(hosts);
-        int patched = Math.min(hosts, MOST_PATCHED);
+        int patched = patchedHosts();
         long seconds =
                 patched * (BOOT_SECONDS + 3L * migrationSeconds * plan.guests().size() / (2L * hosts));
         kit.world().queue().after(random.nextLong(seconds * SECOND), () -> {
@@ -177,8 +177,8 @@ final class Night {
     }
 
     private void patchAll() {
-        int first = Math.floorMod(master() - random.nextInt(Math.min(hosts, MOST_PATCHED)), hosts);
-        for (int turn = 0; turn < Math.min(hosts, MOST_PATCHED) && dead < 0; turn++) {
+        int first = Math.floorMod(master() - random.nextInt(patchedHosts()), hosts);
+        for (int turn = 0; turn < patchedHosts() && dead < 0; turn++) {
             patch((first + turn) % hosts);
         }
     }
@@ -288,5 +288,9 @@ final class Night {
 
     private long now() {
         return kit.world().queue().now();
+    }
+
+    private int patchedHosts() {
+        return hosts < LARGE[0] ? hosts : PATCHED_IF_LARGE;
     }
 }

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Maintenance, reboots and migrations on the shipped defaults. Each host has 64 GiB. */
@@ -212,6 +213,8 @@ class PlannedWorkTest {
 
         done(operations().beginMaintenance(host("h2")));
         pool.play("15 expect-vm 1 h1", "15 expect-no-vm 2", "35 expect-vm 2 h1");
+        assertTrue(pool.journal().history(SimAction.vm(2).uuid()).stream()
+                .noneMatch(event -> event.message().contains("unknown state")));
     }
 
     @Test
@@ -304,6 +307,119 @@ class PlannedWorkTest {
         }
 
         pool.runUntil(() -> answers.stream().allMatch(CompletableFuture::isDone), Duration.ofSeconds(5));
+    }
+
+    @Test
+    void shouldRestartAGuestThatCrashesWhileItsMigrationWaits() {
+        orderMigrations(8, 30);
+        pool.play("halt-vm 7", "5 expect-vm 7 h3", "5 expect-starts 7 2");
+    }
+
+    @Test
+    void shouldFailOverVmsWhoseMigrationsWaitedForASuspendedHost() {
+        orderMigrations(6, 30);
+        pool.await(pool.member("h2").suspend());
+        pass(100);
+        pool.play("power-off h3").runUntil(() -> !at("vm5").isEmpty(), Duration.ofSeconds(40));
+    }
+
+    @Test
+    void shouldCarryOutWaitingMigrationsUnderTheNextMaster() {
+        orderMigrations(6, 30);
+        assertEquals(
+                Status.REFUSED,
+                pool.await(operations().migrate(vms.get("vm5"), host("h4")).written())
+                        .status());
+        pool.play("power-off h1").runUntil(() -> pool.host("h2").runningVms().size() == 6, Duration.ofMinutes(3));
+        pool.play("expect-starts 6 1");
+    }
+
+    @Test
+    void shouldLeaveInTimeForARebootAlthoughMigrationsWait() {
+        orderMigrations(14, 200);
+        var left = pool.member("h3").leaveForReboot();
+        pool.runUntil(left::isDone, Duration.ofMinutes(14));
+        assertEquals(0, pool.host("h3").runningVms().size());
+    }
+
+    @Test
+    void shouldKeepTheRoomOfAVmDuringItsBackup() {
+        begin(2);
+        start("db", 30, "h2");
+        start("big", 20, "h1");
+        busy.add("db");
+        done(operations().beginMaintenance(host("h2")));
+        orderNewcomer("h1");
+        pass(60);
+        busy.clear();
+        done(operations().awaitMaintenance(host("h2")));
+        assertEquals("h1", at("db"));
+    }
+
+    @Test
+    void shouldKeepTheRoomOfWaitingMovesUnderTheNextMaster() {
+        begin(3);
+        IntStream.range(0, 6).forEach(number -> start("prod" + number, 8, "h3", "hosts=h2,h3"));
+        pool.play("migration-time 40000", "switch-off h3");
+        pass(2);
+        orderNewcomer("h2");
+        pool.play("15 power-off h1");
+        pass(200);
+        IntStream.rangeClosed(1, 6).forEach(vm -> pool.play("expect-vm " + vm + " h2", "expect-starts " + vm + " 1"));
+    }
+
+    @Test
+    void shouldBringAVmBackWhileBackupsHoldUpAnotherHost() {
+        begin(4);
+        IntStream.range(0, 3).forEach(number -> start("db" + number, 4, "h3", "hosts=h2,h3"));
+        busy.addAll(vms.keySet());
+        start("web", 4, "h4", "hosts=h1,h4");
+        pool.await(pool.member("h4").enterMaintenance());
+        done(operations().beginMaintenance(host("h3")));
+        pass(30);
+        bringBack("h4");
+        assertEquals("h4", at("web"));
+    }
+
+    @Test
+    void shouldRaiseAnAlertIfAVmWaitsForAHostThatDoesNotComeBack() {
+        begin(2);
+        start("gpu", 4, "h2", "maintenance=stop");
+        unmovable.add("gpu");
+        pool.play("switch-off h2");
+        pass(600);
+        assertFalse(told("gpu").contains("Problem:"), told("gpu"));
+        pass(400);
+        assertTrue(told("gpu").contains("Problem: VM gpu is stopped: it has maintenance=stop"), told("gpu"));
+        done(operations().start(vms.get("gpu")).done());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"protection=best-effort, true", "hosts=h1, false"})
+    void shouldResetAHostWithoutItsRegionsOnlyForAVmThatCanRestart(String setting, boolean helps) {
+        pool = TestPool.of(4).asShipped().allowExtraResets();
+        start("lost", 1, "h1", setting);
+        start("bystander", 1, "h4", "protection=none");
+        pool.play("fail-regions h4 for 400", "power-off h1");
+        pass(120);
+        assertEquals(
+                List.of(!helps, helps),
+                List.of(at("lost").isEmpty(), at("bystander").isEmpty()));
+    }
+
+    /** Orders more migrations from h3 to h2 than may run at once. */
+    private void orderMigrations(int count, int secondsEach) {
+        begin(4);
+        IntStream.range(0, count).forEach(number -> start("vm" + number, 1, "h3"));
+        pool.play("migration-time " + secondsEach * 1000);
+        vms.values().forEach(vm -> done(operations().migrate(vm, host("h2")).written()));
+        pass(10);
+    }
+
+    private void orderNewcomer(String host) {
+        UUID vm = SimAction.vm(99).uuid();
+        done(operations().add(vm, "new", 30 * 1024, Map.of("protection", "none", "hosts", host)));
+        done(operations().start(vm).written());
     }
 
     private void begin(int hosts) {

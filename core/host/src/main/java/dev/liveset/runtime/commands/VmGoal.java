@@ -5,6 +5,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
@@ -82,7 +83,8 @@ public record VmGoal(VmId vm, Kind kind, int to) {
         Permit given = record.assignment();
         if (kind == Kind.MOVED && (record.move() != null || given != null && given.host() != to)) {
             String where = given == null ? "nowhere" : "on " + name(given.host(), pool);
-            return record.move() == null
+            boolean isQueued = record.attributes().get(Attributes.TO).startsWith(to + ":");
+            return record.move() == null && !isQueued
                     ? Judgement.over("the move failed, and it is " + where + whyNotMoved(manifest, destination))
                     : Judgement.NOT_YET;
         }

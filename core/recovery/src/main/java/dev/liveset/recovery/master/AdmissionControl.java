@@ -83,7 +83,7 @@ final class AdmissionControl {
         } else if (operation instanceof Operation.MoveVm move) {
             VmRecord vm = table.find(move.vm());
             return isUp(vm, view)
-                            && vm.move() == null
+                            && table.destinationOf(vm) < 0
                             && move.toHost() >= 0
                             && restarts.keptApartFrom(vm, move.toHost(), view) == null
                     ? change(vm, vm.allowedHosts(), move.toHost(), view)

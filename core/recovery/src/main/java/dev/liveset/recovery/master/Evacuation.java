@@ -4,7 +4,9 @@ import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.Protection;
 import dev.liveset.failover.targets.HostDrain;
 import dev.liveset.failover.targets.Placing;
 import dev.liveset.recovery.Attribute;
@@ -170,6 +172,11 @@ final class Evacuation {
                         || record.hold() == Hold.RETURNED && !isToGo(record, wereDegraded, view)) {
                     table.put(record.withHold(Hold.NONE));
                 }
+            } else if (table.hasQueuedMove(record)) {
+                if (isTooLateForReboot(record, view) || needsRescue(record, view)) {
+                    table.queueMove(record, -1);
+                    wake.at(view.nowNanos);
+                }
             } else if (record.move() == null && record.hold() != Hold.RETURNED && isDue(record, view)) {
                 (scheduler.isWaiting(record.vm()) && !needsRescue(record, view) ? queued : due).set(place);
             }
@@ -190,7 +197,7 @@ final class Evacuation {
         FailoverPlan plan = planning.ask(
                 Stage.EVACUATION,
                 due.hashCode(),
-                () -> new Question(drain(model.withPreferences(view, true, Map.of()), hosts, view)),
+                () -> new Question(drain(withoutLatecomers(view), hosts, view)),
                 view,
                 actions);
         if (plan != null && (allowsLastResorts(plan) || resortsToColdMoves(plan, view))) {
@@ -208,11 +215,23 @@ final class Evacuation {
         }
     }
 
+    private Placing withoutLatecomers(RecoveryView view) {
+        Placing all = model.withPreferences(view, true, Map.of());
+        PlannerPool.Builder rest = all.pool().toBuilder();
+        for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
+            if (PendingStarts.isLatecomer(table.at(place))) {
+                rest.set(place, all.pool().vm(place).with(Protection.UNPROTECTED));
+            }
+        }
+        return all.in(rest.build());
+    }
+
     /** Plans again when another host announces a reboot, because it may have been the only destination. */
     private void noteReboots(RecoveryView view) {
         long rebooting = table.intent().rebooting();
         if (!HostSet.isSubset(rebooting, wereRebooting)) {
             gatheredNanos = view.nowNanos + GATHER_NANOS;
+            scheduler.withdrawAll(MoveScheduler.Cause.EVACUATION);
             attempts.values().forEach(attempt -> attempt.retryNanos = view.nowNanos);
         }
         for (long rest = rebooting & ~wereRebooting; rest != 0; rest &= rest - 1) {
@@ -398,17 +417,20 @@ final class Evacuation {
             attempt.cold = false;
             wake.at(attempt.retryNanos);
             stays(record);
-        } else if (table.intent().isRebooting(record.assignment().host()) && view.nowNanos - gatheredNanos < 0) {
-            attempt.retryNanos = gatheredNanos;
-            wake.at(gatheredNanos);
         } else {
             attempt.isRequested = true;
             if (record.hold() == Hold.CANNOT_MOVE && attempt.orders == 0) {
                 table.put(record.withHold(Hold.NONE));
             }
             Hold hold = needsRescue(record, view) ? Hold.RESCUE : attempt.cold ? Hold.COLD_MOVE : Hold.NONE;
+            boolean gathers =
+                    table.intent().isRebooting(record.assignment().host()) && view.nowNanos - gatheredNanos < 0;
             scheduler.request(
-                    table.find(record.vm()), to, hold, MoveScheduler.Cause.EVACUATION, attempt.pauseEndsNanos);
+                    table.find(record.vm()),
+                    to,
+                    hold,
+                    MoveScheduler.Cause.EVACUATION,
+                    gathers ? gatheredNanos : attempt.pauseEndsNanos);
         }
     }
 
@@ -434,9 +456,11 @@ final class Evacuation {
             VmRecord record = table.at(place);
             boolean isRescued = due.get(place) && needsRescue(record, view);
             PlannerVm vm = placement.pool().vm(place);
-            boolean isLeaver = record.move() == null
+            boolean isLeaver = table.destinationOf(record) < 0
                     ? isToGo(record, hosts, view)
-                    : record.shouldRun() && record.isMovingTo(vm.host()) && HostSet.contains(hosts, vm.host());
+                    : record.shouldRun()
+                            && table.destinationOf(record) == vm.host()
+                            && HostSet.contains(hosts, vm.host());
             if (isRescued || isLeaver) {
                 boolean mayStop = !isRescued && OnMaintenance.of(record) == OnMaintenance.STOP;
                 // Without live migration, a move would restart a VM that has asked to wait for its host.

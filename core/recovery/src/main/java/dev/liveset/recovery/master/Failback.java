@@ -93,7 +93,7 @@ final class Failback {
         boolean isMoving = scheduler.hasWaiting();
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
-            isMoving |= record.move() != null;
+            isMoving |= table.destinationOf(record) >= 0;
             if (wantsFailback(record) && isDue(record, view) && due < 0 && !returns.isResponsibleFor(record, view)) {
                 due = place;
             }

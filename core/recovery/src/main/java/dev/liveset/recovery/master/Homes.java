@@ -96,8 +96,8 @@ final class Homes {
         for (int place = 0; place < table.size(); place++) {
             VmRecord record = table.at(place);
             // The pool moves a VM only after this note, so a move without one is an operator's choice.
-            boolean isChosen =
-                    returns && (record.move() != null || record.hold().isMoving());
+            boolean isChosen = returns
+                    && (table.destinationOf(record) >= 0 || record.hold().isMoving());
             if (record.shouldRun() && record.assignment() != null && table.homeOf(record) < 0 && !isChosen) {
                 int source = table.sourceOfMove(record);
                 int host = source < 0 ? record.assignment().host() : source;

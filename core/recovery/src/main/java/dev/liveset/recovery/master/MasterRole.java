@@ -6,6 +6,7 @@ import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ConfirmedDead;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
@@ -83,7 +84,7 @@ public final class MasterRole {
         vacantSlots = new SlotClearing(table, assignmentFacts);
         scheduler = new MoveScheduler(settings, table, assignmentFacts, model, wake);
         starts = new RestartPacer(table, assignmentFacts, needs, failures, wake);
-        moves = new MoveDriver(settings, rules, table, assignmentFacts, failures, scheduler, starts);
+        moves = new MoveDriver(settings, rules, table, assignmentFacts, failures, starts);
         homes = new Homes(settings, table, assignmentFacts, wake);
         restarts = new RestartPlanner(
                 settings, planning, table, assignmentFacts, needs, model, starts, scheduler, homes, failures);
@@ -197,10 +198,7 @@ public final class MasterRole {
                 awaited = HostSet.with(awaited, record.move().host());
             }
             boolean isClaimed = assignmentFacts.assignedClaim(record, view) != null;
-            hasWork |= record.move() != null
-                    || (isClaimed
-                            ? !record.isToRunNow()
-                            : record.isToRunNow() && record.protection() == VmRecord.Protection.RESTART);
+            hasWork |= record.move() != null || (isClaimed ? !record.isToRunNow() : awaitsStart(record, view));
             boolean isOrdered =
                     isClaimed ? record.move() != null || !record.isToRunNow() : assignmentFacts.answer(record) == null;
             if (record.assignment() != null && isOrdered) {
@@ -249,6 +247,16 @@ public final class MasterRole {
         return own.inMemory().followed()
                 // Earlier releases do not record in their manifests that they have followed a master.
                 || maintenanceFlags.holdingPermits(view) != 0;
+    }
+
+    private boolean awaitsStart(VmRecord record, RecoveryView view) {
+        return record.shouldRun()
+                && (PlacementRules.safeHosts(record) & view.liveset) != HostSet.EMPTY
+                && (record.protection() == VmRecord.Protection.RESTART
+                        || record.protection() == VmRecord.Protection.BEST_EFFORT
+                                && assignmentFacts.answer(record) == null
+                        || record.hold() == VmRecord.Hold.RESUME
+                        || record.assignment() == null);
     }
 
     private RuleBranch act(RecoveryView view, RecoveryActions actions) {

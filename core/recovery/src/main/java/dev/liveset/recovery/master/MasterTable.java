@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -100,7 +101,7 @@ public final class MasterTable {
             append(VmNote.strip(record));
         }
         for (VmNote kind : VmNote.values()) {
-            notes.put(kind, new TreeMap<>());
+            notes.put(kind, kind == VmNote.TO ? new LinkedHashMap<>() : new TreeMap<>());
             for (VmRecord record : newest.vms()) {
                 note(kind, record.vm(), kind.of(record));
             }
@@ -166,6 +167,10 @@ public final class MasterTable {
             vmAttributeBytes += AttributeSpace.bytes(record.attributes()) - AttributeSpace.bytes(former.attributes());
             unsettled.set(place);
             changeIf(!record.equals(former));
+            if (hasQueuedMove(record)
+                    && !record.withAttributes(former.attributes()).equals(former)) {
+                notes(VmNote.TO).remove(record.vm()); // That move was checked for the former record.
+            }
         }
     }
 
@@ -186,6 +191,28 @@ public final class MasterTable {
     /** Returns the VM's home, or -1; see {@link Homes}. */
     int homeOf(VmRecord record) {
         int host = VmNote.host(notes(VmNote.HOME).getOrDefault(record.vm(), ""));
+        return host < settings.hostCount() ? host : -1;
+    }
+
+    /** Notes a move that has no permit yet, or cancels it if the host is -1. Plans count on its room. */
+    void queueMove(VmRecord record, int host) {
+        note(VmNote.TO, record.vm(), host < 0 ? "" : host + idOf(record.assignment()));
+        unsettle(record.vm());
+        change();
+    }
+
+    boolean hasQueuedMove(VmRecord record) {
+        return notes(VmNote.TO).containsKey(record.vm());
+    }
+
+    /** Returns the destination of the VM's move, which may still be queued, or -1. */
+    int destinationOf(VmRecord record) {
+        if (record.move() != null) {
+            return record.move().host();
+        }
+        String note = notes(VmNote.TO).get(record.vm());
+        boolean isCurrent = note != null && record.assignment() != null && note.endsWith(idOf(record.assignment()));
+        int host = isCurrent ? VmNote.host(note.substring(0, note.indexOf(':'))) : -1;
         return host < settings.hostCount() ? host : -1;
     }
 
@@ -225,7 +252,7 @@ public final class MasterTable {
     }
 
     void settle(int place) {
-        unsettled.clear(place);
+        unsettled.set(place, hasQueuedMove(at(place)));
     }
 
     /** Ends {@link VmRecord#startsAnyway}. */

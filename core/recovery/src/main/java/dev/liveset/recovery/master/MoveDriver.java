@@ -19,7 +19,7 @@ final class MoveDriver {
     private final RecoveryRules rules;
     private final FailureRecords failures;
     private final MasterTable table;
-    private final MoveScheduler scheduler;
+
     private final RestartPacer starts;
     private final AssignmentFacts assignmentFacts;
 
@@ -29,9 +29,8 @@ final class MoveDriver {
             MasterTable table,
             AssignmentFacts assignmentFacts,
             FailureRecords failures,
-            MoveScheduler scheduler,
             RestartPacer starts) {
-        this.scheduler = scheduler;
+
         this.starts = starts;
         this.settings = settings;
         this.failures = failures;
@@ -41,7 +40,7 @@ final class MoveDriver {
     }
 
     void advance(RecoveryView view) {
-        scheduler.count(view);
+
         for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             VmRecord record = table.at(place);
             if (record.move() != null) {
@@ -84,14 +83,8 @@ final class MoveDriver {
         // The source may not have received the permit yet. It must then not be replaced before it is answered (E4).
         boolean taken = source != null && source.permit().equals(record.assignment());
         if (taken && destination != null && destination.permit().equals(move)) {
-            if (scheduler.takeTurn(record)) {
-                turn(record, view);
-                return RuleBranch.E6_SOURCE_TOLD_TO_LET_GO;
-            }
-            if (table.intent().isDraining(move.host())) {
-                table.put(record.withMove(null));
-                return RuleBranch.E6_MOVE_CALLED_OFF;
-            }
+            turn(record, view);
+            return RuleBranch.E6_SOURCE_TOLD_TO_LET_GO;
         }
         return null;
     }

@@ -11,6 +11,7 @@ import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmRecord.Hold;
+import dev.liveset.recovery.regions.VmNote;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,8 +25,9 @@ import java.util.Set;
  * Decides when each move begins, whoever wants it (RECOVERY.md, "The order of moves and starts"). Live migrations share
  * their hosts' links, so only a few leave or reach a host at a time. A move that waits keeps its room.
  *
- * <p>The pool's own moves wait here, where they can still be cancelled or planned again. A command's move must outlast
- * this master, so it waits in the table, before it turns. The pace is counted from the table and the claims.
+ * <p>The pool's own moves wait here, where they can still be planned again. A command's move must outlast this master,
+ * so it waits as a note in the table. Neither has a permit, because a claim of the destination would hold up the VM's
+ * restart. The pace is counted from the table and the claims.
  */
 final class MoveScheduler {
     /** Why the pool wants a move. */
@@ -74,7 +76,6 @@ final class MoveScheduler {
     /** The permits of the requests that were granted, until their causes have seen the end of those moves. */
     private final Map<VmId, Permit> granted = new HashMap<>();
 
-    private final Links turned = new Links();
     private final Links ordered = new Links();
     private int limit;
 
@@ -111,7 +112,13 @@ final class MoveScheduler {
     /** Stores the move of a command, whose room the caller has checked. */
     void order(VmRecord record, int to, RecoveryView view) {
         withdraw(record.vm());
-        table.put(record.withMove(table.permit(to, view.incarnation[to])));
+        count(view);
+        if (hasTurn(record, to)) {
+            begin(record, to, view);
+        } else {
+            table.put(record);
+            table.queueMove(record, to);
+        }
     }
 
     void withdraw(VmId vm) {
@@ -130,6 +137,24 @@ final class MoveScheduler {
 
     boolean hasWaiting() {
         return !waiting.isEmpty();
+    }
+
+    /** Whether a move waits only for its turn or its room, and not for the end of a backup, which may take hours. */
+    boolean hasDue(RecoveryView view) {
+        return hasWaiting() && waiting.stream().anyMatch(request -> view.nowNanos - request.earliestNanos >= 0);
+    }
+
+    /** Whether a VM must leave a host, but has no room reserved yet, as after a failed attempt or under a new master. */
+    boolean hasUnplannedLeaver(RecoveryView view) {
+        return (table.intent().draining() & view.liveset) != HostSet.EMPTY
+                && table.vms().stream()
+                        .anyMatch(record -> record.assignment() != null
+                                && table.intent().isDraining(record.assignment().host())
+                                && record.isToRunNow()
+                                && record.hold() == Hold.NONE
+                                && table.destinationOf(record) < 0
+                                && !isWaiting(record.vm())
+                                && assignmentFacts.isMovable(record, view));
     }
 
     /** Returns, once, the permit with which the VM's last request was granted, or null if it was not. */
@@ -168,13 +193,14 @@ final class MoveScheduler {
 
     /** Returns the member that a VM is being moved off, or -1. */
     private int sourceOf(VmRecord record, RecoveryView view) {
-        int source = record.move() == null ? -1 : assignmentFacts.holder(record.vm(), view);
-        return source >= 0 && source != record.move().host() ? source : -1;
+        int to = table.destinationOf(record);
+        int source = to < 0 ? -1 : assignmentFacts.holder(record.vm(), view);
+        return source == to ? -1 : source;
     }
 
     /** Counts the moves in the table. A call that has missed its deadline must not hold up the other VMs. */
-    void count(RecoveryView view) {
-        turned.clear();
+    private void count(RecoveryView view) {
+
         ordered.clear();
         sources = HostSet.EMPTY;
         for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
@@ -184,42 +210,55 @@ final class MoveScheduler {
                 continue;
             }
             sources = HostSet.with(sources, source);
-            if (isLive(record.hold())
+            if (record.move() != null
+                    && isLive(record.hold())
                     && assignmentFacts.claim(source, record.vm(), view).state() == ClaimState.RUNNING) {
                 ordered.add(source, record.move().host());
-                if (record.hasMoveTurned()) {
-                    turned.add(source, record.move().host());
-                }
             }
         }
-        if (sources != HostSet.EMPTY || hasWaiting()) {
-            limit = table.poolAttributes().movesAtOnce();
-        }
+        limit = table.poolAttributes().movesAtOnce();
     }
 
     private boolean isLive(Hold hold) {
         return settings.movesRunningVms() && !hold.isMoving();
     }
 
-    /** Returns whether a move in the table may turn now, and counts it if so. */
-    boolean takeTurn(VmRecord record) {
-        if (!isLive(record.hold()) || !record.isToRunNow()) {
-            return true;
+    /** Begins the moves of commands whose turn has come, and drops those that have become impossible. */
+    private void advanceOrders(RecoveryView view) {
+        for (VmId vm : List.copyOf(table.notes(VmNote.TO).keySet())) {
+            VmRecord record = table.find(vm);
+            int to = table.destinationOf(record);
+            if (to < 0
+                    || record.move() != null
+                    || !model.isTarget(to, view)
+                    || !assignmentFacts.isMovable(record, view)) {
+                table.queueMove(record, -1);
+                wake.at(view.nowNanos);
+            } else if (hasTurn(record, to)) {
+                begin(record, to, view);
+            }
         }
-        boolean hasTurn =
-                turned.hasTurn(record.assignment().host(), record.move().host());
-        if (hasTurn) {
-            turned.add(record.assignment().host(), record.move().host());
+    }
+
+    private boolean hasTurn(VmRecord record, int to) {
+        return !isLive(record.hold()) || ordered.hasTurn(record.assignment().host(), to);
+    }
+
+    private void begin(VmRecord record, int to, RecoveryView view) {
+        table.put(record.withMove(table.permit(to, view.incarnation[to])));
+        sources = HostSet.with(sources, record.assignment().host());
+        if (isLive(record.hold())) {
+            ordered.add(record.assignment().host(), to);
         }
-        return hasTurn;
     }
 
     /** Puts the waiting moves into the table whose turn has come, and drops those that have become impossible. */
     void advance(RecoveryView view) {
-        if (waiting.isEmpty()) {
+        if (waiting.isEmpty() && table.notes(VmNote.TO).isEmpty()) {
             return;
         }
         count(view);
+        advanceOrders(view);
         Occupancy room = null;
         // A later move must not take the room on a host that an earlier one is waiting for.
         long full = HostSet.EMPTY;
@@ -259,12 +298,9 @@ final class MoveScheduler {
     }
 
     private void grant(Request request, RecoveryView view) {
-        order(request.vm.withHold(request.hold), request.to, view);
+        reserved.remove(request.vm.vm());
+        begin(request.vm.withHold(request.hold), request.to, view);
         granted.keySet().removeIf(vm -> table.find(vm) == null);
         granted.put(request.vm.vm(), table.find(request.vm.vm()).move());
-        sources = HostSet.with(sources, request.from());
-        if (isLive(request.hold)) {
-            ordered.add(request.from(), request.to);
-        }
     }
 }

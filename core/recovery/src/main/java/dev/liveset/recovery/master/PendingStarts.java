@@ -3,6 +3,7 @@ package dev.liveset.recovery.master;
 import dev.liveset.HostSet;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
@@ -174,5 +175,11 @@ final class PendingStarts {
         }
         return "host " + settings.name(last.host())
                 + " was last seen without an armed watchdog, so it may still run there; confirm that the host is off";
+    }
+
+    /** Whether the VM's start gets only the room that the VMs leave which are running or protected. */
+    static boolean isLatecomer(VmRecord record) {
+        return PlacementRules.isNewcomer(record)
+                || record.hold() == VmRecord.Hold.RESUME && record.protection() != VmRecord.Protection.RESTART;
     }
 }

@@ -194,8 +194,10 @@ final class PoolModel {
 
     /** Translates a VM for the last model. */
     PlannerVm vm(VmRecord record, RecoveryView view) {
-        return PlacementRules.vm(
+        PlannerVm vm = PlacementRules.vm(
                 record, occupied(record, view), PlacementRules.fitHosts(record), view.countedHosts(), groups);
+        int to = table.hasQueuedMove(record) ? table.destinationOf(record) : -1;
+        return to >= 0 && to != vm.host() && assignmentFacts.isMovable(record, view) ? vm.migratingTo(to) : vm;
     }
 
     private PlannerVm waitingVm(VmRecord record, RecoveryView view) {

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /**
  * Assigns a host to every VM that needs one. The planner chooses the host, and the {@link AssignmentRule} (E4) decides
@@ -60,6 +61,9 @@ final class RestartPlanner {
 
     /** How many placements of the current plan have been handled. */
     private int handled;
+
+    /** During a pass: whether the evacuation has yet to reserve room, which no ordered start may take first. */
+    private boolean hasUnplannedLeaver;
 
     private record Heeded(Permit permit, long nanos) {}
 
@@ -126,6 +130,7 @@ final class RestartPlanner {
     }
 
     void advance(RecoveryView view, RecoveryActions actions) {
+        hasUnplannedLeaver = scheduler.hasUnplannedLeaver(view);
         if (planning.isAnswered(Stage.RESTARTS, 0, view)) {
             plan(view, actions);
             return;
@@ -277,7 +282,7 @@ final class RestartPlanner {
                 || !assignmentFacts.isClear(record.vm(), host, view)) {
             return false;
         }
-        if (!pacer.mayStartUnplanned(record)) {
+        if (!pacer.mayStartUnplanned(record) || awaitsLeavers(record, view)) {
             deferred.add(record.vm());
             pacer.holdLaterThan(record);
             return true;
@@ -353,19 +358,22 @@ final class RestartPlanner {
         boolean byRack = !rack.isEmpty()
                 && record.group() != 0
                 && PlacementRules.rackGroups(table.vms()).contains(record.group());
+        IntPredicate isNear = other -> other == host
+                || byRack && rack.equals(table.hostAttributes(other).get(Attribute.RACK));
         for (int place = 0; place < table.size() && record.group() != 0; place++) {
             VmRecord other = table.at(place);
             boolean isApart = other.group() == record.group()
                     && (record.hardGroup() || other.hardGroup())
                     && !other.vm().equals(record.vm());
             Permit newest = other.move() == null ? other.assignment() : other.move();
+            int queued = isApart && table.hasQueuedMove(other) ? table.destinationOf(other) : -1;
+            if (queued >= 0 && isNear.test(queued)) {
+                return other;
+            }
             if (isApart
                     && other.desiredRunning()
                     && newest != null
-                    && (newest.host() == host
-                            || byRack
-                                    && rack.equals(
-                                            table.hostAttributes(newest.host()).get(Attribute.RACK)))
+                    && isNear.test(newest.host())
                     && !assignmentFacts.isEnded(other.vm(), newest, view)) {
                 return other;
             }
@@ -422,6 +430,14 @@ final class RestartPlanner {
                 placing.in(scheduler.withReservations(placing.pool())), placing.pool(), last, urgent);
     }
 
+    private boolean awaitsLeavers(VmRecord record, RecoveryView view) {
+        boolean waits = hasUnplannedLeaver && PendingStarts.isLatecomer(record);
+        if (waits) {
+            pacer.lookAgain(view);
+        }
+        return waits;
+    }
+
     /** Whether an unprotected VM that was stopped for a reboot could take the room of a protected one that has yet to go. */
     private boolean givesWay(VmRecord record, RecoveryView view) {
         if (record.hold() != VmRecord.Hold.RESUME
@@ -462,7 +478,8 @@ final class RestartPlanner {
         if (!needs.isNeeded(record, view)
                 || !pacer.mayStart(record)
                 || deferred.contains(record.vm())
-                || givesWay(record, view)) {
+                || givesWay(record, view)
+                || awaitsLeavers(record, view)) {
             return;
         }
         if (!assignmentFacts.isKnownWhereItWent(record, view) || awaitsPreferredHost(record, view)) {

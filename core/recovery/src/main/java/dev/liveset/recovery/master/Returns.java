@@ -86,7 +86,7 @@ final class Returns {
         if (!attempts.isEmpty()) {
             attempts.entrySet().removeIf(attempt -> isOver(table.find(attempt.getKey()), attempt.getValue(), view));
         }
-        if (table.notes(VmNote.HOME).isEmpty() || scheduler.hasWaiting() || !homes.areReturnedTo()) {
+        if (table.notes(VmNote.HOME).isEmpty() || scheduler.hasDue(view) || !homes.areReturnedTo()) {
             return;
         }
         SortedMap<Integer, Integer> due = new TreeMap<>();
@@ -112,7 +112,8 @@ final class Returns {
         List<Homecoming.Move> moves = planning.ask(
                 Planning.Stage.FAILBACK,
                 about | Integer.MIN_VALUE,
-                () -> new Question(new Homecoming(model.build(view, false), due, model.targets(view))),
+                () -> new Question(
+                        new Homecoming(scheduler.withReservations(model.build(view, false)), due, model.targets(view))),
                 view,
                 actions);
         if (moves == null) {
@@ -170,6 +171,7 @@ final class Returns {
         }
         return isResponsibleFor(record, view)
                 && record.move() == null
+                && !scheduler.isWaiting(record.vm())
                 && record.hold() == VmRecord.Hold.NONE
                 && assignmentFacts.isMovable(record, view)
                 && !record.isAssignedTo(table.homeOf(record))

@@ -329,9 +329,8 @@ final class TableEditor {
         }
         String where = settings.name(toHost);
         Permit assignment = record.assignment();
-        if (record.move() != null) {
-            return Refusal.ALREADY_MOVING.of(
-                    record.name(), settings.name(record.move().host()));
+        if (table.destinationOf(record) >= 0) {
+            return Refusal.ALREADY_MOVING.of(record.name(), settings.name(table.destinationOf(record)));
         }
         if (assignment != null
                 && !HostSet.contains(view.liveset, assignment.host())
@@ -373,7 +372,7 @@ final class TableEditor {
         VmRecord apart = restarts.keptApartFrom(record, toHost, view);
         if (apart != null) {
             boolean isByRack =
-                    apart.assignment() != null && apart.assignment().host() != toHost && apart.move() == null;
+                    apart.assignment() != null && apart.assignment().host() != toHost && table.destinationOf(apart) < 0;
             return Refusal.KEPT_APART.of(
                     record.name(), apart.name(), (isByRack ? "in the same rack as host " : "on host ") + where);
         }

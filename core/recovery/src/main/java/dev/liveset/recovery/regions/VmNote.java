@@ -6,6 +6,8 @@ import java.util.regex.Pattern;
 
 /** A fact about a VM that a master leaves for the next one. It is stored as an attribute, but is no setting. */
 public enum VmNote {
+    /** The destination of a command's move that waits for its turn. */
+    TO(Attributes.TO),
     /** Where the VM has failed. */
     FAILED("failed"),
     /** The source of a move, which the assignment no longer names once the move has turned. */
