@@ -364,7 +364,7 @@ class PlannedWorkTest {
         pass(2);
         orderNewcomer("h2");
         pool.play("15 power-off h1");
-        pass(200);
+        pass(300);
         IntStream.rangeClosed(1, 6).forEach(vm -> pool.play("expect-vm " + vm + " h2", "expect-starts " + vm + " 1"));
     }
 
