@@ -12,7 +12,7 @@ mtype = { PROMISE_IS_KEPT, ALL_PROMISED, CLAIM_BEFORE_START, NO_OTHER_CLAIM, CAL
           DISARM_IS_ANNOUNCED, UNARMED_IS_NOT_FENCED, CLAIMS_ARE_TAKEN_OVER, PERMIT_INCARNATION, ANSWER_IS_FINAL,
           ANSWER_IS_AWAITED, READ_AFTER_LEAVING, OLD_MANIFEST_IS_IGNORED, CONFIRMATION_EXPIRES, WATCHDOG_BEFORE_ARMED,
           PERMIT_NEVER_EXPIRES, STOP_BEFORE_RELEASE, READ_AFTER_CLAIM, LEAVE_IS_KEPT, READ_BEGINS_AFTER_CLAIM,
-          REMOVAL_IS_WRITTEN, LATE_ARMED_IS_AWAITED, DISARM_AFTER_THE_WAIT };
+          READ_AFTER_WRITTEN_REMOVAL, LATE_ARMED_IS_AWAITED, DISARM_AFTER_THE_WAIT };
 
 #ifndef TRACE
 #define PERMITS (2 * FAULTS + 3)
@@ -192,7 +192,7 @@ inline issue(to) {
     permit[permits].epoch = table.epoch; permit[permits].host = to; permit[permits].incarnation = counted[to]
 }
 
-#define IS_OUT(h) (!member[h] && (!listed[h] || OFF(REMOVAL_IS_WRITTEN)))
+#define IS_OUT(h) (!member[h] && (!listed[h] || OFF(READ_AFTER_WRITTEN_REMOVAL)))
 #define SAYS_ARMED(h) (durable[h].armed || armedHasLanded[h])
 inline readManifest(x) { COPY(known[x], durable[x]); readSinceLeft[x] = IS_OUT(x); known[x].armed = SAYS_ARMED(x) }
 
