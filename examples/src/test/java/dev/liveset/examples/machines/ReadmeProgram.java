@@ -84,7 +84,7 @@ final class ReadmeProgram {
     }
 
     private static Path writeSources(Path checkout, Path directory) throws IOException {
-        String example = find(checkout, "```java\n(.*?)```");
+        String example = find(checkout, "```java\n(import dev.liveset.io.*?)```");
         assertTrue(example.contains(LIBVIRT), example);
         Files.createDirectories(directory);
         assertTrue(example.contains(STARTED), example);

@@ -180,11 +180,26 @@ class DocumentedCodeTest {
     }
 
     @Test
-    void shouldShowAWholeProgramInTheReadme() {
-        String example = BLOCK.matcher(read(Path.of("..", "README.md")))
+    @Tag("slow")
+    void shouldRunTheTestInTheReadme() throws Exception {
+        String block = BLOCK.matcher(read(Path.of("..", "README.md")))
                 .results()
                 .findFirst()
                 .orElseThrow()
+                .group();
+        String test = compile(block.replaceAll("import .*", "")).get(0);
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
+            assertPasses(loader.loadClass(test));
+        }
+    }
+
+    @Test
+    void shouldShowAWholeProgramInTheReadme() {
+        String example = BLOCK.matcher(read(Path.of("..", "README.md")))
+                .results()
+                .toList()
+                .get(1)
                 .group(1);
         String program = read(Path.of("consumer/src/main/java/org/example/stack/HaHost.java"));
         assertTrue(example.lines().count() <= 45, example);
