@@ -97,6 +97,19 @@ class AdviceIT extends OperatorStory {
     }
 
     @Test
+    void shouldNeedNoAdviceForAThrowAwayOverlayFromJustBeforeAStartOnAnotherHost() throws Exception {
+        protect("tried");
+        stop("tried");
+        pair.type(
+                "h1",
+                "cd images/tried && qemu-img create -f qcow2 -F qcow2 -b disk.qcow2 try && qemu-io -c 'write 0 4k' try");
+        order("vm set tried hosts=h2");
+        order("vm start tried");
+        assertCountsOn("tried");
+        stop("tried");
+    }
+
+    @Test
     void shouldStartANetwork() throws Exception {
         Path network = Files.writeString(
                 directory.resolve("net.xml"),

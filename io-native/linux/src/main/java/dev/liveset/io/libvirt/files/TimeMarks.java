@@ -29,6 +29,7 @@ public final class TimeMarks {
     private static final String STARTING = ".starting";
     private static final String LOOKING = ".looking";
     private static final String MIRRORED = ".mirrored";
+    private static final String HANDED_OVER = ".handed-over";
     private static final Map<String, String> FIRMWARE =
             Map.of(FirmwareState.TPM, ".tpm", FirmwareState.VARIABLES, ".variables");
 
@@ -115,6 +116,17 @@ public final class TimeMarks {
         path(vm, LOOKING).toFile().renameTo(path(vm, MIRRORED).toFile()); // An older mark only vouches for less.
     }
 
+    /** Tells the VM's next home that the definition misses no snapshot of the last run. */
+    public void vouchForHandover(VmId vm) {
+        set(vm, HANDED_OVER);
+    }
+
+    /** Removes the mark of {@link #vouchForHandover}, and returns whether it was there. */
+    public boolean takeHandover(VmId vm) {
+        DomainFile.refresh(directory);
+        return path(vm, HANDED_OVER).toFile().delete();
+    }
+
     public boolean hasLook(VmId vm) {
         return Files.exists(path(vm, MIRRORED));
     }
@@ -162,7 +174,7 @@ public final class TimeMarks {
     }
 
     void remove(VmId vm) {
-        Stream.concat(Stream.of(STARTING, LOOKING, MIRRORED), FIRMWARE.values().stream())
+        Stream.concat(Stream.of(STARTING, LOOKING, MIRRORED, HANDED_OVER), FIRMWARE.values().stream())
                 .forEach(ending -> path(vm, ending).toFile().delete());
     }
 }
