@@ -84,6 +84,9 @@ class LocalFilesIT extends OperatorStory {
                 "virsh migrate copied --live --p2p --copy-storage-all --migrate-disks vdb %s --migrateuri %2$s --disks-uri %2$s-disks"
                         .formatted(pair.machines.uri("h2"), pair.machines.memoryUri("h2")));
         awaitRuledOut("copied", "h1"::equals);
+        String holders = Files.readString(shared("copied", ".holders"));
+        pair.type("h2", "liveset vm protect --anyway copied");
+        assertEquals(holders, Files.readString(shared("copied", ".holders")));
         stop("copied");
     }
 

@@ -182,6 +182,7 @@ final class RestartPlanner {
         }
         if (assignmentFacts.isAnswered(record, Answer.Kind.HALTED)) {
             table.put(record.withDesired(false));
+            table.endOverride(table.find(record.vm()));
         } else if (assignmentFacts.isFound(record.vm(), view)) {
             homes.forget(record.vm());
             goesWhereItIsClaimed(record, view);

@@ -36,15 +36,19 @@ final class StrandedSources {
     }
 
     /** Returns whether the domain was a stranded source of one of the pool's VMs, and is gone. */
-    boolean endIfStranded(VmId vm, DomainState state) throws IOException, InterruptedException {
-        if (!state.isPausedForMigration()
-                || !definitions.isOfPool(vm)
-                || !new DomainJobs(host.libvirtd, host.paths::status).hasSentItsMemory(vm)) {
-            return false;
+    boolean endIfStranded(VmId vm, DomainState state) throws InterruptedException {
+        try {
+            if (!state.isPausedForMigration()
+                    || !definitions.isOfPool(vm)
+                    || !new DomainJobs(host.libvirtd, host.paths::status).hasSentItsMemory(vm)) {
+                return false;
+            }
+            // The pool restarts the VM if its own destination lacks it. Another tool may have sent it anywhere.
+            end(vm, host.pool.isMoving(vm) ? VmState.GONE : VmState.MIGRATED);
+            return true;
+        } catch (IOException e) {
+            return false; // One stuck domain must not fail the listing of all others. The next listing tries again.
         }
-        // The pool restarts the VM if its own destination lacks it. Another tool may have sent it anywhere.
-        end(vm, host.pool.isMoving(vm) ? VmState.GONE : VmState.MIGRATED);
-        return true;
     }
 
     /**
@@ -56,7 +60,7 @@ final class StrandedSources {
             return;
         }
         Map<Path, Map<String, Object>> owners = new ConcurrentHashMap<>();
-        definitions.callWithTimeout(() -> readOwners(vm, owners));
+        boolean isRead = definitions.callWithTimeout(() -> readOwners(vm, owners));
         ends.expect(vm, outcome);
         new DomainStop(host.libvirtd).atOnce(vm);
         boolean isRestored = definitions.callWithTimeout(() -> restore(owners));
@@ -64,7 +68,7 @@ final class StrandedSources {
         definitions
                 .home(vm)
                 .warn("was left paused on this host by a broken migration, so this copy was ended"
-                        + (isRestored ? "" : ". Check that QEMU's user still owns its images"));
+                        + (isRead && isRestored ? "" : ". Check that QEMU's user still owns its images"));
     }
 
     private boolean readOwners(VmId vm, Map<Path, Map<String, Object>> owners) throws IOException {

@@ -53,7 +53,7 @@ final class DiskChains {
             }
             return images;
         } catch (Shares.HangException e) {
-            guarded.addNames(disk);
+            guarded.addUnreachable(disk);
             return List.of();
         }
     }

@@ -45,7 +45,7 @@ public final class DiskGuard {
     }
 
     void onInspected(VmId vm, GuardedDisks disks) {
-        resolved.put(vm, disks);
+        resolved.merge(vm, disks, (former, now) -> now.replacing(former));
     }
 
     /** Comes before the checks of a start, which look at what these pools mount. */

@@ -1,6 +1,7 @@
 package dev.liveset.io.libvirt.checks;
 
 import dev.liveset.VmId;
+import dev.liveset.io.fstab.Fstab;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.io.libvirt.files.RunRecord;
 import dev.liveset.io.libvirt.files.Shares;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -38,7 +40,11 @@ public final class OwnDisks {
         for (String image : disks.local()) {
             String holder = host.files.holders(vm).orElse(Map.of()).getOrDefault(image, host.id());
             boolean isOwn = host.copies.ownDisks(vm).contains(image) || wasWrittenUnderEarlierRelease(Path.of(image));
-            if (!(isOwn && holder.equals(host.id()) || holder.equals(ANY_HOST))) {
+            if (!(isOwn && holder.equals(host.id())
+                    || holder.equals(ANY_HOST)
+                            && !Fstab.lacksMount(
+                                    Path.of("/"),
+                                    Path.of(image).toFile().getCanonicalFile().toPath()))) {
                 found.add(image);
             }
         }
@@ -61,9 +67,8 @@ public final class OwnDisks {
         list(local);
         if (!local.isEmpty()) {
             Map<String, String> holders = new TreeMap<>(host.files.holders(vm).orElse(Map.of()));
-            holders.entrySet()
-                    .removeIf(held ->
-                            local.contains(held.getKey()) && !held.getValue().equals(ANY_HOST));
+            Set<String> kept = Set.of(ANY_HOST, host.id());
+            holders.entrySet().removeIf(held -> local.contains(held.getKey()) && !kept.contains(held.getValue()));
             host.files.writeHolders(vm, holders);
         }
     }

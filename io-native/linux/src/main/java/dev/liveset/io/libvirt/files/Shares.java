@@ -53,12 +53,18 @@ public final class Shares {
 
     /** Waits a few seconds for a share that has just stopped answering, and throws at once from then on. */
     public static void requireAnswers(Collection<Path> paths) throws HangException {
-        Map<Path, MountTable.Entry> unasked = new HashMap<>();
-        MountTable.read(Path.of("/proc/self/mountinfo")).forEach(mount -> unasked.put(mount.point(), mount));
-        unasked.values().removeIf(mount -> !REMOTE.matcher(mount.type()).matches());
+        Map<Path, MountTable.Entry> unasked = mounted();
         for (Path path : paths) {
             walk(path.toAbsolutePath(), unasked, MOST_LINKS);
         }
+    }
+
+    /** Returns the shares by their mount points. */
+    static Map<Path, MountTable.Entry> mounted() {
+        Map<Path, MountTable.Entry> shares = new HashMap<>();
+        MountTable.read(Path.of("/proc/self/mountinfo")).forEach(mount -> shares.put(mount.point(), mount));
+        shares.values().removeIf(mount -> !REMOTE.matcher(mount.type()).matches());
+        return shares;
     }
 
     /** Follows links by itself, because the kernel would follow one onto a share that has not been asked. */
