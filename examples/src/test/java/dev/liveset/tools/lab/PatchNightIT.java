@@ -29,11 +29,11 @@ class PatchNightIT extends OperatorStory {
     @Test
     @Timeout(900)
     void shouldEndAsItBegan() throws Exception {
-        order("ha return-vms yes");
+        pair.type("h1", "liveset ha return-vms yes");
         protect("db");
         protect("pinned");
         order("vm set pinned hosts=h1 maintenance=stop shutdown-timeout=1s");
-        define("h1", "sealed", "<tpm><backend type='emulator' version='2.0'/></tpm>");
+        define("h1", "sealed", "<tpm><backend type='emulator' version='2.0' persistent_state='yes'/></tpm>");
         Path key = Files.createFile(Files.createDirectories(pair.tpms()
                         .resolve(pair.type("h1", "virsh domuuid sealed").strip() + "/tpm2"))
                 .resolve("key"));
@@ -66,6 +66,9 @@ class PatchNightIT extends OperatorStory {
                 history);
         assertFalse(history.contains("went down") || history.contains("restarted on"), history);
         assertHas(order("--all why sealed"), "was shut down on h1 and restarted on");
+
+        assertHas(pair.type("h1", "liveset host maintenance --anyway h3"), "host on h3");
+        assertHas(pair.type("h2", "liveset host on --wait h3"), "h3 is online");
     }
 
     /** Returns the hosts that the loop has rebooted. */

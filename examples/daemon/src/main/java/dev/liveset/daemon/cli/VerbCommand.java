@@ -116,19 +116,22 @@ public final class VerbCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         Verb verb = Verb.of(words).orElseThrow();
         if (!verb.has(Flag.REACH)) {
-            List<String> request = new ArrayList<>(words);
-            flags.values().forEach(word -> request.add(word.startsWith("--") ? 0 : request.size(), word));
-            return (verb == Verb.VM_EXPORT ? host.exactly() : host).ask(request);
+            return (verb == Verb.VM_EXPORT ? host.exactly() : host).ask(request(words, flags));
         }
         // The daemon may be of an older release, which knows maintenance only by these words.
         List<String> request =
-                new ArrayList<>(verb == Verb.HOST_MAINTENANCE ? List.of("host", "off", "evacuate") : verb.words());
-        request.addAll(flags.values());
+                request(verb == Verb.HOST_MAINTENANCE ? List.of("host", "off", "evacuate") : verb.words(), flags);
         String name = words.size() > 2 ? words.get(2) : null;
         List<String> typed =
                 new ArrayList<>(verb.help().isEmpty() ? List.of("xe", String.join("-", verb.words())) : verb.words());
         flags.keySet().forEach(flag -> typed.add(flag.option()));
         typed.add(name);
         return remote.throughPool(host, name, request, typed.toArray(String[]::new));
+    }
+
+    private static List<String> request(List<String> words, Map<Flag, String> flags) {
+        List<String> request = new ArrayList<>(words);
+        flags.values().forEach(word -> request.add(word.startsWith("--") ? 0 : request.size(), word));
+        return request;
     }
 }

@@ -40,7 +40,7 @@ public record Request(List<String> options, List<String> words) {
         if (!verb.takes(arguments.size())) {
             throw invalid("Usage: " + verb.usage());
         } else if (has(Flag.WAIT) && !verb.has(Flag.WAIT)) {
-            throw invalid("--wait works only with vm start, vm stop, vm restart and vm migrate.");
+            throw invalid("--wait works only with vm start, vm stop, vm restart, vm migrate and host on.");
         }
         return arguments;
     }
