@@ -194,4 +194,23 @@ class LibvirtDisksIT {
         pair.host("h1").stop(vm.vm(), PERMIT);
         assertEquals(original, Files.readString(machines.definition(vm.vm())));
     }
+
+    @Test
+    void shouldGiveUpADomainWithSnapshotsOfADiskThatOnlyItsRunHad() throws Exception {
+        VmRecord vm = define(6, OS, disk("system", "vda", ""));
+        pair.host("h1").start(vm, PERMIT);
+        pair.host("h1").close();
+        attach("h1", vm, disk("plugged", "vdb", ""));
+        for (String name : List.of("parent", "child")) {
+            machines.virsh("h1", "snapshot-create-as", vm.name(), name, "--disk-only");
+        }
+        pair.startAgent("h1");
+        pair.host("h1").stop(vm.vm(), PERMIT);
+
+        pair.host("h2").start(vm, PERMIT);
+
+        await(() -> !machines.virsh("h1", "list", "--all").contains(vm.name()));
+        assertTrue(machines.virsh("h2", "snapshot-list", vm.name()).contains("child"));
+        pair.host("h2").stop(vm.vm(), PERMIT);
+    }
 }

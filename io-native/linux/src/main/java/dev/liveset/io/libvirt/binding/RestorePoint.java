@@ -56,7 +56,7 @@ public record RestorePoint(Kind kind, String name, boolean isCurrent, String xml
     static List<RestorePoint> of(long domain, boolean withXml) throws LibvirtException {
         List<RestorePoint> found = new ArrayList<>();
         try {
-            forEach(domain, (kind, point) -> found.add(read(kind, point, withXml)));
+            forEach(domain, false, (kind, point) -> found.add(read(kind, point, withXml)));
         } catch (LibvirtException e) {
             throw e.isPointChanging()
                     ? LibvirtException.notAsked(
@@ -75,10 +75,14 @@ public record RestorePoint(Kind kind, String name, boolean isCurrent, String xml
                 xml.strip());
     }
 
-    /** Makes libvirt forget all points of a domain, without changing its images. */
+    /**
+     * Makes libvirt forget all points of a domain, without changing its images. Children go first, because libvirt rewrites
+     * those of a deleted snapshot, and fails at a disk that was plugged only into the running domain.
+     */
     static void forgetAll(long domain) throws LibvirtException {
         forEach(
                 domain,
+                true,
                 (kind, point) -> Libvirt.checked(
                         kind.number("*Delete", point, METADATA_ONLY),
                         "libvirt did not release a snapshot or checkpoint"));
@@ -93,12 +97,12 @@ public record RestorePoint(Kind kind, String name, boolean isCurrent, String xml
         kind.number("*Free", point);
     }
 
-    private static void forEach(long domain, Visitor visitor) throws LibvirtException {
+    private static void forEach(long domain, boolean childrenFirst, Visitor visitor) throws LibvirtException {
         for (Kind kind : Kind.values()) {
             long[] points = list(domain, kind);
             try {
-                for (long point : points) {
-                    visitor.visit(kind, point);
+                for (int at = 0; at < points.length; at++) {
+                    visitor.visit(kind, points[childrenFirst ? points.length - 1 - at : at]);
                 }
             } finally {
                 for (long point : points) {
