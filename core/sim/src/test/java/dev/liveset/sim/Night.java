@@ -235,7 +235,7 @@ final class Night {
             }
             if (guest.kind() == Kind.BACKUP) {
                 backupEndNanos.put(guest.id(), now() + BACKUP_SECONDS * SECOND);
-                backupSeconds = BACKUP_SECONDS + migrationSeconds;
+                backupSeconds = (long) BACKUP_SECONDS + migrationSeconds;
             }
         }
         neededSeconds += Math.max(linkSeconds, backupSeconds) + BOOT_SECONDS + REJOIN_SECONDS + linkSeconds;
