@@ -164,13 +164,16 @@ public enum Attribute {
             return "";
         }
         return switch (type) {
-            case FLAG ->
-                Spellings.flag(written).map(isSet -> isSet ? "yes" : "").orElse(written);
+            case FLAG -> flag(written);
             case NUMBER -> written.strip().equals("0") ? "" : written.strip();
             case TIME ->
                 Spellings.millis(written).map(millis -> time(millis, written)).orElse(written);
             case NAME, HOSTS -> written;
         };
+    }
+
+    static String flag(String written) {
+        return Spellings.flag(written).map(isSet -> isSet ? "yes" : "").orElse(written);
     }
 
     private static String time(long millis, String written) {

@@ -2,7 +2,6 @@ package dev.liveset.recovery;
 
 import dev.liveset.LivesetException;
 import dev.liveset.recovery.Attribute.Scope;
-import dev.liveset.recovery.settings.Spellings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -42,7 +41,7 @@ enum PlainSetting {
     String parse(String written) {
         String value = written.strip().toLowerCase(Locale.ROOT);
         if (this == RETURN_VMS) {
-            value = Spellings.flag(value).map(isSet -> isSet ? "yes" : "no").orElse(value);
+            value = Attribute.flag(value);
         }
         if (value.isEmpty() || value.equals("none") || value.equals(defaultValue)) {
             return "";
