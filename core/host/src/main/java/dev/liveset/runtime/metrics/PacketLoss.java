@@ -24,9 +24,13 @@ public final class PacketLoss {
     private final int[] arrived = new int[HostSet.MAX_HOSTS];
     private final int[] gaps = new int[HostSet.MAX_HOSTS];
     private final int[] inARow = new int[HostSet.MAX_HOSTS];
+
+    /** Which of each host's last 64 heartbeats count as lost in this batch. Bit 0 is the newest. */
+    private final long[] missing = new long[HostSet.MAX_HOSTS];
+
     private final AtomicIntegerArray percent = new AtomicIntegerArray(HostSet.MAX_HOSTS);
 
-    /** Records a heartbeat. One that comes twice, or after a later one, is ignored, as the agent ignores it. */
+    /** Records a heartbeat. One that comes twice is ignored. */
     public void onHeard(int host, long ofIncarnation, long sequence) {
         long step = sequence - newest[host];
         if (ofIncarnation > incarnation[host]) {
@@ -37,6 +41,7 @@ public final class PacketLoss {
             newest[host] = sequence;
             sent[host] += step;
             arrived[host]++;
+            missing[host] = step < Long.SIZE ? missing[host] << step | (1L << step) - 2 : ~1L;
             gaps[host] += step > 1 ? 1 : 0;
             inARow[host] = step > 1 ? 1 : Math.min(BATCH, inARow[host] + 1);
             if (inARow[host] >= SHORTEST_RUN && inARow[host] * percent.get(host) >= UNLIKELY_RUN) {
@@ -46,6 +51,17 @@ public final class PacketLoss {
                 boolean isLossy = gaps[host] >= GAPS || percent.get(host) > 0;
                 endBatch(host, isLossy ? (int) (100 - 100L * arrived[host] / sent[host]) : 0);
             }
+        } else if (ofIncarnation == incarnation[host] && step > -Long.SIZE) {
+            onOvertaken(host, 1L << -step);
+        }
+    }
+
+    /** A host sends heartbeats in quick succession while the liveset changes, and a sound network may reorder those. */
+    private void onOvertaken(int host, long packet) {
+        if ((missing[host] & packet) != 0) {
+            missing[host] &= ~packet;
+            arrived[host]++;
+            gaps[host] += Long.bitCount(missing[host] & (packet << 1 | packet >>> 1)) - 1;
         }
     }
 
@@ -54,6 +70,7 @@ public final class PacketLoss {
         sent[host] = 0;
         arrived[host] = 0;
         gaps[host] = 0;
+        missing[host] = 0;
     }
 
     /** Returns the loss in the host's last batch, or 0 if the link is not lossy. */
