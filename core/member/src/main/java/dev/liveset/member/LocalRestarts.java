@@ -31,7 +31,14 @@ final class LocalRestarts {
             if (was == ClaimState.RUNNING && !runs) {
                 JournalEntry state = log.state("vm " + vm.uuid());
                 VmRecord record = status.table().find(vm);
-                boolean isMoving = record == null || record.move() != null;
+                // A migration that the master has called off is still in progress under the VM's former permit.
+                boolean isMoving = record == null
+                        || record.move() != null
+                        || status.claims().stream()
+                                .anyMatch(claim -> claim.vm().equals(vm)
+                                        && claim.state() == ClaimState.UNKNOWN
+                                        && record.isToRunNow()
+                                        && !claim.permit().equals(record.assignment()));
                 if (!isMoving && state != null && StateChanges.RUNNING.contains(state.type())) {
                     breaks.put(vm, new Break(state, nowMillis, !record.isToRunNow()));
                 }

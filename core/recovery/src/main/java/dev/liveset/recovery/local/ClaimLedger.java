@@ -134,6 +134,9 @@ public final class ClaimLedger {
         if (claim.move.hasLeft()) {
             return usable ? departed.leave(claim, record, view, actions) : null;
         }
+        if (isMoveCalledOff(claim, record)) {
+            return usable ? calls.move(claim, record, view, actions) : null;
+        }
         news.reportSight(claim, record, actions);
         if (isStillMoved(claim, record) && !record.hasMoveTurned()) {
             claim.inheritance.ruleOutReceiving();
@@ -194,6 +197,19 @@ public final class ClaimLedger {
             permits.releaseFound(claim, view);
         }
         return null;
+    }
+
+    /**
+     * Whether the master has given the VM back during its live migration, because the destination was lost. The guest is
+     * probably still running here, so a listing must end the migration before anything starts or stops it.
+     */
+    private boolean isMoveCalledOff(LocalClaim claim, VmRecord record) {
+        return claim.move.hasBegun()
+                && !claim.stop.hasBegun()
+                && !own.evacuates()
+                && record != null
+                && record.isToRunNow()
+                && record.isAssignedTo(settings.self());
     }
 
     /**
