@@ -131,7 +131,7 @@ public final class PoolOrders {
         return remove(vm)
                 .thenCompose(removed -> removed.status() != CommandResult.Status.REFUSED
                         ? CompletableFuture.completedFuture(removed)
-                        : order(unmanaged(vm, true), new VmGoal(vm, VmGoal.Kind.RELEASED, ANY))
+                        : order(unmanaged(vm, true), new VmGoal(vm, VmGoal.Kind.RELEASED))
                                 .doneOrStuck(LivesetHost.COMMAND_PATIENCE)
                                 .thenCompose(released -> released.status() == CommandResult.Status.DONE
                                         ? remove(vm).thenApply(PoolOrders::afterRelease)
@@ -165,13 +165,13 @@ public final class PoolOrders {
 
     /** Starts the VM on any host that has enough capacity. */
     public VmOrder start(VmId vm) {
-        return order(new PoolCommand.StartVm(vm, ANY), new VmGoal(vm, VmGoal.Kind.RUNNING, ANY));
+        return order(new PoolCommand.StartVm(vm, ANY), new VmGoal(vm, VmGoal.Kind.RUNNING));
     }
 
     /** Starts the VM on the preferred host if that has enough capacity, or else on another host. */
     public VmOrder start(VmId vm, HostId preferred) {
         PoolCommand command = new PoolCommand.StartVm(vm, pool().indexOf(preferred));
-        return order(command, new VmGoal(vm, VmGoal.Kind.RUNNING, ANY));
+        return order(command, new VmGoal(vm, VmGoal.Kind.RUNNING));
     }
 
     /**
@@ -182,18 +182,20 @@ public final class PoolOrders {
      */
     @Internal
     public VmOrder startBy(VmId vm, Supplier<CompletableFuture<CommandResult>> commands) {
-        return track(commands, new VmGoal(vm, VmGoal.Kind.RUNNING, ANY));
+        return track(commands, new VmGoal(vm, VmGoal.Kind.RUNNING));
     }
 
     /** Shuts the VM down. It stays down until it is started again. */
     public VmOrder stop(VmId vm) {
-        return order(new PoolCommand.ShutdownVm(vm), new VmGoal(vm, VmGoal.Kind.STOPPED, ANY));
+        return order(new PoolCommand.ShutdownVm(vm), new VmGoal(vm, VmGoal.Kind.STOPPED));
     }
 
     /** Moves a running VM to another host, by live migration if the hypervisor supports that. */
     public VmOrder move(VmId vm, HostId to) {
         int host = pool().indexOf(to);
-        return order(new PoolCommand.MoveVm(vm, host), new VmGoal(vm, VmGoal.Kind.MOVED, host));
+        return order(
+                new PoolCommand.MoveVm(vm, host),
+                VmGoal.moved(vm, host, route.host().status()));
     }
 
     /** Turns HA on or off for the pool. While HA is on, the VMs of a failed host are restarted. */

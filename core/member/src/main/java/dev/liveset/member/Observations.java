@@ -39,6 +39,8 @@ final class Observations {
     private static final long SAME_FAILURE_MILLIS = 5_000;
 
     enum Change {
+        /** A maintenance has ended. */
+        MAINTENANCE,
         MASTER,
         STATEFILE,
         NETWORK_LOST,
@@ -159,6 +161,12 @@ final class Observations {
             }
             if (former == null || former.statefileAccess() != status.statefileAccess()) {
                 changes.put(Change.STATEFILE, now);
+            }
+            if (former != null
+                    && !HostSet.isSubset(
+                            former.table().intent().maintenance(),
+                            status.table().intent().maintenance())) {
+                changes.put(Change.MAINTENANCE, now);
             }
             former = status;
             local.onStatus(status);

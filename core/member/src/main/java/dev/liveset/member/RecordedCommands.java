@@ -181,7 +181,13 @@ final class RecordedCommands {
         var unused = PoolOrders.via(alreadyGiven)
                 .move(move.vm(), supervisor.pool().idOf(move.toHost()))
                 .done(MOVE_LIMIT)
-                .thenCompose(outcome -> record(given, outcome));
+                // A move that went well has no sentence.
+                .thenCompose(outcome -> record(
+                        given,
+                        outcome.status() == CommandResult.Status.DONE
+                                        && !outcome.sentence().isEmpty()
+                                ? new CommandResult(CommandResult.Status.UNKNOWN, outcome.sentence())
+                                : outcome));
         return true;
     }
 

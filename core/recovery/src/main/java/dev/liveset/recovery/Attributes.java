@@ -93,6 +93,14 @@ public record Attributes(String text) {
     @Internal
     public static final String TO = "to";
 
+    /**
+     * The key of the master's note on the source of a move that has turned.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final String FROM = "from";
+
     private static final String USUAL_MOVES = "2";
 
     /**

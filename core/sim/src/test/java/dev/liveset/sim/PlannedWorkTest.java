@@ -328,7 +328,7 @@ class PlannedWorkTest {
         orderMigrations(6, 30);
         assertEquals(
                 Status.REFUSED,
-                pool.await(operations().migrate(vms.get("vm5"), host("h4")).written())
+                pool.await(operations().migrate(vms.get("vm5"), host("h2")).written())
                         .status());
         pool.play("power-off h1").runUntil(() -> pool.host("h2").runningVms().size() == 6, Duration.ofMinutes(3));
         pool.play("expect-starts 6 1");
@@ -405,6 +405,136 @@ class PlannedWorkTest {
         assertEquals(
                 List.of(!helps, helps),
                 List.of(at("lost").isEmpty(), at("bystander").isEmpty()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, true", "restart, true", "restart, false"})
+    void shouldLeaveAGuestRunningWhoseDestinationDies(String protection, boolean isHaOn) {
+        begin(3);
+        start("db", 4, "h3", "protection=" + protection);
+        done(operations().enableHa(isHaOn));
+        pool.play("migration-time 60000");
+        pass(10);
+        var move = operations().migrate(vms.get("db"), host("h2")).done();
+        pass(5);
+        pool.play("power-off h2");
+        pass(120);
+
+        assertEquals("h3", at("db"));
+        assertNotEquals(CommandResult.Status.DONE, pool.await(move).status());
+        assertFalse(told("db").contains("went down") || told("db").contains("unexpectedly"), told("db"));
+    }
+
+    @Test
+    void shouldGiveTheRoomOfWaitingMovesToAFailover() {
+        begin(3);
+        IntStream.range(0, 12).forEach(number -> start("vm" + number, 4, "h3"));
+        List<UUID> moving = List.copyOf(vms.values());
+        start("db", 30, "h2");
+        pool.play("migration-time 60000");
+        moving.forEach(vm -> done(operations().migrate(vm, host("h1")).written()));
+        pool.play("power-off h2");
+
+        pass(25);
+        assertEquals("h1", at("db"));
+        pass(660);
+        assertEquals(9, vms.keySet().stream().filter(vm -> at(vm).equals("h1")).count(), "the others do not fit");
+    }
+
+    @Test
+    void shouldKeepRedirectOrCancelAWaitingMove() {
+        orderMigrations(5, 40);
+        done(operations().setVm(vms.get("vm2"), Map.of("order", "3")));
+        done(operations().migrate(vms.get("vm3"), host("h3")).done());
+        done(operations().migrate(vms.get("vm4"), host("h4")).done());
+        pass(60);
+
+        assertEquals(List.of("h2", "h3", "h4"), List.of(at("vm2"), at("vm3"), at("vm4")));
+    }
+
+    @Test
+    void shouldMigrateIfTheStatefileHasNoRoomForANote() {
+        begin(3);
+        pool.roomFor(15);
+        IntStream.range(0, 15).forEach(number -> start("vm" + number, 1, "h3"));
+        pool.play("migration-time 5000");
+
+        vms.values().stream()
+                .map(vm -> operations().migrate(vm, host("h2")).done())
+                .toList()
+                .forEach(this::done);
+
+        vms.keySet().forEach(vm -> assertEquals("h2", at(vm)));
+    }
+
+    @Test
+    void shouldNotCallAMoveDoneWhoseSourceHasDied() {
+        orderMigrations(3, 60);
+        pool.play("power-off h3");
+        pass(60);
+
+        for (String vm : vms.keySet()) {
+            assertTrue(told(vm).contains("Host h3 has failed"), told(vm));
+            assertFalse(told(vm).contains("to h2. Done"), told(vm));
+        }
+    }
+
+    @Test
+    void shouldSayWhichMovesHaveReachedADestinationThatIsEmptied() {
+        orderMigrations(3, 30);
+        done(operations().beginMaintenance(host("h2")));
+        pass(90);
+
+        assertTrue(told("vm0").contains("to h2. Done"), told("vm0"));
+        assertTrue(told("vm2").contains("Host h2 is in maintenance"), told("vm2"));
+    }
+
+    @Test
+    void shouldStartAVmAtOnceAfterAStuckOneHasFailedToMoveAgain() {
+        begin(3);
+        start("gpu", 1, "h3");
+        unmovable.add("gpu");
+        done(operations().beginMaintenance(host("h3")));
+        pass(15);
+        pool.await(operations().migrate(vms.get("gpu"), host("h2")).done());
+
+        orderNewcomer("h1");
+        pass(5);
+
+        assertEquals(2, pool.runningCount());
+    }
+
+    @Test
+    void shouldCountTheWaitForAHostFromTheEndOfItsMaintenance() {
+        begin(3);
+        start("gpu", 1, "h3", "maintenance=stop", "hosts=h3");
+        done(operations().beginMaintenance(host("h3")));
+        done(operations().awaitMaintenance(host("h3")));
+        pool.play("power-off h3");
+        pass(1000);
+        done(operations().endMaintenance(host("h3")));
+
+        pass(60);
+        assertFalse(needsAbsentHost());
+        pass(900);
+        assertTrue(needsAbsentHost());
+    }
+
+    @Test
+    void shouldKeepTheAlertForAnAbsentHostThroughAReboot() {
+        begin(3);
+        start("gpu", 1, "h3", "maintenance=stop", "hosts=h3");
+        pool.play("switch-off h3");
+        pass(1000);
+        pool.play("reboot h1");
+        pass(150);
+
+        assertTrue(needsAbsentHost());
+    }
+
+    private boolean needsAbsentHost() {
+        return pool.await(pool.member("h1").view()).problems().stream()
+                .anyMatch(problem -> problem.code() == Problem.Code.VM_NEEDS_ABSENT_HOST);
     }
 
     /** Orders more migrations from h3 to h2 than may run at once. */

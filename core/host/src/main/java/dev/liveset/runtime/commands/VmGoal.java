@@ -14,6 +14,7 @@ import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -22,8 +23,31 @@ import java.util.stream.Stream;
  * @param vm the VM
  * @param kind the target state
  * @param to the index of the destination host for a move, otherwise -1
+ * @param from the index of the host that the VM was on when its move was ordered, otherwise -1
  */
-public record VmGoal(VmId vm, Kind kind, int to) {
+public record VmGoal(VmId vm, Kind kind, int to, int from) {
+    public VmGoal(VmId vm, Kind kind) {
+        this(vm, kind, -1, -1);
+    }
+
+    /** @param status null if this host has none yet */
+    public static VmGoal moved(VmId vm, int to, PoolStatus status) {
+        VmRecord record = status == null ? null : status.table().find(vm);
+        return new VmGoal(vm, Kind.MOVED, to, record == null || record.assignment() == null ? -1 : source(record));
+    }
+
+    /** Returns the host that an assigned VM is on or is leaving, or -1 if an older master has not noted that. */
+    private static int source(VmRecord record) {
+        if (!record.hasMoveTurned()) {
+            return record.assignment().host();
+        }
+        String noted = record.attributes().get(Attributes.FROM);
+        return IntStream.range(0, HostSet.MAX_HOSTS)
+                .filter(host -> noted.startsWith(host + ":"))
+                .findFirst()
+                .orElse(-1);
+    }
+
     public enum Kind {
         RUNNING,
         STOPPED,
@@ -38,7 +62,7 @@ public record VmGoal(VmId vm, Kind kind, int to) {
      * @param isReached whether the VM has reached the goal
      * @param isOver whether the goal can no longer be reached without a new command
      * @param why why the command is over, worded to follow a colon; for a stop that had to cut the
-     *     power, a sentence that says so
+     *     power, or a move whose source has failed, a sentence that says so
      */
     record Judgement(boolean isReached, boolean isOver, String why) {
         private static final Judgement REACHED = new Judgement(true, false, "");
@@ -81,11 +105,15 @@ public record VmGoal(VmId vm, Kind kind, int to) {
             return Judgement.over("it was shut down meanwhile, or has ended by itself and stays down");
         }
         Permit given = record.assignment();
+        if (kind == Kind.MOVED && isMovingOn(record)) {
+            return Judgement.REACHED;
+        }
         if (kind == Kind.MOVED && (record.move() != null || given != null && given.host() != to)) {
             String where = given == null ? "nowhere" : "on " + name(given.host(), pool);
             boolean isQueued = record.attributes().get(Attributes.TO).startsWith(to + ":");
             return record.move() == null && !isQueued
-                    ? Judgement.over("the move failed, and it is " + where + whyNotMoved(manifest, destination))
+                    ? Judgement.over("the move failed, and it is " + where
+                            + whyNotMoved(manifest, destination).orElseGet(() -> whyCalledOff(status, pool)))
                     : Judgement.NOT_YET;
         }
         Claim claim = claim(manifest, vm);
@@ -94,7 +122,39 @@ public record VmGoal(VmId vm, Kind kind, int to) {
                 && claim.state() == ClaimState.RUNNING
                 && claim.permit().equals(given)
                 && HostSet.contains(status.liveset(), given.host());
+        if (runs && hasSourceFailed(status)) {
+            return new Judgement(
+                    true,
+                    false,
+                    "Host " + name(from, pool) + " has failed, so the guest may have been restarted on "
+                            + name(to, pool) + ".");
+        }
         return runs ? Judgement.REACHED : Judgement.NOT_YET;
+    }
+
+    /** Whether the VM has arrived, but is already leaving again, as when its destination is being emptied. */
+    private boolean isMovingOn(VmRecord record) {
+        return record.move() != null
+                && record.move().host() != to
+                && record.assignment() != null
+                && source(record) == to;
+    }
+
+    private boolean hasSourceFailed(PoolStatus status) {
+        return from >= 0 && !HostSet.contains(status.liveset() | status.excluded(), from);
+    }
+
+    private String whyCalledOff(PoolStatus status, PoolConfig pool) {
+        String destination = ". Host " + name(to, pool);
+        if (hasSourceFailed(status)) {
+            return ". Host " + name(from, pool) + " has failed";
+        } else if (status.table().intent().isDraining(to)) {
+            return destination + " is in maintenance or about to reboot";
+        } else if (!HostSet.contains(status.liveset(), to)) {
+            return destination + " is offline";
+        }
+        return ". Unless a later command has replaced this one, check that " + name(to, pool)
+                + " still takes the VM and has room for it";
     }
 
     /** Returns what the hypervisor of the VM's host has against the goal. */
@@ -110,7 +170,7 @@ public record VmGoal(VmId vm, Kind kind, int to) {
     }
 
     /** The source reports a live migration that has failed, and the destination a start. */
-    private String whyNotMoved(Manifest source, Manifest destination) {
+    private Optional<String> whyNotMoved(Manifest source, Manifest destination) {
         return Stream.of(source, destination)
                 .filter(Objects::nonNull)
                 .flatMap(manifest -> manifest.answers().stream())
@@ -118,8 +178,7 @@ public record VmGoal(VmId vm, Kind kind, int to) {
                 .filter(answer ->
                         answer.kind() != Answer.Kind.STOPPED && !answer.words().isBlank())
                 .map(answer -> ". The hypervisor said: " + answer.words().replaceFirst("\\.$", ""))
-                .findFirst()
-                .orElse("");
+                .findFirst();
     }
 
     private static Judgement stopped(VmRecord record, PoolStatus status, Manifest manifest) {

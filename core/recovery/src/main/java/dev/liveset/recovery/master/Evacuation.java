@@ -337,6 +337,8 @@ final class Evacuation {
         }
         attempt.sinceNanos = view.nowNanos;
         if (view.nowNanos - attempt.retryNanos < 0) {
+            stays(record); // A command's move may have cleared the hold, and failed too.
+
             wake.at(attempt.retryNanos);
             return false;
         }

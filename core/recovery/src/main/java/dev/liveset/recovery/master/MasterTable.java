@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -34,6 +35,8 @@ import java.util.regex.Pattern;
  * table (RECOVERY.md, "Sequence numbers").
  */
 public final class MasterTable {
+    /** The note of a queued move takes at most this much, with its entry among the attributes. */
+    private static final int MAX_MOVE_NOTE_BYTES = 64;
 
     /** More than the sum of the leaps of all masters whose tables could not be read. */
     private static final long UNKNOWN_LEAP = 1L << 40;
@@ -167,11 +170,20 @@ public final class MasterTable {
             vmAttributeBytes += AttributeSpace.bytes(record.attributes()) - AttributeSpace.bytes(former.attributes());
             unsettled.set(place);
             changeIf(!record.equals(former));
-            if (hasQueuedMove(record)
-                    && !record.withAttributes(former.attributes()).equals(former)) {
+            if (hasQueuedMove(record) && !isPlacedAlike(record, former)) {
                 notes(VmNote.TO).remove(record.vm()); // That move was checked for the former record.
             }
         }
+    }
+
+    private static boolean isPlacedAlike(VmRecord one, VmRecord other) {
+        return Objects.equals(one.assignment(), other.assignment())
+                && Objects.equals(one.move(), other.move())
+                && one.hold() == other.hold()
+                && one.desiredRunning() == other.desiredRunning()
+                && one.allowedHosts() == other.allowedHosts()
+                && one.group() == other.group()
+                && one.hardGroup() == other.hardGroup();
     }
 
     /** Assigns the VM to the destination of its move, and records the source until the move is over. */
@@ -199,6 +211,13 @@ public final class MasterTable {
         note(VmNote.TO, record.vm(), host < 0 ? "" : host + idOf(record.assignment()));
         unsettle(record.vm());
         change();
+    }
+
+    /** Whether the statefile has room for the notes of this move, and of those that are already queued. */
+    boolean canQueueMove(VmRecord record, RecoveryView view) {
+        long free = AttributeSpace.room(vms.size(), settings, view) - attributeBytes();
+        return free >= (notes(VmNote.TO).size() + 1L) * MAX_MOVE_NOTE_BYTES
+                && AttributeSpace.bytes(record.attributes()) + MAX_MOVE_NOTE_BYTES < Attributes.MAX_BYTES;
     }
 
     boolean hasQueuedMove(VmRecord record) {

@@ -109,11 +109,11 @@ final class MoveScheduler {
         reserved.add(record.vm());
     }
 
-    /** Stores the move of a command, whose room the caller has checked. */
+    /** Stores the move of a command, whose room the caller has checked. If it cannot be noted, it does not wait. */
     void order(VmRecord record, int to, RecoveryView view) {
         withdraw(record.vm());
         count(view);
-        if (hasTurn(record, to)) {
+        if (hasTurn(record, to) || !table.canQueueMove(record, view)) {
             begin(record, to, view);
         } else {
             table.put(record);
@@ -179,6 +179,19 @@ final class MoveScheduler {
         return reserving.build();
     }
 
+    /** Returns the pool without the room that the model keeps for the waiting moves of commands. */
+    PlannerPool withoutOrders(PlannerPool pool) {
+        if (table.notes(VmNote.TO).isEmpty()) {
+            return pool;
+        }
+        PlannerPool.Builder rest = pool.toBuilder();
+        for (VmId vm : table.notes(VmNote.TO).keySet()) {
+            int place = table.placeOf(vm);
+            rest.set(place, pool.vm(place).on(pool.vm(place).host()));
+        }
+        return rest.build();
+    }
+
     /** Returns the pool as it will be when the moves in the table are complete. */
     PlannerPool afterMoves(PlannerPool pool, RecoveryView view) {
         PlannerPool.Builder after = pool.toBuilder();
@@ -225,6 +238,7 @@ final class MoveScheduler {
 
     /** Begins the moves of commands whose turn has come, and drops those that have become impossible. */
     private void advanceOrders(RecoveryView view) {
+        Occupancy room = null;
         for (VmId vm : List.copyOf(table.notes(VmNote.TO).keySet())) {
             VmRecord record = table.find(vm);
             int to = table.destinationOf(record);
@@ -232,12 +246,23 @@ final class MoveScheduler {
                     || record.move() != null
                     || !model.isTarget(to, view)
                     || !assignmentFacts.isMovable(record, view)) {
-                table.queueMove(record, -1);
-                wake.at(view.nowNanos);
+                drop(record, view);
             } else if (hasTurn(record, to)) {
-                begin(record, to, view);
+                // A failover may have taken the room meanwhile, or a VM may have grown.
+                room = room == null ? new Occupancy(withoutOrders(model.build(view, false))) : room;
+                if (room.hasMemory(table.placeOf(vm), to)) {
+                    room.reserve(table.placeOf(vm), to);
+                    begin(record, to, view);
+                } else {
+                    drop(record, view);
+                }
             }
         }
+    }
+
+    private void drop(VmRecord record, RecoveryView view) {
+        table.queueMove(record, -1);
+        wake.at(view.nowNanos);
     }
 
     private boolean hasTurn(VmRecord record, int to) {

@@ -428,7 +428,10 @@ final class RestartPlanner {
         }
         Placing placing = model.withPreferences(view, true, lastHosts);
         return new RestartQuestion(
-                placing.in(scheduler.withReservations(placing.pool())), placing.pool(), last, urgent);
+                placing.in(scheduler.withReservations(placing.pool())),
+                scheduler.withoutOrders(placing.pool()),
+                last,
+                urgent);
     }
 
     private boolean awaitsLeavers(VmRecord record, RecoveryView view) {

@@ -329,7 +329,7 @@ final class TableEditor {
         }
         String where = settings.name(toHost);
         Permit assignment = record.assignment();
-        if (table.destinationOf(record) >= 0) {
+        if (record.move() != null || table.destinationOf(record) == toHost) {
             return Refusal.ALREADY_MOVING.of(record.name(), settings.name(table.destinationOf(record)));
         }
         if (assignment != null
@@ -352,6 +352,9 @@ final class TableEditor {
             return Refusal.NOTHING_TO_MOVE.of(record.name(), where);
         }
         if (assignment.host() == toHost) {
+            if (table.hasQueuedMove(record)) {
+                table.queueMove(record, -1);
+            }
             homes.forget(vm);
             return null;
         }

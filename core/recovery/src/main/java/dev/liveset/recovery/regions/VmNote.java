@@ -11,7 +11,7 @@ public enum VmNote {
     /** Where the VM has failed. */
     FAILED("failed"),
     /** The source of a move, which the assignment no longer names once the move has turned. */
-    FROM("from"),
+    FROM(Attributes.FROM),
     /** The index of the host that the VM had to leave for a maintenance or a reboot. */
     HOME(Attributes.HOME);
 
