@@ -48,6 +48,8 @@
     </modules>
 
     <properties>
+        <!-- Maven Central wants a Javadoc jar for each library. Only liveset-member's has the site; the others point to it. -->
+        <javadoc.content>core/src/javadoc/pointer</javadoc.content>
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -669,7 +671,7 @@
                                     <goal>jar</goal>
                                 </goals>
                                 <configuration>
-                                    <classesDirectory>${maven.multiModuleProjectDirectory}/target/apidocs</classesDirectory>
+                                    <classesDirectory>${maven.multiModuleProjectDirectory}/${javadoc.content}</classesDirectory>
                                     <classifier>javadoc</classifier>
                                 </configuration>
                             </execution>

@@ -14,6 +14,7 @@
     <description>Runs one host of a pool for the life of a process. Applications start here.</description>
 
     <properties>
+        <javadoc.content>target/apidocs</javadoc.content>
         <!-- Otherwise the JVM warns that Jazzer restricts class sharing. -->
         <test.options>-Xshare:off</test.options>
     </properties>

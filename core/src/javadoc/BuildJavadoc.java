@@ -23,8 +23,8 @@ import org.commonmark.renderer.html.HtmlRenderer;
 import org.commonmark.renderer.text.TextContentRenderer;
 
 /**
- * Builds one Javadoc site for all library modules, with the manual as HTML in its folder {@code manual}. Every
- * artifact ships this same site, so links between modules and to the manual work without a web server. The release
+ * Builds one Javadoc site for all library modules, with the manual as HTML in its folder {@code manual}. It is
+ * a single site, so that links between modules and to the manual work without a web server. The release
  * profile runs this file with the root of the source tree and the output directory as arguments.
  */
 final class BuildJavadoc {
