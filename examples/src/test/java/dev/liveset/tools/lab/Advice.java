@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  * a colon and ends its step.
  */
 final class Advice {
-    private static final Pattern COMMAND =
-            Pattern.compile("'(liveset vm [^']*)'|: ((?:liveset|virsh|cp|mkdir|mount|echo|sed|touch|unshare) .*)");
+    private static final Pattern COMMAND = Pattern.compile(
+            "'((?:liveset vm|virsh managedsave-remove) [^']*)'|: ((?:liveset|virsh|cp|mkdir|mount|printf|sed|touch|unshare) .*)");
 
     private final DaemonPair pair;
 

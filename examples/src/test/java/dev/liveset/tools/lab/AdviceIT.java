@@ -38,7 +38,7 @@ class AdviceIT extends OperatorStory {
         startAsAdvised(vm, "does not see the disks");
 
         Files.writeString(shared(vm, ".run"), "<liveset-run");
-        startAsAdvised(vm, "is not whole XML");
+        startAsAdvised(vm, "is not well-formed XML");
 
         start(vm, "h1");
         pair.type("h1", "virsh blockcopy " + vm + " vda " + disk(vm) + ".new --transient-job --wait --pivot");
@@ -232,5 +232,20 @@ class AdviceIT extends OperatorStory {
         start("unmounted", "h1");
         assertEquals("secret\n", pair.type("h1", "cat " + state + "/key"));
         stop("unmounted");
+    }
+
+    @Test
+    void shouldDiscardMemoryThatWasSavedBeforeThePoolKnewTheVm() throws Exception {
+        define("h1", "early", "");
+        pair.type(
+                "h1",
+                "virsh start --paused early && virsh managedsave early && virsh dumpxml early >" + pair.definitions()
+                        + "/$(virsh domuuid early).xml");
+        order("vm add early 16MiB hosts=h1");
+
+        follow("h1", refusal("early"));
+
+        start("early", "h1");
+        stop("early");
     }
 }

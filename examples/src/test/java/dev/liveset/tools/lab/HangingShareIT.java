@@ -28,7 +28,7 @@ class HangingShareIT extends OperatorStory {
                 drive("disk", pair.images() + "/top", "vdb").replace("raw", "qcow2"));
         // The machine sees only its own processes.
         String server = pair.type("h1", "pgrep -f '^bindfs.*isos$'").strip();
-        pair.type("h1", "kill -STOP " + server);
+        pair.type("h1", "mkdir images/nested && mount --bind isos images/nested && kill -STOP " + server);
         for (String vm : users.keySet()) {
             define("h2", vm, users.get(vm));
             pair.type("h2", "liveset vm protect " + vm);

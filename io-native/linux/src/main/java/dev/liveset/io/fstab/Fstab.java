@@ -45,8 +45,8 @@ public final class Fstab {
     /** Returns the command that adds a line. */
     public static String add(String source, Path point, String type, String options) {
         String line = String.join(" ", source, escaped(point), type, options, "0 0");
-        // The echo of some shells would turn an escaped space back into a space.
-        return (line.contains("\\") ? "printf '%s\\n' " : "echo ") + ShellWords.quote(line) + " >> /etc/fstab";
+        // The file may lack its last line break, and the echo of some shells would unescape a space.
+        return "printf '\\n%s\\n' " + ShellWords.quote(line) + " >> /etc/fstab";
     }
 
     /** Returns the command that adds a bind mount from a share. */

@@ -114,7 +114,7 @@ class FstabAdviceTest {
 
     @Test
     void shouldBootWithTheMountThatIsAdvisedForATpm() throws IOException {
-        Files.writeString(fstab, SHARE + " 0 0\n");
+        Files.writeString(fstab, SHARE + " 0 0");
         followAdviceOn(DOMAINS);
         Xml domain = Xml.parse(
                 "the VM",
